@@ -7,8 +7,14 @@ import threading
 import time
 from collections.abc import Hashable
 
-from django_durable.database.error_codes import code_of
+from django_durable.database.error_codes import Meaning, code_of, meaning_of
 from django_durable.text import first_line
+
+LOST = "lost the database %r, everything waits for it: %s"
+CAUSES: dict[Meaning | None, str] = {
+    Meaning.READ_ONLY: "the database %r takes no writes, everything waits for it: %s",
+    Meaning.SERVER_FULL: "the database %r is out of disk or memory, everything waits for it: %s",
+}
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -51,24 +57,28 @@ class Trouble:
 
 
 class Outages:
-    """The database being away, told once for all parts of a process that notice it."""
+    """Logs an outage once for all threads that notice it, and again when its cause changes.
+
+    After a failover the connections are lost first, and the new ones may lead to a read-only server.
+    """
 
     def __init__(self) -> None:
         self._away: set[object] = set()
+        self._logged: set[str] = set()
         self._since = 0.0
         self._lock = threading.Lock()
 
     def began(self, part: object, alias: str, error: BaseException) -> None:
+        message = CAUSES.get(meaning_of(error), LOST)
         with self._lock:
-            is_first = not self._away
+            if not self._away:
+                self._since = time.monotonic()
+                self._logged.clear()
             self._away.add(part)
-            if not is_first:
+            if message in self._logged:
                 return
-            self._since = time.monotonic()
-        extra = {"event": "outage", "database": alias}
-        logger.warning(
-            "lost the database %r, everything waits for it: %s", alias, first_line(error), extra=extra
-        )
+            self._logged.add(message)
+        logger.warning(message, alias, first_line(error), extra={"event": "outage", "database": alias})
 
     def ended(self, part: object, alias: str) -> None:
         with self._lock:

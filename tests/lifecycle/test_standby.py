@@ -41,7 +41,7 @@ def test_runs_under_way_go_on_once_it_stores_again(start):
 
 def test_a_worker_that_is_started_meanwhile_works_then(start):
     with nothing_can_be_written():
-        worker = start().says("lost the database")
+        worker = start().says("takes no writes")
     six_steps.enqueue()
     until(are_all(Status.SUCCESS))
     assert worker.stop() == 0

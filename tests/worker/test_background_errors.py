@@ -103,6 +103,19 @@ def test_a_lost_connection_is_told_as_an_outage_and_the_next_try_has_another(run
     assert told(caplog) == [("outage", "WARNING"), ("outage_over", "INFO")]
 
 
+@pytest.mark.parametrize(("code", "words"), [("25006", "takes no writes"), ("53100", "is out of disk")])
+def test_an_outage_is_logged_again_when_its_cause_changes(run, caplog, code, words):
+    def refused() -> None:
+        with connections["default"].cursor() as cursor:
+            cursor.execute(f"DO $$ BEGIN RAISE SQLSTATE '{code}'; END $$")
+
+    run(lose_connection, refused, refused, lose_connection, ask)
+    lost, changed, over = caplog.messages
+    assert "lost the database" in lost
+    assert words in changed
+    assert "is back" in over
+
+
 def test_one_outage_is_told_once_for_all_who_notice_it(caplog):
     outages = Outages()
     first, second = object(), object()
