@@ -17,7 +17,7 @@ from django_durable import find_runs
 from django_durable.claims import why_waiting as reasons
 from django_durable.claims.waiting_reasons import Cause, Reason
 from django_durable.database import statements
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidOption
 from django_durable.find_queues import QueueAtWork, queues_at_work
 from django_durable.find_runs import Counts, Filters
@@ -244,7 +244,7 @@ def _existing(names: list[str]) -> QueueQuerySet:
 def _promote(name: str) -> None:
     using = statements.alias()
     version = AppVersion.objects.using(using).filter(pk=name)
-    if not version.update(promoted_at=Clock()):
+    if not version.update(promoted_at=ClockTimestamp()):
         known = ", ".join(map(repr, AppVersion.objects.using(using).values_list("pk", flat=True)[:10]))
         raise AppVersion.DoesNotExist(
             f"no version {name!r} is registered (there is {known or 'none'}); "

@@ -20,18 +20,18 @@ class AlikeFailures(NamedTuple):
     ago: timedelta
 
 
-class Failures(NamedTuple):
+class FailureSummary(NamedTuple):
     """The alike ones with the latest first; counts by the names of queues."""
 
     alike: list[AlikeFailures]
     in_queue: dict[str, int]
 
 
-def recent_failures(using: str, most: int, within: timedelta = HOUR) -> Failures:
+def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureSummary:
     """The newest `most` of them."""
     asked = {"seconds": within.total_seconds(), "most": most}
     rows = statements.fetch("select_recent_failures", asked, using)
-    return Failures(
+    return FailureSummary(
         [AlikeFailures(*row) for queue, *row in rows if queue is None],
         {queue: times for queue, _workflow, _error, times, *_last in rows if queue is not None},
     )

@@ -35,7 +35,7 @@ everything = logging.getLogger()
 ErrorInfo = tuple[type[BaseException], BaseException, TracebackType | None]
 
 
-class Line(NamedTuple):
+class LogLine(NamedTuple):
     level: int
     message: str
     extra: dict[str, Any]
@@ -107,12 +107,12 @@ def log(span: Span) -> None:
     logger.log(line.level, line.message, extra=extra, exc_info=line.error)
 
 
-def _any(span: Span) -> Line:
+def _any(span: Span) -> LogLine:
     facts = ", ".join(f"{key}={value}" for key, value in span.facts.items())
-    return Line(logging.DEBUG, f"{span.name}: {facts}", _safe(span.facts))
+    return LogLine(logging.DEBUG, f"{span.name}: {facts}", _safe(span.facts))
 
 
-def _workflow(span: Span) -> Line:
+def _workflow(span: Span) -> LogLine:
     facts, outcome = span.facts, span.facts.get("outcome")
     level, word, more = _outcome(outcome)
     error = None
@@ -125,7 +125,7 @@ def _workflow(span: Span) -> Line:
         error = (type(span.error), span.error, span.error.__traceback__)
     run = {"workflow_id": facts["id"], "workflow": facts["workflow"], "queue": facts["queue"]}
     what = f"{facts['workflow']} {facts['id']} {word}{': ' if more else ''}{more}"
-    return Line(level, f"{what}, {span.seconds * 1000:.0f} ms", {**run, "outcome": word}, error)
+    return LogLine(level, f"{what}, {span.seconds * 1000:.0f} ms", {**run, "outcome": word}, error)
 
 
 def _outcome(outcome: object) -> tuple[int, str, str]:
@@ -156,7 +156,7 @@ def _outcome(outcome: object) -> tuple[int, str, str]:
     return logging.ERROR, "broke off", "the run is recovered when the lease of this worker ends"
 
 
-def _step_failed(span: Span) -> Line:
+def _step_failed(span: Span) -> LogLine:
     facts, error = span.facts, span.error or Exception()
     workflow, attempt, most = facts.get("workflow", ""), facts["attempt"], facts["max_attempts"]
     where = f" of {workflow} {facts['id']}" if workflow else ""
@@ -165,7 +165,7 @@ def _step_failed(span: Span) -> Line:
     extra = {"step": facts["step"], "attempt": attempt}
     extra |= {"workflow_id": facts["id"], "workflow": workflow} if workflow else {}
     message = f"step {facts['step']}{where} failed, attempt {attempt} of {most}: {reason}{then}"
-    return Line(logging.WARNING, message, extra)
+    return LogLine(logging.WARNING, message, extra)
 
 
 def _reason(recorded: str, error: BaseException | None, workflow: str) -> str:
@@ -194,29 +194,29 @@ def _error_info(outcome: Failed, workflow: str, run: str) -> ErrorInfo:
     return type(error), error, cause.__traceback__
 
 
-def _unknown(span: Span) -> Line:
+def _unknown(span: Span) -> LogLine:
     facts = span.facts
     extra = {"workflow_id": facts["id"], "workflow": facts["workflow"]}
     message = f"{facts['workflow']} {facts['id']} is left to others: {facts['problem']}"
-    return Line(logging.WARNING, message, extra)
+    return LogLine(logging.WARNING, message, extra)
 
 
-def _recovery(span: Span) -> Line:
+def _recovery(span: Span) -> LogLine:
     lost, returned, parked = len(span.facts["executors"]), span.facts["returned"], span.facts["parked"]
     message = f"workers lost: {lost}; their workflows: {returned} back in line, {parked} parked"
-    return Line(logging.WARNING, message, _safe(span.facts))
+    return LogLine(logging.WARNING, message, _safe(span.facts))
 
 
-def _deadlines(span: Span) -> Line:
+def _deadlines(span: Span) -> LogLine:
     message = f"{span.facts['timed_out']} workflows passed their deadline, {span.facts['expired']} expired"
-    return Line(logging.INFO, message, _safe(span.facts))
+    return LogLine(logging.INFO, message, _safe(span.facts))
 
 
-def _prune(span: Span) -> Line:
-    return Line(logging.INFO, f"pruned {sum(span.facts['runs'].values())} workflows", _safe(span.facts))
+def _prune(span: Span) -> LogLine:
+    return LogLine(logging.INFO, f"pruned {sum(span.facts['runs'].values())} workflows", _safe(span.facts))
 
 
-LINES: Mapping[str, Callable[[Span], Line]] = {
+LINES: Mapping[str, Callable[[Span], LogLine]] = {
     "workflow": _workflow,
     "workflow.unknown": _unknown,
     "step.failed": _step_failed,

@@ -10,7 +10,7 @@ from django.db import connections
 from factory.declarations import LazyFunction, SelfAttribute, Sequence, SubFactory, Trait
 from factory.django import DjangoModelFactory
 
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Limit, Queue, StepOutput, WorkflowStatus
 from django_durable.statuses import ACTIVE, Status
 
@@ -39,14 +39,14 @@ class ExecutorFactory(DjangoModelFactory[Executor]):
         model = Executor
 
     class Params:
-        lost = Trait(lease_expires_at=Clock() - timedelta(minutes=1))
+        lost = Trait(lease_expires_at=ClockTimestamp() - timedelta(minutes=1))
 
     id = LazyFunction(uuid4)
     hostname = "host"
     pid = Sequence(lambda n: n)
-    started_at = Clock()
-    heartbeat_at = Clock()
-    lease_expires_at = Clock() + LEASE
+    started_at = ClockTimestamp()
+    heartbeat_at = ClockTimestamp()
+    lease_expires_at = ClockTimestamp() + LEASE
 
 
 class WorkflowFactory(DjangoModelFactory[WorkflowStatus]):
@@ -79,8 +79,8 @@ class StepFactory(DjangoModelFactory[StepOutput]):
     step = Sequence(lambda n: n + 1)
     name = "step"
     output = "null"
-    started_at = Clock()
-    completed_at = Clock()
+    started_at = ClockTimestamp()
+    completed_at = ClockTimestamp()
 
 
 def _marks(status: Status) -> dict[str, Any]:
@@ -94,13 +94,13 @@ def _marks(status: Status) -> dict[str, Any]:
             "executor_id": uuid4(),
             "claim_seq": _next("durable_claim_seq"),
             "claims": 1,
-            "started_at": Clock(),
+            "started_at": ClockTimestamp(),
         }
     if status == Status.DELAYED:
-        return {"delay_until": Clock() + timedelta(hours=1)}
+        return {"delay_until": ClockTimestamp() + timedelta(hours=1)}
     if status == Status.WAITING:
-        return {"wake_at": Clock() + timedelta(hours=1), "claim_seq": _next("durable_claim_seq")}
-    return {} if status in ACTIVE else {"completed_at": Clock()}
+        return {"wake_at": ClockTimestamp() + timedelta(hours=1), "claim_seq": _next("durable_claim_seq")}
+    return {} if status in ACTIVE else {"completed_at": ClockTimestamp()}
 
 
 def _next(sequence: str) -> int:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from django_durable.queues.free_capacity import Rooms
+from django_durable.queues.free_capacity import FreeCapacity
 from django_durable.queues.waiting_run import Candidate
 
 
 def rank(
     rows: Collection[Candidate],
-    rooms: Rooms,
+    rooms: FreeCapacity,
     busy: Mapping[str, int],
     fair: bool,
     *,
@@ -52,7 +52,7 @@ class Left:
 
     Of = dict[str | None, int | None]
 
-    def __init__(self, rooms: Rooms) -> None:
+    def __init__(self, rooms: FreeCapacity) -> None:
         self.rooms = rooms
         self.slots = rooms.slots
         self.queue = rooms.queue

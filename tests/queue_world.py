@@ -13,9 +13,9 @@ from uuid import UUID
 
 from django.db import connections
 
-from django_durable.claims.allowed_versions import Identity
+from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.models import Limit, Queue
-from django_durable.queues.free_capacity import PartitionRoom, Rooms
+from django_durable.queues.free_capacity import FreeCapacity, PartitionRoom
 from django_durable.queues.limits import limit_bucket, partition_bucket, queue_bucket
 from django_durable.queues.waiting_run import Candidate
 from django_durable.statuses import Status
@@ -56,7 +56,7 @@ class QueueWorld:
     starts: list[tuple[str, int]] = field(default_factory=list)
     slots: int = 5
     paused: bool = False
-    identity: Identity = field(default_factory=lambda: Identity(ME))
+    identity: WorkerIdentity = field(default_factory=lambda: WorkerIdentity(ME))
 
     @property
     def fair(self) -> bool:
@@ -104,10 +104,10 @@ class QueueWorld:
                 starts[limit_bucket(row.key)] += 1
         return starts
 
-    def rooms(self) -> Rooms:
+    def rooms(self) -> FreeCapacity:
         running = [row for row in self.rows if row.holds_slot and row.queue == HERE]
         mine = [row for row in running if row.executor == self.identity.executor]
-        return Rooms(
+        return FreeCapacity(
             slots=_least(self.slots, _left(self.limits, "worker_concurrency", len(mine))) or 0,
             queue=_least(
                 _left(self.limits, "concurrency", len(running)),
@@ -179,7 +179,7 @@ def random_world(seed: int) -> QueueWorld:
         keys=random_keys(rng, names),
         slots=rng.randint(1, 8),
         paused=rng.random() < 0.06,
-        identity=Identity(ME, version, version is None or rng.random() < 0.5),
+        identity=WorkerIdentity(ME, version, version is None or rng.random() < 0.5),
     )
     world.rows = [*random_line(rng, names, versioned=version is not None), *random_running(rng, names)]
     rng.shuffle(world.rows)

@@ -16,7 +16,7 @@ EVENT = "approval"  # as django_durable.agents.Approvals publishes it
 KEYS = {"id", "tool", "arguments"}
 
 
-class Asked(NamedTuple):
+class OpenApproval(NamedTuple):
     """`topic`: that of the message which decides the call."""
 
     topic: str
@@ -32,7 +32,7 @@ def waits_for_approval() -> Q:
     return Q(status=Status.WAITING) & (one | Q(asks, wait_topic="any"))
 
 
-def calls_to_approve(run: Any, using: str) -> list[Asked]:
+def calls_to_approve(run: Any, using: str) -> list[OpenApproval]:
     """Those that nobody has answered yet."""
     events = Event.objects.using(using).filter(workflow_id=run.pk, key=EVENT, serialization="json")
     event = events.first() if run.status == Status.WAITING else None
@@ -45,7 +45,7 @@ def calls_to_approve(run: Any, using: str) -> list[Asked]:
     answered = set(sent.values_list("topic", flat=True))
     asked = [(f"{EVENT} {call['id']}", call) for call in calls]
     return [
-        Asked(topic, call["tool"], _text(redacted(call["arguments"], run.name, "output", EVENT)))
+        OpenApproval(topic, call["tool"], _text(redacted(call["arguments"], run.name, "output", EVENT)))
         for topic, call in asked
         if topic not in answered
     ]

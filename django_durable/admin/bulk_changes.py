@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from django_durable import step, workflow
 from django_durable.admin.chosen_runs import ChosenRuns
-from django_durable.admin.commands import BATCH, COMMANDS, Order, by_status, carry_out
+from django_durable.admin.commands import BATCH, COMMANDS, CommandInput, by_status, carry_out
 from django_durable.claims.able_workers import AbleWorkers
 from django_durable.database import statements
 from django_durable.ids_and_keys import PRIORITIES
@@ -29,7 +29,7 @@ NAME = "django_durable.change_runs"
 
 
 @dataclass(frozen=True, slots=True)
-class Progress:
+class BulkProgress:
     """How far a bulk change is; `of` is how many runs it began with, no more than were counted."""
 
     title: str
@@ -51,7 +51,7 @@ class Progress:
         return by_status(self.left)
 
 
-def start(command: str, chosen: ChosenRuns, order: Order, count: int) -> Handle:
+def start(command: str, chosen: ChosenRuns, order: CommandInput, count: int) -> Handle:
     """Enqueue the change on a queue where a worker takes it."""
     using = statements.alias()
     change = f"{COMMANDS[command].label}: {chosen.in_words(using)}"
@@ -76,7 +76,7 @@ def change_batch(command: str, asked: list[Any], so_far: dict[str, Any]) -> dict
     filters, at, by, from_step = asked
     rows = ordered(ChosenRuns(filters, at).rows(statements.alias()), so_far["after"])
     found = list(rows.values_list("pk", "created_at")[:BATCH])
-    order = Order(by=by, from_step=from_step)
+    order = CommandInput(by=by, from_step=from_step)
     changed = carry_out(COMMANDS[command], [pk for pk, _created in found], order, statements.alias())
     return {
         "changed": so_far["changed"] + len(changed.ids),
@@ -93,7 +93,7 @@ def ordered(rows: QuerySet[Any], after: list[Any] | None = None) -> QuerySet[Any
     return rows.order_by("created_at", "pk")
 
 
-def progress(run: WorkflowStatus, using: str) -> Progress | None:
+def progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
     """How far the run is, if it is such a change."""
     if run.name != NAME:
         return None
@@ -102,7 +102,7 @@ def progress(run: WorkflowStatus, using: str) -> Progress | None:
     found: dict[str, Any] = json.loads(last) if last else {"changed": 0, "left": {}}
     of = run.attributes.get("count", 0)
     title = run.attributes.get("change", "")
-    return Progress(title, found["changed"], Counter(found["left"]), of, run.status in FINAL)
+    return BulkProgress(title, found["changed"], Counter(found["left"]), of, run.status in FINAL)
 
 
 def _queue(using: str) -> str:

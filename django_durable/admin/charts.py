@@ -17,14 +17,14 @@ LEAST = 3.0  # of a lane's width, so that the shortest step is seen
 LANES = {"work": (1, 10), "bad": (1, 10), "open": (1, 10), "wait": (5, 2)}  # top and height
 
 
-class Bar(NamedTuple):
+class HistogramBar(NamedTuple):
     """One part of the time: what ended then, and how much of it failed."""
 
     ended: int
     failed: int
 
 
-def bars(parts: Sequence[Bar], label: str) -> SafeString:
+def bars(parts: Sequence[HistogramBar], label: str) -> SafeString:
     """The oldest part stands left. `label` says in words what it shows, for those who do not see it.
 
     Failures stand on the ground, what succeeded on top of them; whatever there is, is seen.
@@ -58,7 +58,7 @@ def _rectangle(left: int, top: float, bottom: float) -> str:
     return f"M{left} {top:.1f}h{WIDTH}V{bottom:.1f}h-{WIDTH}z"
 
 
-class Lane(NamedTuple):
+class TimelineBar(NamedTuple):
     """A stretch of time on a scale; `kind` is work, a wait, what failed, or what is not over."""
 
     begin: datetime
@@ -66,7 +66,7 @@ class Lane(NamedTuple):
     kind: str
 
 
-def lane(scale: TimeScale, parts: Iterable[Lane]) -> SafeString:
+def lane(scale: TimeScale, parts: Iterable[TimelineBar]) -> SafeString:
     """Parts of a run's time on one line; the table around it says the same in words."""
     cuts = [("durable-cut", _at(scale, gap.begin, gap.end), 0, 12) for gap in scale.cuts]
     shapes = [

@@ -21,7 +21,7 @@ BATCH = 1000  # runs a statement, so that no lock is held for long
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Order:
+class CommandInput:
     """Who gives a command, and what it needs to know."""
 
     by: str
@@ -29,7 +29,7 @@ class Order:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Command:
+class RunCommand:
     """`name` stands in addresses; `does` says on the question page what will happen."""
 
     name: str
@@ -38,7 +38,7 @@ class Command:
     done: Any
     does: Any
     sources: frozenset[Status]
-    act: Callable[[list[str], Order], list[str]]
+    act: Callable[[list[str], CommandInput], list[str]]
 
     def allows(self, status: str) -> bool:
         return status in self.sources
@@ -56,14 +56,14 @@ class Command:
         return _("This is for runs that are: %(fit)s. This one is: %(now)s.") % {"fit": fit, "now": now}
 
 
-def _cancel(ids: list[str], order: Order) -> list[str]:
+def _cancel(ids: list[str], order: CommandInput) -> list[str]:
     return control.cancel(ids, reason=f"cancelled in the admin by {order.by}", cascade=True)
 
 
 COMMANDS = {
     command.name: command
     for command in (
-        Command(
+        RunCommand(
             name="retry",
             permission="retry_workflow",
             label=gettext_lazy("Retry"),
@@ -74,7 +74,7 @@ COMMANDS = {
             sources=TRANSITIONS["retry"][0],
             act=lambda ids, order: control.retry(ids),
         ),
-        Command(
+        RunCommand(
             name="resume",
             permission="resume_workflow",
             label=gettext_lazy("Resume"),
@@ -83,7 +83,7 @@ COMMANDS = {
             sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},  # it would go to the end of its line
             act=lambda ids, order: control.resume(ids),
         ),
-        Command(
+        RunCommand(
             name="start_now",
             permission="resume_workflow",
             label=gettext_lazy("Start now"),
@@ -92,7 +92,7 @@ COMMANDS = {
             sources=frozenset({Status.DELAYED}),
             act=lambda ids, order: control.set_delay(ids, delay=0),
         ),
-        Command(
+        RunCommand(
             name="fork",
             permission="fork_workflow",
             label=gettext_lazy("Fork"),
@@ -104,7 +104,7 @@ COMMANDS = {
             sources=frozenset(Status),
             act=lambda ids, order: control.fork(ids, from_step=order.from_step),
         ),
-        Command(
+        RunCommand(
             name="cancel",
             permission="cancel_workflow",
             label=gettext_lazy("Cancel"),
@@ -117,14 +117,14 @@ COMMANDS = {
 }
 
 
-class Changed(NamedTuple):
+class CommandResult(NamedTuple):
     """The runs that a command changed, and the others of those it was given for, counted by status."""
 
     ids: list[str]
     left: Counter[str]
 
 
-def carry_out(command: Command, ids: Sequence[str], order: Order, using: str) -> Changed:
+def carry_out(command: RunCommand, ids: Sequence[str], order: CommandInput, using: str) -> CommandResult:
     """Give the command to those whose status allows it, in their order."""
     runs = WorkflowStatus.objects.using(using)
     changed: list[str] = []
@@ -133,10 +133,10 @@ def carry_out(command: Command, ids: Sequence[str], order: Order, using: str) ->
         fit = set(runs.filter(pk__in=batch, status__in=command.sources).values_list("pk", flat=True))
         changed += _changed(command, [each for each in batch if each in fit], order)
     others = list(set(ids).difference(changed))
-    return Changed(changed, Counter(runs.filter(pk__in=others).values_list("status", flat=True)))
+    return CommandResult(changed, Counter(runs.filter(pk__in=others).values_list("status", flat=True)))
 
 
-def _changed(command: Command, batch: list[str], order: Order) -> list[str]:
+def _changed(command: RunCommand, batch: list[str], order: CommandInput) -> list[str]:
     try:
         changed = set(command.act(batch, order)) if batch else set()
     except (TransitionRefused, WorkflowNotFound):  # of a single run; of many, those refused are just not told
@@ -144,7 +144,7 @@ def _changed(command: Command, batch: list[str], order: Order) -> list[str]:
     return batch if command.name == "fork" else [each for each in batch if each in changed]
 
 
-def told(command: Command, changed: int, left: Counter[str]) -> Iterator[tuple[int, str]]:
+def told(command: RunCommand, changed: int, left: Counter[str]) -> Iterator[tuple[int, str]]:
     """What was done, and what was not, as messages with their levels; `left` counts the others by status."""
     if changed:
         text = ngettext(

@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy
 from django_durable.admin import bulk_changes
 from django_durable.admin.base import log
 from django_durable.admin.chosen_runs import ChosenRuns, instant
-from django_durable.admin.commands import COMMANDS, Command, Order
+from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand
 from django_durable.admin.links import Links
 from django_durable.admin.rights import require
 from django_durable.database import statements
@@ -33,13 +33,13 @@ class FromStep(forms.Form):
     from_step = forms.IntegerField(min_value=1, initial=1, label=gettext_lazy("From step number"))
 
 
-class Question:
+class ConfirmPage:
     """A command, and the runs of a list at one moment."""
 
     def __init__(self, admin: Any, request: HttpRequest, name: str) -> None:
         if name not in COMMANDS:
             raise Http404
-        self.command: Command = COMMANDS[name]
+        self.command: RunCommand = COMMANDS[name]
         require(request, "view_workflowstatus", self.command.permission)
         self.admin, self.request = admin, request
         self.using = statements.alias()
@@ -91,7 +91,7 @@ class Question:
         if len(ids) <= AT_ONCE:
             self.admin.give(self.request, self.command, ids, from_step)
             return redirect(self.links.runs(**self.chosen.filters))
-        order = Order(by=str(self.request.user), from_step=from_step)
+        order = CommandInput(by=str(self.request.user), from_step=from_step)
         count = self._counted().total()
         handle = bulk_changes.start(self.command.name, self.chosen, order, count)
         run = WorkflowStatus.objects.using(self.using).get(pk=handle.id)

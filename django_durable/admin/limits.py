@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import DurableAdmin, counted
 from django_durable.admin.display import NOTHING, LengthField, chip
-from django_durable.database.statements import Clock, Seconds
+from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.durations import in_words
 from django_durable.models import Limit, RateStart, WorkflowStatus
 from django_durable.queues.limits import limit_bucket
@@ -56,7 +56,9 @@ def _running() -> Coalesce:
 
 def _starts() -> Coalesce:
     bucket = Concat(Value(limit_bucket("")), OuterRef("pk"), output_field=models.TextField())
-    starts = RateStart.objects.filter(bucket=bucket, started_at__gt=Clock() - Seconds(OuterRef("window")))
+    starts = RateStart.objects.filter(
+        bucket=bucket, started_at__gt=ClockTimestamp() - Seconds(OuterRef("window"))
+    )
     return counted(starts, "bucket")
 
 

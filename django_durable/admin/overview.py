@@ -16,7 +16,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from django_durable.admin.approvals import waits_for_approval
-from django_durable.admin.charts import Bar, bars
+from django_durable.admin.charts import HistogramBar, bars
 from django_durable.admin.chosen_runs import APPROVAL, SPANS
 from django_durable.admin.commands import COMMANDS
 from django_durable.admin.display import length
@@ -26,8 +26,8 @@ from django_durable.claims.able_workers import AbleWorkers
 from django_durable.claims.waiting_reasons import Cause, Reason
 from django_durable.claims.why_waiting import WhyWaiting, why_queue_waits
 from django_durable.database import statements
-from django_durable.database.statements import Clock
-from django_durable.find_failures import AlikeFailures, Failures, recent_failures
+from django_durable.database.statements import ClockTimestamp
+from django_durable.find_failures import AlikeFailures, FailureSummary, recent_failures
 from django_durable.find_queues import QueueAtWork, queues_at_work
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import PARKED, Status
@@ -42,7 +42,7 @@ REFRESH = (0, 5, 15, 60)  # seconds to choose from
 
 
 @dataclass(frozen=True, slots=True)
-class Count:
+class LinkedCount:
     """A number that is a link to what it counts."""
 
     number: int
@@ -59,10 +59,10 @@ class Count:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Line:
+class Backlog:
     """Runs that wait for a worker, and for how long the first of them has."""
 
-    waiting: Count
+    waiting: LinkedCount
     waited: timedelta | None
 
     @property
@@ -71,17 +71,17 @@ class Line:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class QueueRow(Line):
+class QueueRow(Backlog):
     name: str
     url: str
     unpause_url: str
     paused: bool
     oldest_url: str
-    running: Count
-    in_flight: Count
+    running: LinkedCount
+    in_flight: LinkedCount
     limit: int | None
-    workers: Count
-    failed: Count
+    workers: LinkedCount
+    failed: LinkedCount
     chart: SafeString
     reasons: tuple[Reason, ...]
 
@@ -96,7 +96,7 @@ class FailureRow:
 
     name: str
     error: str
-    count: Count
+    count: LinkedCount
     ago: str
     last_url: str
     retry_url: str
@@ -128,7 +128,7 @@ def _refresh(request: HttpRequest) -> int:
     return int(wanted) if wanted in map(str, REFRESH) else 0
 
 
-def _told(ends: Sequence[Bar], *, is_cut: bool) -> str:
+def _told(ends: Sequence[HistogramBar], *, is_cut: bool) -> str:
     words = {"ended": sum(part.ended for part in ends), "failed": sum(part.failed for part in ends)}
     if is_cut:  # so many ended that only the latest of all queues were read
         return _("Lately: %(ended)s ended, %(failed)s of them failed") % words
@@ -144,7 +144,7 @@ class Overview:
         self.is_cut = False
 
     @cached_property
-    def _failed(self) -> Failures:
+    def _failed(self) -> FailureSummary:
         return recent_failures(self.using, MOST_COUNTED + 1)
 
     @cached_property
@@ -157,25 +157,25 @@ class Overview:
         reasons = self._reasons([queue.first for queue in found if queue.first is not None][:MOST_EXPLAINED])
         return [self._row(queue, ends[queue.name], reasons.get(queue.first or "", ())) for queue in found]
 
-    def needing(self, queues: Sequence[QueueRow]) -> list[tuple[Line, Reason]]:
+    def needing(self, queues: Sequence[QueueRow]) -> list[tuple[Backlog, Reason]]:
         """What ends only if somebody acts; that no worker is alive is said once of all queues."""
         found = [(queue, reason) for queue in queues for reason in queue.reasons if reason.needs_you]
         nobody = [reason for _queue, reason in found if reason.cause == Cause.NO_WORKER]
         if self.workers.alive or not nobody:
             return [*found]
         count = sum(queue.waiting.number for queue in queues)
-        waiting = Count(count, self.links.runs(status=Status.ENQUEUED))
+        waiting = LinkedCount(count, self.links.runs(status=Status.ENQUEUED))
         waited = max(queue.waited for queue in queues if queue.waited is not None)
         others = [(queue, reason) for queue, reason in found if reason not in nobody]
-        return [(Line(waiting=waiting, waited=waited), nobody[0]), *others]
+        return [(Backlog(waiting=waiting, waited=waited), nobody[0]), *others]
 
-    def missing(self) -> Iterator[tuple[Line, Reason]]:
+    def missing(self) -> Iterator[tuple[Backlog, Reason]]:
         """Queues that runs name and nobody has made, each with the reason why these wait."""
         asked = {"queues": MOST_QUEUES, "most": MOST_COUNTED + 1}
         for name, count, waited in statements.fetch("select_runs_without_queue", asked, self.using):
-            waiting = Count(count, self.links.runs(status=Status.ENQUEUED, queue=name))
+            waiting = LinkedCount(count, self.links.runs(status=Status.ENQUEUED, queue=name))
             for reason in why_queue_waits(name, self.using)[:1]:
-                yield Line(waiting=waiting, waited=waited), reason
+                yield Backlog(waiting=waiting, waited=waited), reason
 
     def failures(self, span: str) -> list[FailureRow]:
         """By workflow and type of error, the latest first."""
@@ -183,17 +183,17 @@ class Overview:
         found = self._failed if span == "hour" else recent_failures(self.using, MOST_COUNTED + 1, within)
         return [self._failure(alike, span) for alike in found.alike[:MOST_GROUPS]]
 
-    def parked(self) -> Count:
+    def parked(self) -> LinkedCount:
         """Runs that killed their workers too often."""
         return self._count(Q(status=PARKED), PARKED)
 
-    def approvals(self) -> Count:
+    def approvals(self) -> LinkedCount:
         """Runs whose agents wait for a person."""
         return self._count(waits_for_approval(), APPROVAL)
 
-    def _count(self, condition: Q, status: str) -> Count:
+    def _count(self, condition: Q, status: str) -> LinkedCount:
         found = WorkflowStatus.objects.using(self.using).filter(condition).order_by()
-        return Count(found[: MOST_COUNTED + 1].count(), self.links.runs(status=status))
+        return LinkedCount(found[: MOST_COUNTED + 1].count(), self.links.runs(status=status))
 
     def _failure(self, failed: AlikeFailures, span: str) -> FailureRow:
         name, error = failed.workflow, failed.error or ""
@@ -201,13 +201,13 @@ class Overview:
         return FailureRow(
             name=name,
             error=error.rpartition(":")[2],
-            count=Count(failed.times, self.links.runs(**alike)),
+            count=LinkedCount(failed.times, self.links.runs(**alike)),
             ago=length(failed.ago),
             last_url=self.links.run(failed.last),
             retry_url=self.links.to("workflowstatus", "retry", page="ask", **alike),
         )
 
-    def _row(self, queue: QueueAtWork, ends: list[Bar], reasons: tuple[Reason, ...]) -> QueueRow:
+    def _row(self, queue: QueueAtWork, ends: list[HistogramBar], reasons: tuple[Reason, ...]) -> QueueRow:
         name, runs = queue.name, self.links.runs
         failed = self._failed.in_queue.get(name, 0)
         return QueueRow(
@@ -215,31 +215,31 @@ class Overview:
             url=self.links.to("queue", name),
             unpause_url=self.links.to("queue", name, page="unpause"),
             paused=queue.is_paused,
-            waiting=Count(queue.waiting, runs(status=Status.ENQUEUED, queue=name)),
+            waiting=LinkedCount(queue.waiting, runs(status=Status.ENQUEUED, queue=name)),
             waited=queue.waited,
             oldest_url=self.links.run(queue.oldest) if queue.oldest else "",
-            running=Count(queue.running, runs(status=Status.PENDING, queue=name)),
-            in_flight=Count(queue.in_flight, runs(status="in_flight", queue=name)),
+            running=LinkedCount(queue.running, runs(status=Status.PENDING, queue=name)),
+            in_flight=LinkedCount(queue.in_flight, runs(status="in_flight", queue=name)),
             limit=queue.concurrency,
-            workers=Count(len(self.workers.serving(name)), self.links.to("executor", serves=name)),
-            failed=Count(failed, runs(status=Status.ERROR, queue=name, ended="hour"), alarms=True),
+            workers=LinkedCount(len(self.workers.serving(name)), self.links.to("executor", serves=name)),
+            failed=LinkedCount(failed, runs(status=Status.ERROR, queue=name, ended="hour"), alarms=True),
             chart=bars(ends, _told(ends, is_cut=self.is_cut)),
             reasons=reasons,
         )
 
-    def _ends(self) -> dict[str, list[Bar]]:
+    def _ends(self) -> dict[str, list[HistogramBar]]:
         asked = {"whole": HOUR, "seconds": HOUR / PARTS, "most": MOST_COUNTED}
-        ends: dict[str, list[Bar]] = defaultdict(lambda: [Bar(0, 0)] * PARTS)
+        ends: dict[str, list[HistogramBar]] = defaultdict(lambda: [HistogramBar(0, 0)] * PARTS)
         found = statements.fetch("select_recent_ends", asked, self.using)
         self.is_cut = sum(ended for _queue, _part, ended, _failed in found) >= MOST_COUNTED
         for queue, part, ended, failed in found:
-            ends[queue][PARTS - 1 - min(max(part, 0), PARTS - 1)] = Bar(ended, failed)
+            ends[queue][PARTS - 1 - min(max(part, 0), PARTS - 1)] = HistogramBar(ended, failed)
         return ends
 
     def _reasons(self, heads: Sequence[str]) -> dict[str, tuple[Reason, ...]]:
         if not heads:
             return {}
         runs = WorkflowStatus.objects.using(self.using).defer("input", "output", "error", "headers")
-        waiting = list(runs.filter(pk__in=heads).annotate(clock=Clock()))
+        waiting = list(runs.filter(pk__in=heads).annotate(clock=ClockTimestamp()))
         why = WhyWaiting(waiting, self.using, in_brief=True)
         return {run.pk: why.of(run) for run in waiting}

@@ -12,7 +12,7 @@ from django_durable.admin.display import short
 from django_durable.admin.links import Links
 from django_durable.claims.waiting_reasons import Cause, Reason, in_full
 from django_durable.claims.why_waiting import WhyWaiting
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import FINAL
 
@@ -83,7 +83,7 @@ def explain(runs: Sequence[Any], using: str) -> None:
     found: dict[str, tuple[Reason, ...]] = {}
     if waiting:
         rows = WorkflowStatus.objects.using(using).filter(pk__in=waiting).defer(*READ_BY_FEW)
-        again = list(rows.annotate(clock=Clock()))
+        again = list(rows.annotate(clock=ClockTimestamp()))
         why = WhyWaiting(again, using, in_brief=True)
         found = {run.pk: why.of(run) for run in again}
     for run in runs:

@@ -22,7 +22,7 @@ SHORT = 300  # characters of a payload that stand open
 LONGEST_SUMMARY = 80
 
 
-class RunFields:
+class RunPageFields:
     """Methods that the admin takes for fields."""
 
     admin_site: Any

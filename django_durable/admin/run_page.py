@@ -17,11 +17,11 @@ from django_durable.admin.commands import COMMANDS
 from django_durable.admin.display import status_chip
 from django_durable.admin.links import Links
 from django_durable.admin.payloads import Payload
+from django_durable.admin.published_values import PublishedValues
 from django_durable.admin.reasons import ReasonsOnPage
 from django_durable.admin.rights import may
 from django_durable.admin.run_commands import MessageForm, cannot_run_again
 from django_durable.admin.steps import Steps
-from django_durable.admin.told_values import ToldValues
 from django_durable.claims.why_waiting import why_waiting
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import FINAL
@@ -52,7 +52,7 @@ class RunPage:
         reasons = ReasonsOnPage(self.links, may_pause=may(request, "pause_queue"))
         change = progress(run, self.using)
         steps = Steps(run, self.using, self.links, with_results=may_see)
-        values = ToldValues(run, self.using, with_payloads=may_see)
+        values = PublishedValues(run, self.using, with_payloads=may_see)
         message = self._message()
         return {
             "status": status_chip(run.status),

@@ -18,8 +18,8 @@ from django.views.decorators.http import require_POST
 
 from django_durable.admin.base import ReadOnlyAdmin, log
 from django_durable.admin.chosen_runs import FILTERS
-from django_durable.admin.commands import COMMANDS, Command, Order, carry_out, told
-from django_durable.admin.confirm_page import Question
+from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, told
+from django_durable.admin.confirm_page import ConfirmPage
 from django_durable.admin.display import length, moment, short
 from django_durable.admin.links import Links
 from django_durable.admin.list_rows import ListRows, why
@@ -27,10 +27,10 @@ from django_durable.admin.lists import RUN_FILTERS, BoundedList, BoundedPaginato
 from django_durable.admin.payloads import LONGEST_RECORD, Payload
 from django_durable.admin.rights import may
 from django_durable.admin.run_commands import RunCommands
-from django_durable.admin.run_fields import RunFields, exactly, filled
+from django_durable.admin.run_fields import RunPageFields, exactly, filled
 from django_durable.admin.run_page import RunPage
 from django_durable.database import statements
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 
 HEAVY = ("input", "output", "error", "attributes", "headers")
@@ -60,7 +60,7 @@ INSTANTS = (
 PAYLOADS = {"given": "input", "result": "output", "failure": "error"}
 
 
-def _action(command: Command) -> Any:
+def _action(command: RunCommand) -> Any:
     """The command on the rows that are ticked; for all rows of the list it asks first."""
 
     @admin.action(description=_("%(command)s selected runs") % {"command": command.label})
@@ -78,7 +78,7 @@ def _action(command: Command) -> Any:
 
 
 @admin.register(WorkflowStatus)
-class RunAdmin(RunFields, ReadOnlyAdmin):
+class RunAdmin(RunPageFields, ReadOnlyAdmin):
     list_display = ["run", "state", "why", "button", "age"]
     list_filter = RUN_FILTERS
     ordering = ["-created_at", "-id"]
@@ -101,7 +101,7 @@ class RunAdmin(RunFields, ReadOnlyAdmin):
         """Before those of Django, which take any path for a key."""
         of_run, posted = partial(RunCommands, self), cast("Any", require_POST)
         pages = [
-            ("ask", "ask/<str:key>/", lambda request, key: Question(self, request, key).answer()),
+            ("ask", "ask/<str:key>/", lambda request, key: ConfirmPage(self, request, key).answer()),
             (
                 "do",
                 "<path:key>/do/<str:name>/",
@@ -125,7 +125,7 @@ class RunAdmin(RunFields, ReadOnlyAdmin):
         return BoundedList
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
-        runs: QuerySet[Any] = super().get_queryset(request).defer(*HEAVY).annotate(clock=Clock())
+        runs: QuerySet[Any] = super().get_queryset(request).defer(*HEAVY).annotate(clock=ClockTimestamp())
         return runs
 
     def get_search_results(
@@ -178,9 +178,9 @@ class RunAdmin(RunFields, ReadOnlyAdmin):
         page = RunPage(kwargs["obj"], request, Links(self.admin_site.name), self.using)
         return super().render_change_form(request, context | {"durable": page.context()}, *args, **kwargs)
 
-    def give(self, request: HttpRequest, command: Command, ids: list[str], from_step: int = 1) -> None:
+    def give(self, request: HttpRequest, command: RunCommand, ids: list[str], from_step: int = 1) -> None:
         """Give a command to these runs, and tell what came of it: here, and in the history of each."""
-        order = Order(by=str(request.user), from_step=from_step)
+        order = CommandInput(by=str(request.user), from_step=from_step)
         changed = carry_out(command, ids, order, self.using)
         runs = WorkflowStatus.objects.using(self.using).only("id", "name").filter(pk__in=changed.ids)
         log(request, runs, str(command.done))

@@ -17,14 +17,14 @@ MOST_QUEUES = 1000  # whose deduplication ids are looked through
 KINDS = ("id", "key", "partition", "limit")
 
 
-class Found(NamedTuple):
+class SearchResult(NamedTuple):
     """What a search term is, in words, and the runs that have it."""
 
     words: str
     runs: Q
 
 
-def found_by(term: str, using: str) -> Found:
+def found_by(term: str, using: str) -> SearchResult:
     """The first kind of thing that the term is; `key=value` names an attribute, `partition:x` the kind."""
     runs = WorkflowStatus.objects.using(using)
     name, equals, value = term.partition("=")
@@ -36,17 +36,20 @@ def found_by(term: str, using: str) -> Found:
     for _kind, found in _kinds(term, using):
         if runs.filter(found.runs).order_by().exists():
             return found
-    return Found(_("id '%(term)s'") % {"term": term}, Q(pk=term))
+    return SearchResult(_("id '%(term)s'") % {"term": term}, Q(pk=term))
 
 
-def _kinds(term: str, using: str) -> Iterator[tuple[str, Found]]:
+def _kinds(term: str, using: str) -> Iterator[tuple[str, SearchResult]]:
     words = {"term": term}
-    yield "id", Found(_("id '%(term)s'") % words, Q(pk=term))
-    yield "id", Found(_("an id that begins with '%(term)s'") % words, _begins(term))
+    yield "id", SearchResult(_("id '%(term)s'") % words, Q(pk=term))
+    yield "id", SearchResult(_("an id that begins with '%(term)s'") % words, _begins(term))
     queues = list(Queue.objects.using(using).values_list("name", flat=True)[:MOST_QUEUES])
-    yield "key", Found(_("deduplication id '%(term)s'") % words, Q(queue__in=queues, deduplication_id=term))
-    yield "partition", Found(_("partition key '%(term)s'") % words, Q(partition_key=term))
-    yield "limit", Found(_("limit key '%(term)s'") % words, Q(limit_key=term))
+    yield (
+        "key",
+        SearchResult(_("deduplication id '%(term)s'") % words, Q(queue__in=queues, deduplication_id=term)),
+    )
+    yield "partition", SearchResult(_("partition key '%(term)s'") % words, Q(partition_key=term))
+    yield "limit", SearchResult(_("limit key '%(term)s'") % words, Q(limit_key=term))
 
 
 def _begins(term: str) -> Q:
@@ -54,7 +57,7 @@ def _begins(term: str) -> Q:
     return Q(pk__gte=term, pk__lt=term + LAST_LETTER, pk__startswith=term)
 
 
-def _attribute(path: str, value: str) -> Found:
+def _attribute(path: str, value: str) -> SearchResult:
     """`order=4711` is the number as well as the text; `customer.id=7` lies deeper."""
     values = [value]
     with contextlib.suppress(ValueError, RecursionError):
@@ -62,7 +65,7 @@ def _attribute(path: str, value: str) -> Found:
     wanted = Q()
     for each in values:
         wanted |= Q(attributes__contains=_nested(path.split("."), each))
-    return Found(f"{path} = {value}", wanted & ~Q(attributes={}))
+    return SearchResult(f"{path} = {value}", wanted & ~Q(attributes={}))
 
 
 def _nested(keys: list[str], value: Any) -> Any:

@@ -10,12 +10,12 @@ from typing import Any, NamedTuple
 from django.db.models import F, Q, QuerySet, Sum
 from django.utils.safestring import SafeString
 
-from django_durable.admin.charts import Lane, lane
+from django_durable.admin.charts import TimelineBar, lane
 from django_durable.admin.display import length, second, status_chip
 from django_durable.admin.links import Links
 from django_durable.admin.payloads import Payload
-from django_durable.admin.time_scale import Span, TimeScale
-from django_durable.database.statements import Clock
+from django_durable.admin.time_scale import TimeRange, TimeScale
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 from django_durable.models.step import StepOutput
 from django_durable.payloads.recorded_exceptions import Failure
@@ -85,9 +85,9 @@ class Steps:
         steps, has_more = found[:MOST], len(found) > MOST
         whole = self._whole(steps, is_last=not has_more)
         children = self._children(steps)
-        at_work = [Span(step.started_at, step.completed_at) for step in steps if not _waits(step)]
+        at_work = [TimeRange(step.started_at, step.completed_at) for step in steps if not _waits(step)]
         at_work += [
-            Span(child.started_at, child.completed_at or child.clock)
+            TimeRange(child.started_at, child.completed_at or child.clock)
             for child in children.values()
             if child.started_at and child.status != Status.WAITING
         ]
@@ -101,12 +101,14 @@ class Steps:
             unfinished=self._unfinished(steps, scale) if not has_more and not only_failed else "",
         )
 
-    def _whole(self, steps: Sequence[Any], *, is_last: bool) -> Span:
+    def _whole(self, steps: Sequence[Any], *, is_last: bool) -> TimeRange:
         """From the first of these steps to the last; to now, if the run has not ended."""
         instants = [instant for step in steps for instant in (step.started_at, step.completed_at)]
         if is_last and self.run.completed_at is None:
             instants.append(self.run.clock)
-        return Span(min(instants), max(instants)) if instants else Span(self.run.clock, self.run.clock)
+        return (
+            TimeRange(min(instants), max(instants)) if instants else TimeRange(self.run.clock, self.run.clock)
+        )
 
     def _unfinished(self, steps: Sequence[Any], scale: TimeScale) -> SafeString | str:
         """What happens since the last record; dashed, as nothing is known of it yet."""
@@ -121,7 +123,7 @@ class Steps:
             return {}
         runs: QuerySet[Any] = WorkflowStatus.objects.using(self.using).filter(pk__in=ids)
         few = runs.only("id", "name", "status", "created_at", "started_at", "completed_at")
-        return {run.pk: run for run in few.annotate(clock=Clock())}
+        return {run.pk: run for run in few.annotate(clock=ClockTimestamp())}
 
     def _row(self, step: Any, scale: TimeScale, child: Any) -> StepRow:
         output, error = Payload.of(step, "output"), Payload.of(step, "error")
@@ -151,33 +153,33 @@ class Steps:
             bar=lane(
                 scale,
                 [
-                    Lane(run.created_at, begin, "wait"),
-                    Lane(begin, end, "work" if run.completed_at else "open"),
+                    TimelineBar(run.created_at, begin, "wait"),
+                    TimelineBar(begin, end, "work" if run.completed_at else "open"),
                 ],
             ),
         )
 
 
 def _bar(scale: TimeScale, begin: datetime, end: datetime, kind: str) -> SafeString:
-    return lane(scale, [Lane(begin, end, kind)])
+    return lane(scale, [TimelineBar(begin, end, kind)])
 
 
 def _waits(step: Any) -> bool:
     return step.name in WAITS or bool(step.child)
 
 
-class Time(NamedTuple):
+class RunDuration(NamedTuple):
     """How long a run took from its first start, and how much of that it did not wait."""
 
     whole: timedelta | None
     at_work: timedelta | None
 
 
-def time_of(run: Any, using: str) -> Time:
+def time_of(run: Any, using: str) -> RunDuration:
     """Of the whole run: its row alone knows when it was taken up last."""
     began = first_starts([run], using).get(run.pk)
     if began is None:
-        return Time(None, None)
+        return RunDuration(None, None)
     whole = (run.completed_at or run.clock) - began
     waits = (
         StepOutput.objects.using(using)
@@ -185,7 +187,7 @@ def time_of(run: Any, using: str) -> Time:
         .filter(Q(name__in=WAITS) | Q(child__isnull=False))
     )
     waited = waits.aggregate(sum=Sum(F("completed_at") - F("started_at")))["sum"] or timedelta()
-    return Time(whole, max(whole - waited, timedelta()))
+    return RunDuration(whole, max(whole - waited, timedelta()))
 
 
 def first_starts(runs: Sequence[Any], using: str) -> dict[str, datetime]:

@@ -11,7 +11,7 @@ LONG = 0.1  # of what is shown: idle time beyond it is cut
 CUT = 0.04  # of the width, that a cut stretch takes
 
 
-class Span(NamedTuple):
+class TimeRange(NamedTuple):
     begin: datetime
     end: datetime
 
@@ -19,7 +19,7 @@ class Span(NamedTuple):
 class TimeScale:
     """Tells how far from the left an instant lies."""
 
-    def __init__(self, whole: Span, busy: Iterable[Span]) -> None:
+    def __init__(self, whole: TimeRange, busy: Iterable[TimeRange]) -> None:
         worked = whole.end - whole.begin
         idle = []
         for gap in sorted(_gaps(whole, busy), key=lambda gap: gap.begin - gap.end):  # the longest first
@@ -44,12 +44,12 @@ class TimeScale:
         return cut + (passed / self._worked * self._room if self._worked else 0.0)
 
 
-def _gaps(whole: Span, busy: Iterable[Span]) -> list[Span]:
+def _gaps(whole: TimeRange, busy: Iterable[TimeRange]) -> list[TimeRange]:
     """The stretches that no busy span covers, in order."""
     reached = whole.begin
     gaps = []
-    for span in sorted([*busy, Span(whole.end, whole.end)]):
+    for span in sorted([*busy, TimeRange(whole.end, whole.end)]):
         if span.begin > reached:
-            gaps.append(Span(reached, span.begin))
+            gaps.append(TimeRange(reached, span.begin))
         reached = max(reached, span.end)
     return gaps

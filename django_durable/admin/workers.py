@@ -17,7 +17,7 @@ from django_durable.admin.display import chip, length, moment
 from django_durable.admin.links import Links
 from django_durable.admin.lists import MOST_CHOICES
 from django_durable.database import statements
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.statuses import Status
 
@@ -52,7 +52,7 @@ class ExecutorAdmin(ReadOnlyAdmin):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         runs = WorkflowStatus.objects.filter(executor=OuterRef("pk"), status=Status.PENDING)
-        facts = {"clock": Clock(), "runs_now": counted(runs, "executor")}
+        facts = {"clock": ClockTimestamp(), "runs_now": counted(runs, "executor")}
         executors: QuerySet[Any] = super().get_queryset(request).annotate(**facts)
         return executors
 

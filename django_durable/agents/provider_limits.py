@@ -17,7 +17,7 @@ LOOKS = 5.0  # seconds after which a limit that was changed is seen at the lates
 
 
 @dataclass(slots=True)
-class Line:
+class WaitingRequests:
     """The requests of this process to one provider; the first in line asks for all."""
 
     front: asyncio.Lock = field(default_factory=asyncio.Lock)
@@ -42,7 +42,7 @@ def _take_start(provider: str) -> float | None:
     return take_start(provider, statements.alias())
 
 
-_lines: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, Line]] = WeakKeyDictionary()
+_lines: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, WaitingRequests]] = WeakKeyDictionary()
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +52,7 @@ class ProviderLimit(AbstractConcurrencyLimiter):
     provider: str
 
     async def acquire(self, source: str) -> None:
-        line = _lines.setdefault(asyncio.get_running_loop(), {}).setdefault(self.provider, Line())
+        line = _lines.setdefault(asyncio.get_running_loop(), {}).setdefault(self.provider, WaitingRequests())
         if time.monotonic() < line.unlimited_until:
             return
         with untimed():

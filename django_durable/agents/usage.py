@@ -22,7 +22,7 @@ COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
 
 @dataclass(slots=True)
-class Used:
+class UsageTotals:
     """In one execution; agents may share what they count in, and the answers recorded before count again."""
 
     by_agents: dict[int, RunUsage] = field(default_factory=dict)
@@ -35,7 +35,7 @@ class Used:
         return json.dumps(total | ({"cost": float(sum(costs))} if costs else {}))
 
 
-_used: WeakKeyDictionary[Numbering, Used] = WeakKeyDictionary()
+_used: WeakKeyDictionary[Numbering, UsageTotals] = WeakKeyDictionary()
 # one at a time in each loop: a thousand agents that end together need no connection more than one
 _writing: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Lock] = WeakKeyDictionary()
 
@@ -45,7 +45,7 @@ async def keep_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
     workflow = current()
     if workflow is None or workflow.is_rehearsal:
         return
-    used = _used.setdefault(workflow.numbering, Used())
+    used = _used.setdefault(workflow.numbering, UsageTotals())
     used.by_agents[id(usage)] = usage
     if has_ended or time.monotonic() - used.written_at >= PAUSE:
         used.written_at = time.monotonic()

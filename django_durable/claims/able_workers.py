@@ -9,9 +9,9 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from django_durable.claims.allowed_versions import Identity
+from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.waiting_reasons import Cause, Reason
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 
 NAMED = 3  # versions
@@ -21,7 +21,7 @@ class AbleWorkers:
     """The workers that are registered at one moment, and those of them that are alive."""
 
     def __init__(self, using: str) -> None:
-        workers: list[Any] = list(Executor.objects.using(using).annotate(clock=Clock()))
+        workers: list[Any] = list(Executor.objects.using(using).annotate(clock=ClockTimestamp()))
         self.registered = {worker.pk: worker for worker in workers}
         self.alive = [worker for worker in workers if worker.lease_expires_at > worker.clock]
         newest = AppVersion.objects.using(using).order_by("-promoted_at").values_list("name", flat=True)
@@ -47,8 +47,8 @@ class AbleWorkers:
         """Whether one of them serves the queue and goes on with runs of this version."""
         return any(self._identity(worker).may_start(version) for worker in self.serving(queue))
 
-    def _identity(self, worker: Executor) -> Identity:
-        return Identity(worker.id, worker.app_version, self.newest in (None, worker.app_version))
+    def _identity(self, worker: Executor) -> WorkerIdentity:
+        return WorkerIdentity(worker.id, worker.app_version, self.newest in (None, worker.app_version))
 
     def _nobody(self, queue: str) -> Reason:
         if self.alive:

@@ -11,7 +11,7 @@ from django_durable.models import AppVersion
 
 
 @dataclass(frozen=True, slots=True)
-class Identity:
+class WorkerIdentity:
     """`version` None takes any row; else rows of that version, and unversioned ones if it is the newest."""
 
     executor: UUID
@@ -19,7 +19,7 @@ class Identity:
     is_newest: bool = True
 
     @classmethod
-    def of(cls, executor: UUID, using: str) -> Identity:
+    def of(cls, executor: UUID, using: str) -> WorkerIdentity:
         version = settings().app_version
         if version is None:
             return cls(executor)

@@ -30,16 +30,16 @@ from psycopg.errors import LockNotAvailable
 
 from django_durable.claimed_run import Run
 from django_durable.claims import queues_with_work as question
-from django_durable.claims.allowed_versions import Identity
-from django_durable.claims.count_from_oldest import Numbers, Oldest
-from django_durable.claims.count_running import Meter, counted_from
-from django_durable.claims.limited_queue import Claims, Opening, Reader, WindowedClaim, open_queue
+from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.count_from_oldest import ClaimNumbers, OldestInFlight
+from django_durable.claims.count_running import UsageCounter, counted_from
+from django_durable.claims.limited_queue import ClaimResult, FirstRead, QueueReader, WindowedClaim, open_queue
 from django_durable.claims.long_locks import LongLocks
 from django_durable.claims.meeting_peers import PATIENCE, Contention
-from django_durable.claims.queues_with_work import Memory, Served
+from django_durable.claims.queues_with_work import QueueHints, ServedGroups
 from django_durable.claims.rate_limits import seconds_to_room, uncount_starts
-from django_durable.claims.read_from_cursor import PositionedReader
-from django_durable.claims.read_from_front import LineReader
+from django_durable.claims.read_from_cursor import CursorReader
+from django_durable.claims.read_from_front import FrontReader
 from django_durable.claims.skip_dead_rows import Cursors
 from django_durable.claims.unlimited_queue import (
     PlainClaim,
@@ -63,22 +63,22 @@ FEW = 20  # runs; the time of a claim of more is that of so many of them, or it 
 
 
 @dataclass(slots=True, kw_only=True)
-class Attempt:
+class ClaimTransaction:
     """`positions` None: it reads from the head of the line; `patience` None: it waits for no peers."""
 
     queue: str
-    identity: Identity
-    memory: Memory
-    positions: PositionedReader | None
-    oldest: Oldest
+    identity: WorkerIdentity
+    memory: QueueHints
+    positions: CursorReader | None
+    oldest: OldestInFlight
     patience: float | None
 
-    def take(self, slots: int) -> Claims:
+    def take(self, slots: int) -> ClaimResult:
         """Take up to so many runs; what it took is committed when this returns."""
         is_alone = not self.memory.may_have_woken(self.queue) and commits_by_itself(self.memory.using)
         runs = self._take_unplanned(slots) if is_alone else []
         if runs:
-            return Claims(runs)
+            return ClaimResult(runs)
         with read_committed(self.memory.using), transaction.atomic(using=self.memory.using, durable=True):
             claims = self._take_woken_first(slots, tries_unplanned=not is_alone)
             refused = announce_claims(claims.runs, self.memory.using)
@@ -95,14 +95,14 @@ class Attempt:
             counts = {"failures": 0, "forgiven": 1, "error": None}
             statements.fetch("update_retry_later", params | counts, self.memory.using)
 
-    def _take_woken_first(self, slots: int, *, tries_unplanned: bool) -> Claims:
+    def _take_woken_first(self, slots: int, *, tries_unplanned: bool) -> ClaimResult:
         """They have begun, and keep their place in the limits."""
         if not self.memory.may_have_woken(self.queue):
             return self._take(slots, tries_unplanned=tries_unplanned)
         runs = WorkflowStatus.objects.db_manager(self.memory.using)
         woken = runs.claim_woken(self.queue, slots, self.identity.new_claim())
         if len(woken) == slots:
-            return Claims(woken)
+            return ClaimResult(woken)
         if woken:
             self.patience = None  # who waits for peers holds nothing
             self.memory.forget_woken(self.queue)
@@ -110,12 +110,12 @@ class Attempt:
         leaves_woken = self.memory.woken is not None and not woken
         return replace(claims, runs=[*woken, *claims.runs], leaves_woken=leaves_woken)
 
-    def _take(self, slots: int, *, tries_unplanned: bool) -> Claims:
+    def _take(self, slots: int, *, tries_unplanned: bool) -> ClaimResult:
         known = self.memory.of(self.queue)
         if known is None:
-            return Claims([])
+            return ClaimResult([])
         runs = self._take_unplanned(slots) if tries_unplanned else []
-        return Claims(runs) if runs else self._take_in_windows(slots, known)
+        return ClaimResult(runs) if runs else self._take_in_windows(slots, known)
 
     def _take_unplanned(self, slots: int) -> list[Run]:
         """Empty where the line, as far as is known, has to be planned, and where there is nothing in it."""
@@ -127,29 +127,29 @@ class Attempt:
             return take_behind(self.positions, slots, mine)
         return take_head(self.queue, slots, mine, self.memory.using)
 
-    def _take_in_windows(self, slots: int, known: QueueLimits) -> Claims:
-        reader = self.positions or LineReader(self.queue, self.identity.ready, self.memory.using)
+    def _take_in_windows(self, slots: int, known: QueueLimits) -> ClaimResult:
+        reader = self.positions or FrontReader(self.queue, self.identity.ready, self.memory.using)
         first = [] if known.paused else reader.asks_first(slots)
         opening = self._open(known, first)
         limits = opening.limits
         if limits is None:  # held, or gone: the next claim, which reads it again, learns that
             self.memory.limits.pop(self.queue, None)
-            return Claims([], peer_at_work=known.has_fleet_budget, met_peers=known.has_fleet_budget)
+            return ClaimResult([], peer_at_work=known.has_fleet_budget, met_peers=known.has_fleet_budget)
         self.memory.limits[self.queue] = limits
         if limits.paused:
-            return Claims([])
+            return ClaimResult([])
         if not limits.opens_like(known):
             return self._take_in_windows(slots, limits)
         if first:
             reader.take_first(opening.first)
         return self._plan(reader, self._meter(limits, slots, opening))
 
-    def _open(self, known: QueueLimits, first: Sequence[statements.Asked]) -> Opening:
+    def _open(self, known: QueueLimits, first: Sequence[statements.Statement]) -> FirstRead:
         counted = counted_from(self.queue, self.identity.executor, self.oldest)
         return open_queue(self.queue, known, counted, first, self.memory.using, patience=self.patience)
 
-    def _meter(self, limits: QueueLimits, slots: int, opening: Opening) -> Meter:
-        return Meter(
+    def _meter(self, limits: QueueLimits, slots: int, opening: FirstRead) -> UsageCounter:
+        return UsageCounter(
             self.queue,
             limits,
             slots,
@@ -160,9 +160,11 @@ class Attempt:
             elsewhere=self.memory.elsewhere,
         )
 
-    def _plan(self, reader: Reader, meter: Meter) -> Claims:
+    def _plan(self, reader: QueueReader, meter: UsageCounter) -> ClaimResult:
         yields = self.queue not in self.memory.yielded
-        served = self.memory.served.setdefault(self.queue, Served()) if meter.limits.fair else Served()
+        served = (
+            self.memory.served.setdefault(self.queue, ServedGroups()) if meter.limits.fair else ServedGroups()
+        )
         claims = WindowedClaim(reader, meter, self.identity, yields=yields, served=served.groups).take()
         served.note(group_of(run.partition_key, run.limit_key) for run in claims.runs)
         in_vain = claims.peer_at_work and not claims.runs
@@ -170,27 +172,27 @@ class Attempt:
         return claims
 
 
-__all__ = ["Claimer", "Claims"]
+__all__ = ["ClaimResult", "Claimer"]
 
 
 class Claimer:
     """Claims on behalf of one executor, each time in a transaction of its own."""
 
     def __init__(self, executor_id: UUID, using: str) -> None:
-        self._identity = Identity.of(executor_id, using)
+        self._identity = WorkerIdentity.of(executor_id, using)
         self.using = using
         self.cursors = Cursors(using)
         self.contention = Contention()
         self.long_locks = LongLocks(using)
-        self.numbers = Numbers(using)
-        self.memory = Memory(using)
+        self.numbers = ClaimNumbers(using)
+        self.memory = QueueHints(using)
 
     @property
-    def identity(self) -> Identity:
+    def identity(self) -> WorkerIdentity:
         return self._identity
 
     @identity.setter
-    def identity(self, identity: Identity) -> None:
+    def identity(self, identity: WorkerIdentity) -> None:
         """Positions passed over what could not be started; where other rows can, they begin from nothing."""
         if identity.ready != self._identity.ready:
             self.cursors.forget()
@@ -201,10 +203,10 @@ class Claimer:
         """In how many seconds the next run of a queue wakes, as the last look found."""
         return self.memory.wakes
 
-    def claim(self, queue: str, slots: int) -> Claims:
+    def claim(self, queue: str, slots: int) -> ClaimResult:
         """Take up to `slots` runs; raises InsideTransaction's kin (RuntimeError) inside an outer atomic()."""
         with instrument("claim", queue=queue, slots=slots) as facts:
-            claims = self._claim_among_peers(queue, slots) if slots > 0 else Claims([])
+            claims = self._claim_among_peers(queue, slots) if slots > 0 else ClaimResult([])
             facts["claimed"] = len(claims.runs)
             facts["peer_at_work"] = claims.peer_at_work
         return claims
@@ -225,7 +227,7 @@ class Claimer:
         positions = self.cursors.positions_at_hand(queue)
         if positions is None:
             return None
-        reader = PositionedReader(queue, self.identity.ready, self.using, positions)
+        reader = CursorReader(queue, self.identity.ready, self.using, positions)
         return from_cursor(queue, reader, slots, mine, self.cursors)
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
@@ -244,7 +246,7 @@ class Claimer:
         limits = self.memory.limits.get(queue, QueueLimits())
         return seconds_to_room(queue, limits, stopped, ago, self.using)
 
-    def _claim_among_peers(self, queue: str, slots: int) -> Claims:
+    def _claim_among_peers(self, queue: str, slots: int) -> ClaimResult:
         patience = PATIENCE if self.contention.waits(queue) else None
         try:
             claims = self._claim_once(queue, slots, patience)
@@ -258,14 +260,14 @@ class Claimer:
         self.long_locks.note(queue, claims)
         return claims
 
-    def _claim_once(self, queue: str, slots: int, patience: float | None) -> Claims:
+    def _claim_once(self, queue: str, slots: int, patience: float | None) -> ClaimResult:
         positions = self._behind_positions(queue)
-        attempt = Attempt(
+        attempt = ClaimTransaction(
             queue=queue,
             identity=self.identity,
             memory=self.memory,
             positions=positions,
-            oldest=self.numbers.look() if self.memory.counts(queue) else Oldest(),
+            oldest=self.numbers.look() if self.memory.counts(queue) else OldestInFlight(),
             patience=patience,
         )
         started = time.monotonic()
@@ -279,10 +281,10 @@ class Claimer:
             self.cursors.forget(queue)
         return claims
 
-    def _behind_positions(self, queue: str) -> PositionedReader | None:
+    def _behind_positions(self, queue: str) -> CursorReader | None:
         """The reader of the line where positions are kept for it; None: it is read from its head."""
         if not self.cursors.engages(queue):
             return None
         limits = self.memory.of(queue)
         known = self.cursors.positions(queue, limits) if limits is not None else None
-        return PositionedReader(queue, self.identity.ready, self.using, known) if known is not None else None
+        return CursorReader(queue, self.identity.ready, self.using, known) if known is not None else None

@@ -35,19 +35,19 @@ from django_durable.database import statements
 EVERY = 1.0  # seconds: as much of a graveyard is walked as grows meanwhile
 
 
-class Numbers:
+class ClaimNumbers:
     """One claimer's; nothing here outlives its connection."""
 
     def __init__(self, using: str) -> None:
         self.using = using
-        self._oldest = Oldest()
+        self._oldest = OldestInFlight()
         self._due = 0.0
         self._connection: object = None
 
-    def look(self) -> Oldest:
+    def look(self) -> OldestInFlight:
         """Where the counts of the next claim begin; inside an atomic(), which may undo an end, at nothing."""
         if connections[self.using].in_atomic_block:
-            return Oldest()
+            return OldestInFlight()
         self._forget_other_connection()
         if time.monotonic() >= self._due:
             self._due = time.monotonic() + EVERY
@@ -58,7 +58,7 @@ class Numbers:
         """In this order, as the top of this module says."""
         ((last,),) = statements.fetch("select_last_claim_number", {}, self.using) or [(None,)]
         if last is None:
-            self._oldest = Oldest()
+            self._oldest = OldestInFlight()
             return
         under_way = statements.fetch("select_open_claims", {}, self.using)
         self._oldest.look(last, {transaction for (transaction,) in under_way})
@@ -67,7 +67,7 @@ class Numbers:
         connections[self.using].ensure_connection()
         connection = connections[self.using].connection
         if connection is not self._connection:
-            self._oldest = Oldest()
+            self._oldest = OldestInFlight()
             self._due = 0.0
             self._connection = connection
 
@@ -76,7 +76,7 @@ FROM_NOTHING = 0
 MOST_BUCKETS = 20_000
 
 
-class Oldest:
+class OldestInFlight:
     """What one process knows of the buckets of one database."""
 
     __slots__ = ("_last", "_of", "_over", "_under_way")

@@ -10,10 +10,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 from uuid import UUID
 
-from django_durable.claims.count_from_oldest import Oldest
+from django_durable.claims.count_from_oldest import OldestInFlight
 from django_durable.claims.urgent_elsewhere import UrgentElsewhere
 from django_durable.database import statements
-from django_durable.queues.free_capacity import Rooms
+from django_durable.queues.free_capacity import FreeCapacity
 from django_durable.queues.limits import (
     SEPARATOR,
     USED_UP,
@@ -33,7 +33,7 @@ MANY = 20  # met so far that are full: there are likely more
 MOST_LIMITS = 2000  # looked at, about a microsecond each
 
 
-def full_keys(oldest: Oldest, using: str) -> list[str]:
+def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
     """The limit keys without room, of all queues."""
     known = _likely_first(limited_keys(oldest.buckets))
     asked = {
@@ -67,12 +67,12 @@ MANY_KEYS = 100  # met at once: it pays to learn first which of them are limited
 NO_ROOM = KeyRoom(0, False)
 
 
-def counted_from(queue: str, executor: UUID, oldest: Oldest) -> dict[str, Any]:
+def counted_from(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str, Any]:
     """What a statement is asked with that counts the queue, from its oldest run in flight on."""
     return {"queue": queue, "executor": executor, "oldest": oldest.of(queue_bucket(queue))}
 
 
-class Meter:
+class UsageCounter:
     """The counts of one claim; `read` adds what a window meets, `lock` repeats keys behind their locks."""
 
     def __init__(
@@ -83,7 +83,7 @@ class Meter:
         *,
         executor: UUID,
         using: str,
-        oldest: Oldest,
+        oldest: OldestInFlight,
         in_flight: Sequence[tuple[Any, ...]] | None = None,
         elsewhere: UrgentElsewhere | None = None,
     ) -> None:
@@ -103,7 +103,7 @@ class Meter:
         self._count_queue(in_flight)
 
     @property
-    def rooms(self) -> Rooms:
+    def rooms(self) -> FreeCapacity:
         return rooms(self.limits, self.usage, self.slots)
 
     @property
@@ -127,7 +127,7 @@ class Meter:
         than was thought.
         """
         ranks = {"ranks": list(keys.values()), "below": max(keys.values()), "queue": self.queue}
-        asked: list[statements.Asked] = [
+        asked: list[statements.Statement] = [
             ("lock_limits", {"keys": SEPARATOR.join(keys)}),
             ("select_room_of_limits", self._asked(keys)),
             ("select_urgent_elsewhere", {"keys": SEPARATOR.join(keys), **ranks}),

@@ -11,8 +11,8 @@ from uuid import UUID
 from django.db.models import Count, Q, QuerySet
 from django.utils.translation import gettext as _
 
-from django_durable.claims.count_from_oldest import Oldest
-from django_durable.claims.count_running import Meter
+from django_durable.claims.count_from_oldest import OldestInFlight
+from django_durable.claims.count_running import UsageCounter
 from django_durable.claims.rate_limits import seconds_to_room
 from django_durable.claims.waiting_reasons import Cause, Reason
 from django_durable.durations import in_words
@@ -44,7 +44,9 @@ class FullLimits:
         self.queue = queue
         self.using = using
         self.limits = queue.as_limits
-        self.meter = Meter(queue.name, self.limits, MANY_SLOTS, executor=NOBODY, using=using, oldest=Oldest())
+        self.meter = UsageCounter(
+            queue.name, self.limits, MANY_SLOTS, executor=NOBODY, using=using, oldest=OldestInFlight()
+        )
         self.meter.read({run.limit_key for run in runs}, {run.partition_key for run in runs})
         self.rooms = self.meter.rooms
         self._told: dict[tuple[str, str | None], list[Reason]] = {}

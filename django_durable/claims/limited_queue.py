@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from django_durable.claimed_run import Run
-from django_durable.claims.allowed_versions import Identity
-from django_durable.claims.count_running import Meter
-from django_durable.claims.read_from_front import Directory, Window
+from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.count_running import UsageCounter
+from django_durable.claims.read_from_front import GroupHeads, Window
 from django_durable.database import statements
 from django_durable.models import WorkflowStatus
 from django_durable.queues.claim_plan import Planner, Seek
@@ -21,7 +21,7 @@ Rows = list[tuple[Any, ...]]
 
 
 @dataclass(frozen=True, slots=True)
-class Opening:
+class FirstRead:
     """What the first answers say; `limits` None: a peer holds the queue's row, or there is no such queue.
 
     `in_flight` holds rows by group where turns are fair, else one row of sums; `first` are the answers to
@@ -37,11 +37,11 @@ def open_queue(
     queue: str,
     known: QueueLimits,
     counted: Mapping[str, Any],
-    first: Sequence[statements.Asked],
+    first: Sequence[statements.Statement],
     using: str,
     *,
     patience: float | None = None,
-) -> Opening:
+) -> FirstRead:
     """Ask what the limits, as they were last known, make worth asking, and then what the reader asks `first`.
 
     `counted`: what the statements that count the queue are asked with.
@@ -54,7 +54,7 @@ def open_queue(
         if known.counts_in_flight
         else None
     )
-    asked: list[statements.Asked] = [
+    asked: list[statements.Statement] = [
         ("lock_queue" if known.has_fleet_budget else "select_queue_limits", {"queue": queue})
     ]
     if patience is not None:
@@ -64,7 +64,7 @@ def open_queue(
         asked.append((counts, counted))
     answers = statements.fetch_all([*asked, *first], using)[patience is not None :]
     limits, *others = answers
-    return Opening(
+    return FirstRead(
         limits=QueueLimits(*limits[0]) if limits else None,
         in_flight=others.pop(0) if counts is not None else None,
         first=others,
@@ -72,7 +72,7 @@ def open_queue(
 
 
 @dataclass(frozen=True, slots=True)
-class Claims:
+class ClaimResult:
     """What one claim took, in rank order.
 
     `peer_at_work`: others hold limits that it needed, `held_keys` among them, or are to use their room first;
@@ -93,17 +93,17 @@ class Claims:
         return None if self.planner is None else self.planner.stopped_by
 
 
-class Reader(Protocol):
+class QueueReader(Protocol):
     """How a claim reads the line: from its head, or behind what is remembered of it.
 
     What it `asks_first` may be asked along with the queue's limits: then it is told the answers.
     """
 
-    def asks_first(self, slots: int) -> list[statements.Asked]: ...
+    def asks_first(self, slots: int) -> list[statements.Statement]: ...
     def take_first(self, answers: list[list[tuple[Any, ...]]]) -> None: ...
     def next_window(self, planner: Planner) -> Window: ...
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]: ...
-    def walk(self, planner: Planner, busy: int) -> Directory | None: ...
+    def walk(self, planner: Planner, busy: int) -> GroupHeads | None: ...
 
 
 class WindowedClaim:
@@ -111,9 +111,9 @@ class WindowedClaim:
 
     def __init__(
         self,
-        reader: Reader,
-        meter: Meter,
-        identity: Identity,
+        reader: QueueReader,
+        meter: UsageCounter,
+        identity: WorkerIdentity,
         *,
         yields: bool = False,
         served: Iterable[str] = (),
@@ -141,12 +141,12 @@ class WindowedClaim:
             self._settle()
         return self.planner
 
-    def take(self) -> Claims:
+    def take(self) -> ClaimResult:
         if not self._has_room:
-            return Claims([], self.planner)
+            return ClaimResult([], self.planner)
         runs = self._mark_plan()
         self._count_starts(runs)
-        return Claims(
+        return ClaimResult(
             runs,
             self.planner,
             peer_at_work=bool(self.keys_elsewhere) or self.leaves_room,

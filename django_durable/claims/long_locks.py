@@ -6,7 +6,7 @@ import logging
 import time
 from collections.abc import Set
 
-from django_durable.claims.limited_queue import Claims
+from django_durable.claims.limited_queue import ClaimResult
 from django_durable.database import statements
 
 LONG = 2.0  # seconds; a claim of another worker holds a limit for some milliseconds
@@ -23,7 +23,7 @@ class LongLocks:
         self.using = using
         self._since: dict[str, dict[Held, float]] = {}
 
-    def note(self, queue: str, claims: Claims) -> None:
+    def note(self, queue: str, claims: ClaimResult) -> None:
         """Take note of one claim; warns once of each limit that stays locked."""
         held: Set[Held] = {("limit key", key) for key in claims.held_keys}
         if claims.peer_at_work and claims.planner is None:

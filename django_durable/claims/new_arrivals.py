@@ -30,7 +30,7 @@ class Snapshot(NamedTuple):
         return cls(int(xmax), tuple(int(xid) for xid in running.split(",") if xid))
 
 
-class Tail:
+class NewArrivals:
     """One moment for all queues: a queue that comes later is read, by its full pass, after that moment."""
 
     def __init__(self, using: str) -> None:
@@ -50,7 +50,7 @@ class Tail:
         """Follow the queue no longer."""
         self._queues.discard(queue)
 
-    def asked(self) -> list[statements.Asked]:
+    def asked(self) -> list[statements.Statement]:
         """The statement that tells what became visible since the last look."""
         return self._asked(FEW)
 
@@ -69,7 +69,7 @@ class Tail:
         self._seen = Snapshot.parse(text)
         return [Arrival(*row[2:6]) for row in rows if row[2] is not None]
 
-    def _asked(self, most: int) -> list[statements.Asked]:
+    def _asked(self, most: int) -> list[statements.Statement]:
         if self._seen is None:
             raise RuntimeError("a tail is read from a moment that start() remembers")
         running = [str(xid) for xid in self._seen.running or NOBODY]

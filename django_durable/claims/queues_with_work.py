@@ -14,7 +14,7 @@ from django_durable.queues.limits import QueueLimits
 MOST_GROUPS = 1000  # a round of more is cut: what is remembered is read with each claim
 
 
-class Served:
+class ServedGroups:
     """The groups of a fair queue that had a turn since all of them had one."""
 
     def __init__(self) -> None:
@@ -30,14 +30,14 @@ class Served:
         self.groups = groups
 
 
-class Memory:
+class QueueHints:
     """Hints, no more: each claim reads anew, in its own transaction, whatever its safety rests on."""
 
     def __init__(self, using: str) -> None:
         self.using = using
         self.limits: dict[str, QueueLimits] = {}
         self.elsewhere = UrgentElsewhere()
-        self.served: dict[str, Served] = {}
+        self.served: dict[str, ServedGroups] = {}
         self.yielded: set[str] = set()  # queues left to peers by the last claim
         self.keyed: set[str] = set()  # queues whose last claim met limited keys
         self.woken: set[str] | None = None  # None: nobody looked for woken runs, so each claim tries
@@ -81,7 +81,7 @@ class Memory:
         return limits
 
 
-class Answer(NamedTuple):
+class PollResult(NamedTuple):
     """By queue.
 
     `wakes`: seconds until the first waiting run wakes, 0 or less where it is due, and until the next one that
@@ -94,12 +94,12 @@ class Answer(NamedTuple):
     behind_positions: set[str]
 
 
-def ask(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using: str) -> Answer:
+def ask(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using: str) -> PollResult:
     """Positions, where they are kept, answer for a line: the tail of all is read instead."""
     warm = {queue for queue in queues if cursors.engages(queue)}
     cold = [queue for queue in queues if queue not in warm]
     tail = cursors.asked() if warm else []
-    asked: list[statements.Asked] = [("select_next_wake_times", {"queues": list(queues), **ready}), *tail]
+    asked: list[statements.Statement] = [("select_next_wake_times", {"queues": list(queues), **ready}), *tail]
     if cold:
         asked.append(("select_queues_with_work", {"queues": cold, **ready}))
     started = time.monotonic()
@@ -108,7 +108,7 @@ def ask(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using
     for queue in cold:
         cursors.note_cold(queue, (time.monotonic() - started) / len(cold), "poll")
     known = cursors.look(answers) if warm else set()
-    return Answer(
+    return PollResult(
         wakes={queue: (seconds, later) for queue, seconds, later in wakes},
         in_line={queue: QueueLimits(*limits) for queue, *limits in lines},
         behind_positions={queue for queue in warm if queue in known or not cursors.knows(queue)},

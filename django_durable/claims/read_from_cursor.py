@@ -12,10 +12,10 @@ from collections.abc import Callable, Iterable, Sequence
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from django_durable.claims.read_from_front import Directory, Window
+from django_durable.claims.read_from_front import GroupHeads, Window
 from django_durable.database import statements
 from django_durable.queues.claim_plan import Planner, Seek, window_size
-from django_durable.queues.cursor_positions import WHOLE_LINE, Cursor, Positions
+from django_durable.queues.cursor_positions import WHOLE_LINE, Cursor, QueueCursors
 from django_durable.queues.waiting_run import END, HEAD, Candidate, Place, limit_key_of, partition_of
 
 FEW_PLACES = 1200  # about a millisecond to weigh
@@ -30,7 +30,7 @@ _place = attrgetter("rank", "line")
 Rows = list[tuple[Any, ...]]
 
 
-class Ahead(NamedTuple):
+class PrefetchedRows(NamedTuple):
     """The first cursors, asked for before the claim has a planner; the place before which they tell all."""
 
     cursors: list[Cursor]
@@ -38,19 +38,19 @@ class Ahead(NamedTuple):
     rows: Rows | None = None
 
 
-class PositionedReader:
+class CursorReader:
     """Feeds one planner from the positions of one queue; the counterpart of `read_from_front.LineReader`."""
 
-    def __init__(self, queue: str, ready: dict[str, Any], using: str, positions: Positions) -> None:
+    def __init__(self, queue: str, ready: dict[str, Any], using: str, positions: QueueCursors) -> None:
         self.using = using
         self.params = {"queue": queue, **ready}
         self.positions = positions
         self._seen: dict[Cursor, list[Candidate]] = {}
         self._windows = 0
         self._asked = 0
-        self._ahead: Ahead | None = None
+        self._ahead: PrefetchedRows | None = None
 
-    def asks_first(self, slots: int) -> list[statements.Asked]:
+    def asks_first(self, slots: int) -> list[statements.Statement]:
         """The rows behind the first cursors, where not all of them are weighed before."""
         if self._weighs_all:
             return []
@@ -58,7 +58,7 @@ class PositionedReader:
         cursors, reached = self.positions.next_cursors(HEAD, *_sizes(size, 0), lambda group: False)
         if not cursors:
             return []
-        self._ahead = Ahead(cursors, reached)
+        self._ahead = PrefetchedRows(cursors, reached)
         return [self._question(cursors, [])]
 
     def take_first(self, answers: list[Rows]) -> None:
@@ -105,9 +105,9 @@ class PositionedReader:
         }
         return [(seek, found[seek][: seek.limit]) for seek in wanted]
 
-    def walk(self, planner: Planner, busy: int) -> Directory | None:
+    def walk(self, planner: Planner, busy: int) -> GroupHeads | None:
         """The positions name every group, without a walk; in default order windows do better."""
-        return Directory(self.positions.places(), complete=True) if self._weighs_all else None
+        return GroupHeads(self.positions.places(), complete=True) if self._weighs_all else None
 
     @property
     def _weighs_all(self) -> bool:
@@ -155,7 +155,7 @@ class PositionedReader:
             return []
         return planner.exclusions.keys
 
-    def _question(self, cursors: Sequence[Cursor], keys: list[str]) -> statements.Asked:
+    def _question(self, cursors: Sequence[Cursor], keys: list[str]) -> statements.Statement:
         columns = {
             "groups": [cursor.group for cursor in cursors],
             "ranks": [cursor.rank for cursor in cursors],

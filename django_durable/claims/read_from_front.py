@@ -34,14 +34,14 @@ class Window(NamedTuple):
     reached: Place | None = None
 
 
-class Directory(NamedTuple):
+class GroupHeads(NamedTuple):
     """A part of the walk: the place of each group's first row; `complete` if no group is left."""
 
     places: Mapping[str, Place]
     complete: bool
 
 
-class LineReader:
+class FrontReader:
     """Feeds one planner from one queue."""
 
     def __init__(self, queue: str, ready: dict[str, Any], using: str) -> None:
@@ -54,7 +54,7 @@ class LineReader:
         self._walked_to: str | None = None
         self._walk_ended = False
 
-    def asks_first(self, slots: int) -> list[statements.Asked]:
+    def asks_first(self, slots: int) -> list[statements.Statement]:
         """The first window."""
         self._size_of_first = window_size(slots)
         rank, line = HEAD
@@ -97,7 +97,7 @@ class LineReader:
         }
         return [(seek, found.get(seek.group, [])) for seek in seeks]
 
-    def walk(self, planner: Planner, busy: int) -> Directory | None:
+    def walk(self, planner: Planner, busy: int) -> GroupHeads | None:
         """Go on with the directory, once windows did not settle the plan: all groups known by now.
 
         Not those that have no room at all.
@@ -114,7 +114,7 @@ class LineReader:
             self._walked_to, *_, step = found[-1]
         self._walk_ended = step < groups
         self._walked.update({group: (rank, line) for group, rank, line, _ in found})
-        return Directory(self._walked, self._walk_ended)
+        return GroupHeads(self._walked, self._walk_ended)
 
     def _grown(self, bound: int) -> int:
         return int(bound * GROWTH ** (self._windows - 1))

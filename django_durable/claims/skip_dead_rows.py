@@ -13,11 +13,11 @@ from collections import defaultdict
 
 from django.db import connections
 
-from django_durable.claims.new_arrivals import Answers, Tail
+from django_durable.claims.new_arrivals import Answers, NewArrivals
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.instrumentation import instrument
-from django_durable.queues.cursor_positions import WHOLE_LINE, Arrival, Positions
+from django_durable.queues.cursor_positions import WHOLE_LINE, Arrival, QueueCursors
 from django_durable.queues.limits import QueueLimits
 
 COSTLY = 0.003  # seconds of reading from which on positions pay for their upkeep
@@ -34,10 +34,10 @@ class Cursors:
 
     def __init__(self, using: str) -> None:
         self.using = using
-        self.tail = Tail(using)
-        self._positions: dict[str, Positions] = {}
+        self.tail = NewArrivals(using)
+        self._positions: dict[str, QueueCursors] = {}
         self._due: dict[str, float] = {}
-        self._engagement = Engagement()
+        self._engagement = CursorChoice()
         self._connection: object = None
         self._looked: dict[str, float] = {}  # when, for queues whose next claim may do with that look
 
@@ -57,7 +57,7 @@ class Cursors:
         if self._engagement.note_warm(queue, seconds):
             self.forget(queue)
 
-    def asked(self) -> list[statements.Asked]:
+    def asked(self) -> list[statements.Statement]:
         """What a look asks: the tail, once for all queues; nothing where no position is kept."""
         self._forget_other_connection()
         return self.tail.asked() if self._positions else []
@@ -76,7 +76,7 @@ class Cursors:
             self._looked = dict.fromkeys(self._positions, time.monotonic())
         return {queue for queue, known in self._positions.items() if len(known) or self._is_due(queue)}
 
-    def positions(self, queue: str, limits: QueueLimits) -> Positions | None:
+    def positions(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
         """Where to read the queue from, after a full pass if one is due; None: from the head.
 
         While a queue is paused, no place in it.
@@ -84,7 +84,7 @@ class Cursors:
         self._look_unless_just_done(queue)
         by_group = limits.any_keys or not limits.is_plain
         if limits.paused and self._is_still_paused(queue):
-            return Positions((), by_group=by_group)
+            return QueueCursors((), by_group=by_group)
         known = self._positions.get(queue)
         if known is None or self._is_due(queue) or (by_group and not known.by_group):
             known = self._full_pass(queue, by_group)
@@ -92,7 +92,7 @@ class Cursors:
             known.fair = limits.fair
         return known
 
-    def positions_at_hand(self, queue: str) -> Positions | None:
+    def positions_at_hand(self, queue: str) -> QueueCursors | None:
         """Those of a line kept as a whole, if they hold without another question."""
         self._forget_other_connection()
         known = self._positions.get(queue)
@@ -111,7 +111,7 @@ class Cursors:
             self.look(statements.fetch_all(asked, self.using) if asked else [])
             self._looked.pop(queue, None)
 
-    def _full_pass(self, queue: str, by_group: bool) -> Positions | None:
+    def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
         """From nothing, as they were lost or are due; what this could find is said with the positions."""
         self.tail.start(queue)
         try:
@@ -126,7 +126,7 @@ class Cursors:
             self.forget(queue)
             return None
         self._due[queue] = time.monotonic() + self._interval()
-        self._positions[queue] = Positions(found, by_group=by_group)
+        self._positions[queue] = QueueCursors(found, by_group=by_group)
         return self._positions[queue]
 
     def _interval(self) -> float:
@@ -166,7 +166,7 @@ class Cursors:
             self._connection = connection
 
 
-class Engagement:
+class CursorChoice:
     """Which queues are worth positions: those that are slow to read from the head, and faster behind them."""
 
     def __init__(self) -> None:

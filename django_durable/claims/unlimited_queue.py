@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from django.db import connections
 
 from django_durable.claimed_run import Run
-from django_durable.claims.read_from_cursor import PositionedReader
+from django_durable.claims.read_from_cursor import CursorReader
 from django_durable.claims.skip_dead_rows import Cursors
 from django_durable.database import statements
 from django_durable.models import WorkflowStatus
@@ -32,7 +32,7 @@ class PlainClaim(NamedTuple):
 
     queue: str
     slots: int
-    asked: Sequence[statements.Asked]
+    asked: Sequence[statements.Statement]
     take: Callable[[Sequence[Rows]], list[Run]]
 
 
@@ -48,7 +48,7 @@ def take_head(queue: str, slots: int, mine: Mapping[str, Any], using: str) -> li
     return in_rank_order(WorkflowStatus.objects.db_manager(using).claim_head(queue, slots, mine))
 
 
-def take_behind(reader: PositionedReader, slots: int, mine: Mapping[str, Any]) -> list[Run]:
+def take_behind(reader: CursorReader, slots: int, mine: Mapping[str, Any]) -> list[Run]:
     """Take the first free rows behind positions; the reader learns what was seen. Empty as above."""
     cursor = reader.head_cursor(slots)
     if cursor is None:
@@ -65,7 +65,7 @@ def from_front(queue: str, slots: int, mine: Mapping[str, Any]) -> PlainClaim:
 
 
 def from_cursor(
-    queue: str, reader: PositionedReader, slots: int, mine: Mapping[str, Any], cursors: Cursors
+    queue: str, reader: CursorReader, slots: int, mine: Mapping[str, Any], cursors: Cursors
 ) -> PlainClaim | None:
     """The same as `take_behind`. What joined the queue since the last look is for the next claim."""
     cursor = reader.head_cursor(slots)
@@ -82,13 +82,13 @@ def from_cursor(
 
 
 def _behind(
-    cursor: Cursor, reader: PositionedReader, slots: int, mine: Mapping[str, Any]
-) -> statements.Asked:
+    cursor: Cursor, reader: CursorReader, slots: int, mine: Mapping[str, Any]
+) -> statements.Statement:
     place = {"rank": cursor.rank, "line": cursor.line, "most": cursor.limit, "slots": slots}
     return "update_claimed_after_cursor", {**reader.params, **mine, **place}
 
 
-def _taken_behind(cursor: Cursor, reader: PositionedReader, rows: Rows) -> list[Run]:
+def _taken_behind(cursor: Cursor, reader: CursorReader, rows: Rows) -> list[Run]:
     rows.sort(key=_in_line)
     runs = [Run(*row[3:]) for row in rows if row[3] is not None]
     if runs:

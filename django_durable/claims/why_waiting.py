@@ -14,22 +14,22 @@ from django.utils.translation import ngettext
 
 from django_durable.claims import other_waits
 from django_durable.claims.able_workers import AbleWorkers
-from django_durable.claims.allowed_versions import Identity
-from django_durable.claims.count_from_oldest import Oldest
-from django_durable.claims.count_running import Meter
+from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.count_from_oldest import OldestInFlight
+from django_durable.claims.count_running import UsageCounter
 from django_durable.claims.full_limits import FullLimits
 from django_durable.claims.limited_queue import WindowedClaim
-from django_durable.claims.read_from_front import LineReader
+from django_durable.claims.read_from_front import FrontReader
 from django_durable.claims.waiting_reasons import Cause, Reason, in_full
 from django_durable.database import statements
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.queues.limits import QueueLimits
 from django_durable.queues.limits_reached import StoppedBy
 from django_durable.statuses import FINAL, Status
 
-NOBODY = Identity(UUID(int=0))  # nothing runs there, and it may start any version
+NOBODY = WorkerIdentity(UUID(int=0))  # nothing runs there, and it may start any version
 SLOTS = 100
 MOST_AHEAD = 10_000  # that are counted
 MOST_LEFT = 10_000  # rows that are looked at
@@ -64,8 +64,8 @@ def preview(queue: str, using: str) -> Preview | None:
     found = statements.fetch("select_queues_with_work", {"queues": [queue], **NOBODY.ready}, using)
     if not found or (limits := QueueLimits(*found[0][1:])).paused:
         return None
-    meter = Meter(queue, limits, SLOTS, executor=NOBODY.executor, using=using, oldest=Oldest())
-    planner = WindowedClaim(LineReader(queue, NOBODY.ready, using), meter, NOBODY).look()
+    meter = UsageCounter(queue, limits, SLOTS, executor=NOBODY.executor, using=using, oldest=OldestInFlight())
+    planner = WindowedClaim(FrontReader(queue, NOBODY.ready, using), meter, NOBODY).look()
     return Preview(tuple(row.id for row in planner.plan), planner.stopped_by._replace(slots=False))
 
 
@@ -209,5 +209,5 @@ def _behind(queue: str, count: int, since: str) -> Reason:
 
 
 def _readable(runs: QuerySet[Any]) -> QuerySet[Any]:
-    readable: QuerySet[Any] = runs.defer(*NOT_READ).annotate(clock=Clock())
+    readable: QuerySet[Any] = runs.defer(*NOT_READ).annotate(clock=ClockTimestamp())
     return readable

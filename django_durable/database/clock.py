@@ -14,7 +14,7 @@ from django_durable.database.outages import through_outages
 HOLDS = 1.0  # seconds until it is looked at again
 
 
-class Look(NamedTuple):
+class ClockReading(NamedTuple):
     ahead: float  # of this process's monotonic clock, in seconds
     taken_at: float  # by that clock
 
@@ -23,8 +23,8 @@ class Look(NamedTuple):
         return time.monotonic() - self.taken_at > HOLDS
 
 
-NEVER = Look(0.0, -math.inf)
-_looks: dict[str, Look] = {}
+NEVER = ClockReading(0.0, -math.inf)
+_looks: dict[str, ClockReading] = {}
 _one_looks = threading.Lock()  # for all whose runs go to sleep at the same time
 
 
@@ -39,7 +39,7 @@ def now(using: str) -> float:
     return look.ahead + time.monotonic()
 
 
-def _look(using: str) -> Look:
+def _look(using: str) -> ClockReading:
     began = time.monotonic()
     instant: datetime = statements.fetch("select_time", {}, using)[0][0]
-    return Look(instant.timestamp() - began, began)
+    return ClockReading(instant.timestamp() - began, began)

@@ -53,7 +53,7 @@ class Prepared(NamedTuple):
         return cls(f"PREPARE {plan} AS {numbered}", use, f"DEALLOCATE {plan}")
 
 
-class Texts(NamedTuple):
+class StatementTexts(NamedTuple):
     """Those of some statements, and of SETTINGS, which change the session's around them."""
 
     statements: tuple[str, ...]
@@ -61,8 +61,8 @@ class Texts(NamedTuple):
     uses_plans: bool
 
 
-def unplanned(names: tuple[str, ...]) -> Texts:
-    return Texts(tuple(map(sql.load, names)), tuple(map(sql.load, SETTINGS)), uses_plans=False)
+def unplanned(names: tuple[str, ...]) -> StatementTexts:
+    return StatementTexts(tuple(map(sql.load, names)), tuple(map(sql.load, SETTINGS)), uses_plans=False)
 
 
 class Plans:
@@ -77,7 +77,7 @@ class Plans:
         self._generation = 0
         self._is_direct: bool | None = None if may_keep else False
 
-    def texts(self, names: tuple[str, ...]) -> Texts:
+    def texts(self, names: tuple[str, ...]) -> StatementTexts:
         """How to send the statements now; makes the plans that are due."""
         if self._status == "INERROR":  # whatever is sent is refused: so is the making and dropping of plans
             return unplanned(names)
@@ -85,7 +85,7 @@ class Plans:
         texts = tuple(self._text(name, now) for name in names)
         if self._made.keys().isdisjoint(names):
             return unplanned(names)
-        return Texts(texts, tuple(self._prepared(name).use for name in SETTINGS), uses_plans=True)
+        return StatementTexts(texts, tuple(self._prepared(name).use for name in SETTINGS), uses_plans=True)
 
     def begin_anew(self, error: Error) -> bool:
         """After an error that says that plans are lost; whether it undid no more than what is sent again."""

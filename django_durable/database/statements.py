@@ -22,12 +22,12 @@ from django.db.transaction import TransactionManagementError
 from django_durable import sql
 from django_durable.conf import settings
 from django_durable.database.error_codes import marks_own_errors
-from django_durable.database.prepared_statements import Texts, plans, says_lost, unplanned
+from django_durable.database.prepared_statements import StatementTexts, plans, says_lost, unplanned
 
-Asked = tuple[str, Mapping[str, Any]]  # a statement, by its name, and its parameters
+Statement = tuple[str, Mapping[str, Any]]  # a statement, by its name, and its parameters
 
 
-class Clock(models.Func):
+class ClockTimestamp(models.Func):
     """The database's clock at this moment; unlike `Now` it moves within a transaction."""
 
     template = "clock_timestamp()"
@@ -60,7 +60,7 @@ def fetch(name: str, params: Mapping[str, Any], using: str) -> list[tuple[Any, .
     return fetch_all([(name, params)], using)[0]
 
 
-def fetch_all(asked: Sequence[Asked], using: str) -> list[list[tuple[Any, ...]]]:
+def fetch_all(asked: Sequence[Statement], using: str) -> list[list[tuple[Any, ...]]]:
     """Run statements one after the other, each with its own snapshot, in one round trip where that can be."""
     connection = connections[using]
     with connection.cursor() as cursor, marks_own_errors():
@@ -84,7 +84,7 @@ def change(name: str, params: Mapping[str, Any], using: str) -> int:
         return int(cursor.rowcount)
 
 
-def _send(asked: Sequence[Asked], cursor: Any, connection: BaseDatabaseWrapper) -> tuple[int, ...]:
+def _send(asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper) -> tuple[int, ...]:
     """Send them in one text, planned once for a while where that can be; tells which answers are theirs."""
     known = plans(connection)
     names = tuple(name for name, _ in asked)
@@ -106,7 +106,7 @@ def _send(asked: Sequence[Asked], cursor: Any, connection: BaseDatabaseWrapper) 
 
 
 def _send_one_by_one(
-    asked: Sequence[Asked], cursor: Any, connection: BaseDatabaseWrapper
+    asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper
 ) -> list[tuple[list[tuple[Any, ...]], int]]:
     """The rows of each and how many it changed. What is set for them needs a transaction around them."""
     is_within = connection.in_atomic_block
@@ -171,7 +171,7 @@ UNSORTED = frozenset(
 _PARAMETER = re.compile(r"%\((?=\w+\)s)")
 
 
-class Sending(NamedTuple):
+class Batch(NamedTuple):
     """A text, and which of its answers are those of the statements that were asked."""
 
     text: str
@@ -179,7 +179,7 @@ class Sending(NamedTuple):
 
 
 @lru_cache(maxsize=512)
-def compose(names: tuple[str, ...], texts: Texts, *, is_transaction: bool) -> Sending:
+def compose(names: tuple[str, ...], texts: StatementTexts, *, is_transaction: bool) -> Batch:
     """The statements in a row, the parameters of each under the names that `parameters` gives them.
 
     What is set for them is put back, unless the text `is_transaction`, all of one: then that ends with it.
@@ -196,7 +196,7 @@ def compose(names: tuple[str, ...], texts: Texts, *, is_transaction: bool) -> Se
         parts.append(_PARAMETER.sub(f"%({place}_", text))
     if not is_transaction:
         parts += [*[allow_sorts] * is_forbidden, plan_as_before]
-    return Sending(";\n".join(parts), tuple(answers))
+    return Batch(";\n".join(parts), tuple(answers))
 
 
 def parameters(given: Iterable[Mapping[str, Any]]) -> dict[str, Any]:

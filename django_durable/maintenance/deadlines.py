@@ -15,7 +15,7 @@ STATEMENTS = {"time_out": "update_past_deadline", "expire": "update_expired"}
 
 
 @dataclass(frozen=True, slots=True)
-class Ended:
+class OverdueRuns:
     """The ids cancelled; full batches may have left more."""
 
     timed_out: tuple[str, ...]
@@ -33,9 +33,9 @@ class Deadlines:
         self.using = using
         self.batch = batch
 
-    def run_once(self) -> Ended:
+    def run_once(self) -> OverdueRuns:
         """Cancel one batch of each kind, those that are overdue the longest first."""
-        return Ended(self._cancel("time_out", "deadline"), self._cancel("expire", "expired"))
+        return OverdueRuns(self._cancel("time_out", "deadline"), self._cancel("expire", "expired"))
 
     def _cancel(self, verb: str, reason: str) -> tuple[str, ...]:
         params = {"batch": self.batch, "error": recorded_exceptions.describe(WorkflowCancelled("", reason))}

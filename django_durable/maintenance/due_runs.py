@@ -14,13 +14,13 @@ BATCH = 500
 
 
 @dataclass(frozen=True, slots=True)
-class Joined:
+class EnqueuedCounts:
     """How many runs joined each queue; a full batch may have left more."""
 
     queues: Counter[str] = field(default_factory=Counter)
 
 
-class Joining:
+class DueRuns:
     """Safe to run everywhere at once: each row is taken by one."""
 
     statement: ClassVar[str]
@@ -30,10 +30,10 @@ class Joining:
         self.using = using
         self.batch = batch
 
-    def run_once(self) -> Joined:
+    def run_once(self) -> EnqueuedCounts:
         """Put one batch in line, the earliest first."""
         rows = leaving_out_the_refused(self._join, self.using)
-        return Joined(Counter(queue for _, queue in rows))
+        return EnqueuedCounts(Counter(queue for _, queue in rows))
 
     def _join(self, refused: list[str]) -> list[tuple[str, str]]:
         rows = statements.fetch(self.statement, {"batch": self.batch, "refused": refused}, self.using)
@@ -43,14 +43,14 @@ class Joining:
         return rows
 
 
-class Promoter(Joining):
+class DelayedRuns(DueRuns):
     """A batch is of all queues together."""
 
     statement = "update_delayed_now_due"
     verb = "promote"
 
 
-class Waker(Joining):
+class WokenRuns(DueRuns):
     """A batch is of one queue, and as many are taken of each."""
 
     statement = "update_woken_now_due"

@@ -53,7 +53,7 @@ def filters(options: dict[str, Any]) -> dict[str, Any]:
     return {**given, "attributes": dict(options["attribute"])} if options["attribute"] else given
 
 
-class Chosen:
+class SelectedRuns:
     """The runs that a verb would change. Raises CommandError where neither ids nor filters say which."""
 
     def __init__(self, verb: str, options: dict[str, Any], using: str) -> None:

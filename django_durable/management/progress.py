@@ -10,7 +10,7 @@ WIDTH = 30
 SHOWN_AFTER = 1.0  # seconds
 
 
-class Progress:
+class ProgressBar:
     """Redraws one line of a terminal, and wipes it at the end."""
 
     def __init__(self, total: int, out: Any, *, shown_after: float = SHOWN_AFTER) -> None:
@@ -20,7 +20,7 @@ class Progress:
         self._starts_at = time.monotonic() + shown_after
         self._is_shown = False
 
-    def __enter__(self) -> Progress:
+    def __enter__(self) -> ProgressBar:
         return self
 
     def __exit__(

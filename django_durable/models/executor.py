@@ -9,7 +9,7 @@ from uuid import UUID
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.database.statements import Clock, Seconds
+from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.models.only_postgresql import OnPostgreSQL
 
 if TYPE_CHECKING:
@@ -18,15 +18,15 @@ if TYPE_CHECKING:
 
 class ExecutorQuerySet(models.QuerySet["Executor"]):
     def alive(self) -> Self:
-        return self.filter(lease_expires_at__gt=Clock())
+        return self.filter(lease_expires_at__gt=ClockTimestamp())
 
     def lost(self) -> Self:
-        return self.filter(lease_expires_at__lte=Clock())
+        return self.filter(lease_expires_at__lte=ClockTimestamp())
 
     def renew(self, executor_id: UUID, lease: timedelta) -> bool:
         """Extend the lease from now; False if the executor was taken for lost and is gone."""
-        until = Clock() + Seconds(lease)
-        return bool(self.filter(id=executor_id).update(heartbeat_at=Clock(), lease_expires_at=until))
+        until = ClockTimestamp() + Seconds(lease)
+        return bool(self.filter(id=executor_id).update(heartbeat_at=ClockTimestamp(), lease_expires_at=until))
 
 
 class Executor(models.Model):

@@ -10,7 +10,7 @@ from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidIdentifier
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models.base import Settable, SettableQuerySet, at_least_one, countable, whole_rate
@@ -79,7 +79,7 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
         return self.filter(paused_at__isnull=True)
 
     def pause(self) -> int:
-        return self.filter(paused_at__isnull=True).update(paused_at=Clock())
+        return self.filter(paused_at__isnull=True).update(paused_at=ClockTimestamp())
 
     def unpause(self) -> int:
         return self.filter(paused_at__isnull=False).update(paused_at=None)

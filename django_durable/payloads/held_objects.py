@@ -63,7 +63,7 @@ class Unwritable(TypeError):
     """No other process could have this object: a socket, a generator, one whose class no module has."""
 
 
-class Writer:
+class ObjectWriter:
     """Writes one error into `room` characters; `lost` names what is missing of it."""
 
     def __init__(self, room: int) -> None:
@@ -181,8 +181,8 @@ class Writer:
         return {"class": path_of(type(value))}
 
 
-class Reader:
-    """Reads what a Writer wrote."""
+class ObjectReader:
+    """Reads what an ObjectWriter wrote."""
 
     def __init__(self) -> None:
         self._objects: list[Any] = []

@@ -82,11 +82,11 @@ TOO_MANY = f"it holds more than {MAX_VALUES} values, shared ones counted each ti
 UNREADABLE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 
 
-class Place(NamedTuple):
+class ValueAtPath(NamedTuple):
     """A value, and where it stands: `label` continues the path above, `depth` counts JSON's containers."""
 
     value: Any
-    above: Place | None
+    above: ValueAtPath | None
     label: str
     depth: int
 
@@ -94,10 +94,10 @@ class Place(NamedTuple):
     def path(self) -> str:
         return "".join(place.label for place in reversed(self.line()))
 
-    def line(self) -> list[Place]:
+    def line(self) -> list[ValueAtPath]:
         """This place and all above it, innermost first."""
-        places: list[Place] = []
-        place: Place | None = self
+        places: list[ValueAtPath] = []
+        place: ValueAtPath | None = self
         while place is not None:
             places.append(place)
             place = place.above
@@ -116,24 +116,24 @@ class _Builder:
     """Fills containers from a list of places still to be expanded."""
 
     def __init__(self) -> None:
-        self.waiting: list[tuple[Place, Any, Any]] = []
+        self.waiting: list[tuple[ValueAtPath, Any, Any]] = []
         self.count = 0
 
     def build(self, value: Any) -> Any:
         top: list[Any] = [None]
-        self._put(top, 0, Place(value, None, ROOT, 1))
+        self._put(top, 0, ValueAtPath(value, None, ROOT, 1))
         while self.waiting:
             place, holder, key = self.waiting.pop()
             holder[key] = self._expand(place)
         return top[0]
 
-    def _put(self, holder: Any, key: Any, place: Place) -> None:
+    def _put(self, holder: Any, key: Any, place: ValueAtPath) -> None:
         if type(place.value) in SCALARS:
             holder[key] = _scalar(place.value)
         else:
             self.waiting.append((place, holder, key))
 
-    def _expand(self, place: Place) -> Any:
+    def _expand(self, place: ValueAtPath) -> Any:
         self._check(place)
         value = place.value
         kind = type(value)
@@ -148,24 +148,24 @@ class _Builder:
             raise place.refusal(hint_for(kind))
         return self._coded(place, codec)
 
-    def _check(self, place: Place) -> None:
+    def _check(self, place: ValueAtPath) -> None:
         if place.depth > MAX_DEPTH:
             raise _too_deep(place)
         self.count += CONTAINER
         if self.count > MAX_VALUES:
             raise place.refusal(TOO_MANY)
 
-    def _list(self, place: Place, values: list[Any]) -> list[Any]:
+    def _list(self, place: ValueAtPath, values: list[Any]) -> list[Any]:
         written: list[Any] = [None] * len(values)
         self.count += len(values)
         for index, value in enumerate(values):
             if type(value) in SCALARS:
                 written[index] = _scalar(value)
             else:
-                self._put(written, index, Place(value, place, f"[{index}]", place.depth + 1))
+                self._put(written, index, ValueAtPath(value, place, f"[{index}]", place.depth + 1))
         return written
 
-    def _dict(self, place: Place, values: dict[Any, Any]) -> dict[str, Any]:
+    def _dict(self, place: ValueAtPath, values: dict[Any, Any]) -> dict[str, Any]:
         if MARK in values or not all(type(key) is str and _text(key) is key for key in values):
             return self._pairs(place, values)
         written = dict.fromkeys(values)
@@ -174,33 +174,33 @@ class _Builder:
             if type(value) in SCALARS:
                 written[key] = _scalar(value)
             else:
-                self._put(written, key, Place(value, place, f"[{_shown(key)}]", place.depth + 1))
+                self._put(written, key, ValueAtPath(value, place, f"[{_shown(key)}]", place.depth + 1))
         return written
 
-    def _pairs(self, place: Place, values: dict[Any, Any]) -> dict[str, Any]:
+    def _pairs(self, place: ValueAtPath, values: dict[Any, Any]) -> dict[str, Any]:
         written = []
         self.count += 2 * len(values)
         for key, value in values.items():
             pair: list[Any] = [None, None]
             written.append(pair)
-            self._put(pair, 0, Place(key, place, f".keys()[{len(written) - 1}]", place.depth + 3))
-            self._put(pair, 1, Place(value, place, f"[{_shown(key)}]", place.depth + 3))
+            self._put(pair, 0, ValueAtPath(key, place, f".keys()[{len(written) - 1}]", place.depth + 3))
+            self._put(pair, 1, ValueAtPath(value, place, f"[{_shown(key)}]", place.depth + 3))
         return _tagged(PAIRS, written)
 
-    def _record(self, place: Place, record: Record) -> list[Any]:
+    def _record(self, place: ValueAtPath, record: Record) -> list[Any]:
         values: dict[str, Any] = dict.fromkeys(record.values)
         self.count += len(values)
         for name, value in record.values.items():
-            self._put(values, name, Place(value, place, f".{name}", place.depth + 2))
+            self._put(values, name, ValueAtPath(value, place, f".{name}", place.depth + 2))
         return [record.path, values]
 
-    def _coded(self, place: Place, codec: Codec) -> dict[str, Any]:
+    def _coded(self, place: ValueAtPath, codec: Codec) -> dict[str, Any]:
         try:
             data = codec.dump(place.value)
         except (TypeError, ValueError) as error:
             raise place.refusal(str(error)) from error
         written = _tagged(codec, None)
-        self._put(written, DATA, Place(data, place, "", place.depth + 1))
+        self._put(written, DATA, ValueAtPath(data, place, "", place.depth + 1))
         return written
 
 
@@ -253,9 +253,9 @@ def _text(value: str) -> Any:
     return _tagged(SPLIT_TEXT, BETWEEN_SURROGATES.split(value))
 
 
-def _too_deep(place: Place) -> NotSerializable:
+def _too_deep(place: ValueAtPath) -> NotSerializable:
     outermost_first = place.line()[::-1]
-    seen: dict[int, Place] = {}
+    seen: dict[int, ValueAtPath] = {}
     for inner in outermost_first:
         outer = seen.setdefault(id(inner.value), inner)
         if outer is not inner:

@@ -20,7 +20,7 @@ from django_durable.exceptions.traceback_notes import TracebackNote, leave_out_p
 from django_durable.payloads import known_exceptions  # noqa: F401 - it registers them
 from django_durable.payloads.dataclasses_and_enums import path_of, shown, type_name
 from django_durable.payloads.exception_classes import bases_of, class_of, made
-from django_durable.payloads.held_objects import Reader, Writer
+from django_durable.payloads.held_objects import ObjectReader, ObjectWriter
 from django_durable.payloads.json_fast_path import ENCODER, from_json, storable
 from django_durable.payloads.supported_types import register_codec
 from django_durable.text import excerpt, legible
@@ -138,7 +138,7 @@ class _Description:
             return {}
         token = _listing.set(self.level + 1 if isinstance(error, StepRetriesExhausted) else HOLDING)
         try:
-            writer = Writer(self.room)
+            writer = ObjectWriter(self.room)
             parts = {"bases": [*bases_of(type(error))], "whole": writer.write(error), "lost": writer.lost}
         finally:
             _listing.reset(token)
@@ -182,7 +182,7 @@ def _of_its_class(data: Data, *, in_body: bool) -> Any:
             return None
         group = (data["group"], members) if members else ()
         if "whole" in data:
-            return Reader().error(data["whole"], lambda: made(kind, group))
+            return ObjectReader().error(data["whole"], lambda: made(kind, group))
         return _as_released(kind, data, group) if "args" in data or members else None
     except Exception:  # the class has changed since; its record is still readable
         return None

@@ -26,11 +26,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from django_durable.queues import plan_is_final
-from django_durable.queues.free_capacity import Rooms
+from django_durable.queues.free_capacity import FreeCapacity
 from django_durable.queues.limits_reached import StoppedBy, stopped_by
-from django_durable.queues.plan_is_final import Contender, Loaded
-from django_durable.queues.priority_and_fairness import TURN, Line, Ranking
-from django_durable.queues.unread_rows import Exclusions, Reading
+from django_durable.queues.plan_is_final import BusyGroups, Contender
+from django_durable.queues.priority_and_fairness import TURN, RankedLine, Ranking
+from django_durable.queues.unread_rows import Exclusions, ReadProgress
 from django_durable.queues.waiting_run import END, LIMIT_KEY, PARTITION, Candidate, Place
 
 # The last pass leaves out only what has no room at all, so that it needs no further one.
@@ -68,20 +68,20 @@ class Planner:
 
     def __init__(
         self,
-        rooms: Rooms,
+        rooms: FreeCapacity,
         *,
         fair: bool = False,
         busy: Mapping[str, int] | None = None,
         served: Iterable[str] = (),
     ) -> None:
         """`busy`: runs in flight by group; `served`: the groups that earlier claims gave their turn."""
-        self._line = Line(rooms, busy or {}, fair, served)
-        self._reading = Reading()
+        self._line = RankedLine(rooms, busy or {}, fair, served)
+        self._reading = ReadProgress()
         self._reading.recount(self._line.shut)
         self._new: list[Candidate] = []
         self._held: set[str] = set()
         self._taken: set[str] = set()
-        self._loaded: Loaded | None = None
+        self._loaded: BusyGroups | None = None
         self._contenders: list[Contender] = []
         self._windows = 0
         self._asked_in = 1
@@ -114,7 +114,7 @@ class Planner:
         self._reading.note_directory(places, complete)
         self._ranking = None
 
-    def recount(self, rooms: Rooms | None = None, busy: Mapping[str, int] | None = None) -> None:
+    def recount(self, rooms: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
         """Take over numbers counted anew: keys met since, or all of them again behind their locks."""
         line = self._line
         line.recount(rooms or line.rooms, line.busy if busy is None else busy)
@@ -247,9 +247,9 @@ class Planner:
         self._reading.lift(failing)
         return True
 
-    def _most_loaded(self) -> Loaded:
+    def _most_loaded(self) -> BusyGroups:
         if self._loaded is None:
-            self._loaded = Loaded.of(self._line.loads)
+            self._loaded = BusyGroups.of(self._line.loads)
         return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:

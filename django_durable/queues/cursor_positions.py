@@ -56,7 +56,7 @@ class Cursor(NamedTuple):
     limit: int
 
 
-class Positions:
+class QueueCursors:
     """The cursors of one queue, as a full pass found them and tails and claims moved them since.
 
     `by_group` False keeps the line as a whole: enough where neither turns nor limits can pass over a row.

@@ -14,7 +14,7 @@ from django_durable.queues.waiting_run import LIMIT_KEY, limit_key_of, partition
 NEVER = sys.maxsize
 
 
-class Shut(NamedTuple):
+class FullAtStart(NamedTuple):
     """The keys and partitions without any room at the start: their rows cannot be ranked at all."""
 
     keys: Mapping[str, int]
@@ -22,23 +22,23 @@ class Shut(NamedTuple):
     unnamed: bool
 
     @classmethod
-    def in_(cls, rooms: Rooms) -> Shut:
+    def in_(cls, rooms: FreeCapacity) -> FullAtStart:
         keys = {key: 0 for key, room in rooms.keys.items() if room <= 0}
         if rooms.partition is None:
             return cls(keys, _NOTHING, False)
         named = {partition: 0 for partition, room in rooms.partitions.items() if room.is_shut}
         return cls(keys, named, rooms.partition.is_shut)
 
-    def holds_all(self, rooms: Rooms) -> bool:
+    def holds_all(self, rooms: FreeCapacity) -> bool:
         return self.unnamed and len(self.partitions) == len(rooms.partitions)
 
-    def holds(self, rooms: Rooms, partition: str | None, key: str | None) -> bool:
+    def holds(self, rooms: FreeCapacity, partition: str | None, key: str | None) -> bool:
         if key in self.keys or partition in self.partitions:
             return True
         return self.unnamed and partition not in rooms.partitions
 
 
-class Ledger:
+class CapacityLeft:
     """Rooms as they fill, turn by turn.
 
     `closed` and the `closed_…` mappings keep the turn from which on a bucket had no room: 0 is from the
@@ -61,7 +61,7 @@ class Ledger:
         "turn",
     )
 
-    def __init__(self, rooms: Rooms, shut: Shut) -> None:
+    def __init__(self, rooms: FreeCapacity, shut: FullAtStart) -> None:
         self._rooms = rooms
         self._shut = shut
         self.slots = rooms.slots
@@ -150,7 +150,7 @@ class PartitionRoom(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Rooms:
+class FreeCapacity:
     """Every room a claim has at its start; each is a limit less what is in use, and below 1 is none.
 
     `slots` is this worker's: the smaller of its free slots and what worker_concurrency still allows.

@@ -8,7 +8,7 @@ from datetime import timedelta
 from typing import NamedTuple
 
 from django_durable.durations import LONGEST, in_words
-from django_durable.queues.free_capacity import NEVER, PartitionRoom, Rooms
+from django_durable.queues.free_capacity import NEVER, FreeCapacity, PartitionRoom
 
 SEPARATOR = "\x1f"  # refused in identifiers, so joined names cannot be mistaken for each other
 
@@ -102,9 +102,9 @@ class Usage:
     keys: dict[str, KeyRoom] = field(default_factory=dict)
 
 
-def rooms(limits: QueueLimits, usage: Usage, slots: int) -> Rooms:
+def rooms(limits: QueueLimits, usage: Usage, slots: int) -> FreeCapacity:
     fleet, here, starts = usage.queue
-    return Rooms(
+    return FreeCapacity(
         slots=_least(slots, _room(limits.worker_concurrency, here)) or 0,
         queue=_least(_room(limits.concurrency, fleet), _room(limits.rate_limit, starts)),
         keys={key: counted.room for key, counted in usage.keys.items()},

@@ -81,14 +81,14 @@ class Contender(NamedTuple):
     group: str
 
 
-class Loaded(NamedTuple):
+class BusyGroups(NamedTuple):
     """The groups that have a load before this claim, most loaded first, beside their negated loads."""
 
     negated: list[int]
     groups: list[str]
 
     @classmethod
-    def of(cls, loads: Mapping[str, int]) -> Loaded:
+    def of(cls, loads: Mapping[str, int]) -> BusyGroups:
         groups = sorted(loads, key=loads.__getitem__, reverse=True)
         return cls([-loads[group] for group in groups], groups)
 
@@ -130,7 +130,7 @@ def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
     )
 
 
-def hopeless(ranking: Ranking, cursor: Place, loaded: Loaded) -> Exclusions:
+def hopeless(ranking: Ranking, cursor: Place, loaded: BusyGroups) -> Exclusions:
     """Name the buckets none of whose rows behind the cursor could change this plan."""
     ledger = ranking.ledger
     groups = [group for group in ranking.groups if not group_may_win(ranking, group, cursor)]
@@ -159,7 +159,7 @@ def contenders(ranking: Ranking, unread: Mapping[str, Place]) -> list[Contender]
     return sorted(found)
 
 
-def _too_loaded(ranking: Ranking, cursor: Place, loaded: Loaded) -> list[str]:
+def _too_loaded(ranking: Ranking, cursor: Place, loaded: BusyGroups) -> list[str]:
     if not (ranking.is_full and ranking.turns):
         return []
     rank, load, line = ranking.turns[-1]

@@ -20,7 +20,7 @@ from collections.abc import Container, Iterable, Mapping
 from heapq import heappop, heapreplace
 from operator import attrgetter
 
-from django_durable.queues.free_capacity import Ledger, Rooms, Shut
+from django_durable.queues.free_capacity import CapacityLeft, FreeCapacity, FullAtStart
 from django_durable.queues.waiting_run import Candidate, Place, group_of
 
 Lane = list[Candidate]
@@ -33,7 +33,7 @@ HAD_ITS_TURN = 1  # decides between groups with as many in flight
 _by_line = attrgetter("line")
 
 
-class Line:
+class RankedLine:
     __slots__ = (
         "_heads",
         "_lanes",
@@ -49,18 +49,18 @@ class Line:
     )
 
     def __init__(
-        self, rooms: Rooms, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
+        self, rooms: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
     ) -> None:
         """`busy`: how many runs each group has in flight; `served`: those that had their turn already."""
         self.is_fair = is_fair
         self._served = served
         self.rows: dict[str, Candidate | None] = {}  # None: gone, and not to come back by a second read
-        self.rooms, self.busy, self.shut = rooms, busy, Shut.in_(rooms)
+        self.rooms, self.busy, self.shut = rooms, busy, FullAtStart.in_(rooms)
         self._arrange()
 
-    def recount(self, rooms: Rooms, busy: Mapping[str, int]) -> None:
+    def recount(self, rooms: FreeCapacity, busy: Mapping[str, int]) -> None:
         """Take over newly counted numbers; arranges again only if they matter to a known row otherwise."""
-        before, after = self.shut, Shut.in_(rooms)
+        before, after = self.shut, FullAtStart.in_(rooms)
         stands = busy is self.busy and not self._is_touched(before, after)
         self.rooms, self.busy, self.shut = rooms, busy, after
         if not stands:
@@ -93,7 +93,7 @@ class Line:
             heads.sort()
         return heads.copy()
 
-    def _is_touched(self, before: Shut, after: Shut) -> bool:
+    def _is_touched(self, before: FullAtStart, after: FullAtStart) -> bool:
         keys = before.keys.keys() ^ after.keys.keys()
         partitions = before.partitions.keys() ^ after.partitions.keys()
         if not (keys or partitions or before.unnamed or after.unnamed):
@@ -155,11 +155,11 @@ class Ranking:
 
     __slots__ = ("_line", "_own", "held", "ledger", "rows", "turns")
 
-    def __init__(self, line: Line, held: Container[str]) -> None:
+    def __init__(self, line: RankedLine, held: Container[str]) -> None:
         self._line = line
         self._own: dict[str, list[Candidate]] | None = None
         self.held = held
-        self.ledger = Ledger(line.rooms, line.shut)
+        self.ledger = CapacityLeft(line.rooms, line.shut)
         self.turns: list[Turn] = []
         self.rows: list[Candidate] = []
         for rank in line.ranks():

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from django_durable.queues.free_capacity import Shut
+from django_durable.queues.free_capacity import FullAtStart
 from django_durable.queues.waiting_run import END, HEAD, Candidate, Place, limit_key_of, partition_of
 
 
@@ -39,7 +39,7 @@ class LeftOut(NamedTuple):
         return [*self]
 
 
-class Reading:
+class ReadProgress:
     """`shut` is left out for having no room from the start, `left_out` on the strength of the plan so far."""
 
     __slots__ = ("_places", "cursor", "left_out", "passes", "shut", "unread")
@@ -90,7 +90,7 @@ class Reading:
         for left_out, new in zip(self.left_out.by_kind, names.by_kind, strict=True):
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
-    def recount(self, shut: Shut) -> None:
+    def recount(self, shut: FullAtStart) -> None:
         """Take over what has no room at the start; what has some now stays left out if the plan says so."""
         self._shut_out(self.shut.keys, self.left_out.keys, shut.keys.keys())
         if self.unread is None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models.message import Message
 
 TOPIC = "durable.dropped_arguments"  # of messages that nobody receives
@@ -24,4 +24,6 @@ def tell(workflow_id: str, given: str, using: str) -> None:
     messages = Message.objects.using(using).filter(workflow_id=workflow_id, topic=TOPIC)
     known = list(messages.values_list("payload", flat=True)[:MOST])
     if len(known) < MOST and given[:LONGEST] not in known:
-        messages.create(workflow_id=workflow_id, topic=TOPIC, payload=given[:LONGEST], sent_at=Clock())
+        messages.create(
+            workflow_id=workflow_id, topic=TOPIC, payload=given[:LONGEST], sent_at=ClockTimestamp()
+        )

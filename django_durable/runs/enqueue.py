@@ -51,7 +51,7 @@ NO_QUEUE = (
 )
 
 
-class Enqueued(NamedTuple):
+class EnqueueResult(NamedTuple):
     """A run that was enqueued, and when; None: it had been there before."""
 
     id: str
@@ -68,7 +68,9 @@ class ScheduledRun(NamedTuple):
     starts_at: datetime | None
 
 
-def enqueue_child(name: str, options: Options, call: Call, parent: tuple[str, int], **kept: Any) -> Enqueued:
+def enqueue_child(
+    name: str, options: Options, call: Call, parent: tuple[str, int], **kept: Any
+) -> EnqueueResult:
     """The same for a body; the id is made of its own and the number of the call, unless one is given.
 
     `kept` is what `put` takes beside.
@@ -94,7 +96,7 @@ def put(
     *,
     headers: Mapping[str, Any] = NO_HEADERS,
     makes_queue: bool = False,
-) -> Enqueued:
+) -> EnqueueResult:
     """Insert one run, or find the one that its id or deduplication id names.
 
     Raises what the options say about an id or deduplication id that is taken.
@@ -108,10 +110,10 @@ def put(
     for _ in range(INSERT_TRIES):
         inserted = _insert(params, [(workflow_id, given)], using, makes_queue=makes_queue)
         if inserted:
-            return Enqueued(workflow_id, inserted[workflow_id])
+            return EnqueueResult(workflow_id, inserted[workflow_id])
         existing = _existing(name, workflow_id, options, params["queue"], using, given=given)
         if existing is not None:
-            return Enqueued(existing, None)
+            return EnqueueResult(existing, None)
     raise RuntimeError(
         f"workflow {workflow_id!r} appeared and vanished {INSERT_TRIES} times while it was enqueued"
     )

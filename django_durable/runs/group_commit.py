@@ -30,7 +30,7 @@ BRIEFLY = 2  # milliseconds that an ending waits for the row of a run that it wa
 logger = logging.getLogger("django_durable.outcomes")
 
 
-class Written(NamedTuple):
+class BatchResult(NamedTuple):
     """What became of a batch. What is in none of them was superseded."""
 
     steps: Collection[int] = ()  # places of checkpoints
@@ -45,7 +45,7 @@ def record_and_settle(
     endings: Sequence[Ending],
     using: str,
     claim: PlainClaim | None = None,
-) -> Written:
+) -> BatchResult:
     """In one round trip; an ending is written only after a checkpoint here of the same execution.
 
     `claim` is asked last, in the same transaction.
@@ -67,23 +67,23 @@ def record_and_settle(
     ended = {endings[place].fence for place, is_left in settled if not is_left}
     awaited = {endings[place].fence for place, is_left in settled if is_left}
     if len(steps) + len(settled) == len(checkpoints) + len(endings):
-        return Written(steps, ended, awaited, claimed=claimed)
+        return BatchResult(steps, ended, awaited, claimed=claimed)
     missing = {each.fence for place, each in enumerate(checkpoints) if place not in steps}
     missing |= {ending.fence for ending in endings} - ended - awaited
-    return Written(steps, ended, awaited, still_owned(missing, using), claimed)
+    return BatchResult(steps, ended, awaited, still_owned(missing, using), claimed)
 
 
-def settle_awaited(endings: Sequence[Ending], using: str) -> Written:
+def settle_awaited(endings: Sequence[Ending], using: str) -> BatchResult:
     """Outcomes that somebody waits for, announced in the transaction that writes them."""
     return _together(_settle, endings, using)
 
 
-def set_aside(endings: Sequence[Ending], using: str) -> Written:
+def set_aside(endings: Sequence[Ending], using: str) -> BatchResult:
     """Sleeps and deferrals."""
     return _together(_set_aside, endings, using)
 
 
-def _together(write: WriteSome, endings: Sequence[Ending], using: str) -> Written:
+def _together(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchResult:
     """In one transaction, unless a receiver or somebody's lock would keep up all for one of them."""
     if len(endings) > 1 and not has_receivers():
         try:
@@ -92,11 +92,11 @@ def _together(write: WriteSome, endings: Sequence[Ending], using: str) -> Writte
             if not is_locked(error):
                 raise
         else:
-            return Written(ended=ended, locked=still_owned(_fences(endings) - ended, using))
+            return BatchResult(ended=ended, locked=still_owned(_fences(endings) - ended, using))
     return _singly(write, endings, using)
 
 
-def _singly(write: WriteSome, endings: Sequence[Ending], using: str) -> Written:
+def _singly(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchResult:
     """Each in a transaction of its own."""
     ended: set[Fence] = set()
     locked: set[Fence] = set()
@@ -111,7 +111,7 @@ def _singly(write: WriteSome, endings: Sequence[Ending], using: str) -> Written:
                 raise
             # those before it are committed, so this is raised when it is tried again
             locked.add(ending.fence)
-    return Written(ended=ended, locked=locked | still_owned(_fences(endings) - ended - locked, using))
+    return BatchResult(ended=ended, locked=locked | still_owned(_fences(endings) - ended - locked, using))
 
 
 def _settle(endings: Sequence[Ending], using: str) -> set[Fence]:

@@ -20,17 +20,17 @@ from django_durable.models.transition_signal import announce
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import recorded_exceptions
 from django_durable.runs.guarded_update import changed_rows, check_step, in_transaction, storable_ids
-from django_durable.runs.steps_to_repeat import Origin
+from django_durable.runs.steps_to_repeat import FailureOrigin
 from django_durable.statuses import sources
 
 RUNS_A_STATEMENT = 1000
 
-Origins = Mapping[str, Origin | None]
+Origins = Mapping[str, FailureOrigin | None]
 
 
-def origin_in(error: str | None) -> Origin | None:
+def origin_in(error: str | None) -> FailureOrigin | None:
     """What the record of a run's error says of its origin; None if it says nothing."""
-    return None if error is None else Origin.read(recorded_exceptions.beside(error).get("origin"))
+    return None if error is None else FailureOrigin.read(recorded_exceptions.beside(error).get("origin"))
 
 
 def go_on(origins: Origins, using: str, *, delay: timedelta | None = None) -> None:
@@ -114,7 +114,7 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
 
     def write() -> list[str]:
         changed = list(_requeue("rewind", ids, None, using))
-        go_on(dict.fromkeys(changed, Origin((), first)), using)
+        go_on(dict.fromkeys(changed, FailureOrigin((), first)), using)
         return changed
 
     return in_transaction(write, using)

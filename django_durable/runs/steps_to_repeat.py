@@ -7,14 +7,14 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 
-class Origin(NamedTuple):
+class FailureOrigin(NamedTuple):
     """A retry drops the records of `steps`, and every record from `then` on."""
 
     steps: tuple[int, ...]
     then: int
 
     @classmethod
-    def read(cls, data: Any) -> Origin | None:
+    def read(cls, data: Any) -> FailureOrigin | None:
         """What `written` gave; None for anything else."""
         try:
             return cls(tuple(int(step) for step in data["steps"]), int(data["then"]))
@@ -25,7 +25,7 @@ class Origin(NamedTuple):
         return {"steps": list(self.steps), "then": self.then}
 
 
-class Met(NamedTuple):
+class SeenFailure(NamedTuple):
     """A recorded failure as the body met it; `reach` is the last number that was taken by then.
 
     What has a number up to there was called whatever became of these steps, so a retry may keep it.
@@ -41,24 +41,24 @@ class Met(NamedTuple):
 
 
 @dataclass(slots=True)
-class Failures:
+class SeenFailures:
     """The recorded failures that one execution of a body met."""
 
-    _met: dict[int, Met] = field(default_factory=dict)
+    _met: dict[int, SeenFailure] = field(default_factory=dict)
 
     def note(self, error: BaseException, steps: tuple[int, ...], reach: int) -> None:
         if steps:
-            self._met[id(error)] = Met(error, steps, reach)
+            self._met[id(error)] = SeenFailure(error, steps, reach)
 
-    def origin_of(self, error: BaseException, calls: int) -> Origin | None:
+    def origin_of(self, error: BaseException, calls: int) -> FailureOrigin | None:
         """Where `error` came from, else what failed last and was followed by no success; None: nothing."""
         led = self._behind(error, set()) or self._trailing(calls)
         if not led:
             return None
         steps = sorted({step for met in led for step in met.steps})
-        return Origin(tuple(steps), min(met.then for met in led))
+        return FailureOrigin(tuple(steps), min(met.then for met in led))
 
-    def _behind(self, error: BaseException | None, seen: set[int]) -> list[Met]:
+    def _behind(self, error: BaseException | None, seen: set[int]) -> list[SeenFailure]:
         """The nearest recorded failures along members, causes and contexts."""
         waiting = [error]
         while waiting:
@@ -73,11 +73,11 @@ class Failures:
             waiting += (each.__context__, each.__cause__)
         return []
 
-    def _behind_any(self, errors: Iterable[BaseException], seen: set[int]) -> list[Met]:
+    def _behind_any(self, errors: Iterable[BaseException], seen: set[int]) -> list[SeenFailure]:
         return [met for error in errors for met in self._behind(error, seen)]
 
-    def _trailing(self, calls: int) -> list[Met]:
-        found: list[Met] = []
+    def _trailing(self, calls: int) -> list[SeenFailure]:
+        found: list[SeenFailure] = []
         for met in sorted(self._met.values(), key=lambda met: met.reach, reverse=True):
             if met.reach < calls:
                 break

@@ -77,7 +77,7 @@ def _counting_those_that_wait(queue: str, using: str) -> int | None:
     return counting.values_list("concurrency", flat=True).first()
 
 
-class Left(Enum):
+class SuspendResult(Enum):
     """What came of an attempt to leave."""
 
     WAITS = auto()
@@ -85,15 +85,15 @@ class Left(Enum):
     SUPERSEDED = auto()
 
 
-def suspend(fence: Fence, wait: Wait, using: str) -> Left:
+def suspend(fence: Fence, wait: Wait, using: str) -> SuspendResult:
     """Leave unless it came meanwhile. Locks: the run FOR UPDATE, then what it waits for, in id order."""
     with read_committed(using), transaction.atomic(using=using):
         if not statements.fetch("lock_run_before_wait", fence._asdict() | {"id": fence.workflow_id}, using):
-            return Left.SUPERSEDED
+            return SuspendResult.SUPERSEDED
         if _has_come(fence, wait, using):
-            return Left.HAS_COME
+            return SuspendResult.HAS_COME
         suspend_all([(fence, wait)], using)
-    return Left.WAITS
+    return SuspendResult.WAITS
 
 
 def suspend_all(waits: Sequence[tuple[Fence, Wait]], using: str) -> set[Fence]:

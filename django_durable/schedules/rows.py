@@ -16,7 +16,7 @@ from django.db.models import QuerySet
 from django.utils.timezone import get_default_timezone_name
 
 from django_durable.database import statements as database
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidOption, InvalidSchedule, UnknownWorkflow
 from django_durable.models.schedule import Schedule
 from django_durable.options import duration
@@ -112,7 +112,7 @@ def delete(name: str) -> bool:
 def pause(name: str) -> bool:
     """Let it rest until `resume()`; whether it was not paused before."""
     row = schedule_named(name)
-    return bool(_rows().filter(pk=row.name, paused_at__isnull=True).update(paused_at=Clock()))
+    return bool(_rows().filter(pk=row.name, paused_at__isnull=True).update(paused_at=ClockTimestamp()))
 
 
 def resume(name: str) -> bool:

@@ -7,7 +7,7 @@ from typing import Any
 from django_durable.options import Options
 from django_durable.registry import workflows
 from django_durable.runs import enqueue
-from django_durable.runs.enqueue import Enqueued
+from django_durable.runs.enqueue import EnqueueResult
 from django_durable.tasks.contract import (
     AnyTask,
     BaseTaskBackend,
@@ -17,7 +17,7 @@ from django_durable.tasks.contract import (
 )
 from django_durable.tasks.execution import TaskDeclaration
 from django_durable.tasks.results import header
-from django_durable.workflows.calls_that_write import Done, effect
+from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import current
 from django_durable.workflows.ownership import guarded
 from django_durable.workflows.replay import Operation, at_once, converted
@@ -41,15 +41,17 @@ def begin(backend: BaseTaskBackend, task: AnyTask, call: Call, options: Options)
         return at_once(put)
     workflow_id = context.run.id
 
-    def put_child(number: int) -> Done:
+    def put_child(number: int) -> WriteResult:
         child = enqueue.enqueue_child(name, options, (tuple(args), kwargs), (workflow_id, number), **kept)
         result = _told(backend, task, call, child)
-        return Done(result.id, child=result.id)
+        return WriteResult(result.id, child=result.id)
 
     return converted(effect(context, ENQUEUE, put_child), backend.get_result)
 
 
-def _told(backend: BaseTaskBackend, task: AnyTask, call: Call, enqueued: Enqueued) -> TaskResult[..., Any]:
+def _told(
+    backend: BaseTaskBackend, task: AnyTask, call: Call, enqueued: EnqueueResult
+) -> TaskResult[..., Any]:
     """The result of what was enqueued, or of the run that was there before and is the same."""
     if enqueued.created_at is None:
         return backend.get_result(enqueued.id)

@@ -60,7 +60,7 @@ class TaskDeclaration(WorkflowDeclaration):
 
 
 class TaskRetries(RetryPolicy):
-    """Says what `Attempt.delay` has decided where the error was caught, with the task's result at hand."""
+    """Says what `TaskAttempt.delay` decided where the error was caught, with the task's result at hand."""
 
     def allows(self, error: BaseException) -> bool:
         return DELAY in vars(error)
@@ -101,7 +101,7 @@ def declaration_of(task: AnyTask) -> TaskDeclaration:
 
 def _body(task: AnyTask) -> Callable[..., Any]:
     def body(*args: Any, **kwargs: Any) -> Any:
-        attempt = Attempt.begin(task, args, kwargs)
+        attempt = TaskAttempt.begin(task, args, kwargs)
         try:
             value = attempt.returned(task.func(*attempt.context, *args, **kwargs))
         except BaseException as error:
@@ -117,7 +117,7 @@ def _async_body(task: AnyTask) -> Callable[..., Any]:
     """Results and signals may ask the database, which an event loop must not wait for."""
 
     async def body(*args: Any, **kwargs: Any) -> Any:
-        attempt = await sync_to_async(Attempt.begin)(task, args, kwargs)
+        attempt = await sync_to_async(TaskAttempt.begin)(task, args, kwargs)
         try:
             value = attempt.returned(await task.func(*attempt.context, *args, **kwargs))
         except asyncio.CancelledError:
@@ -131,7 +131,7 @@ def _async_body(task: AnyTask) -> Callable[..., Any]:
     return body
 
 
-class Attempt:
+class TaskAttempt:
     """One attempt of a task: its result as far as it is known, and the signals that tell of it."""
 
     def __init__(self, task: AnyTask, run: Run, result: TaskResult[..., Any]) -> None:
@@ -141,7 +141,7 @@ class Attempt:
         self.backend = task_backends[result.backend]
 
     @classmethod
-    def begin(cls, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Attempt:
+    def begin(cls, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> TaskAttempt:
         within = surrounding()
         assert within is not None, "a task's body is called by a worker"
         run = within.run

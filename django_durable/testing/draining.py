@@ -16,11 +16,11 @@ from django.db import connections, transaction
 from django_durable.claimed_run import Run
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database import statements
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.maintenance.crashed_workers import give_back
 from django_durable.maintenance.deadlines import Deadlines
-from django_durable.maintenance.due_runs import Promoter, Waker
+from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
 from django_durable.models import Executor, Queue
 from django_durable.models.queues_from_settings import make_missing
 from django_durable.runs.save_results import DirectRecorder
@@ -82,8 +82,8 @@ def _refuse_unknown(queues: tuple[str, ...], using: str) -> None:
 
 
 def _ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[Run]:
-    Promoter(using).run_once()
-    Waker(using).run_once()
+    DelayedRuns(using).run_once()
+    WokenRuns(using).run_once()
     Deadlines(using).run_once()
     names = queues or tuple(Queue.objects.using(using).values_list("name", flat=True))
     runs = [run for name in names for run in claimer.claim(name, SLOTS).runs]
@@ -104,9 +104,9 @@ def _executor(using: str) -> Iterator[UUID]:
         id=uuid4(),
         hostname=socket.gethostname(),
         pid=os.getpid(),
-        started_at=Clock(),
-        heartbeat_at=Clock(),
-        lease_expires_at=Clock() + timedelta(hours=1),
+        started_at=ClockTimestamp(),
+        heartbeat_at=ClockTimestamp(),
+        lease_expires_at=ClockTimestamp() + timedelta(hours=1),
     )
     executor.save(using=using, force_insert=True)
     yield executor.id

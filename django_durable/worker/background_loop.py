@@ -15,8 +15,8 @@ from django.db import Error, InterfaceError, OperationalError, connections
 
 from django_durable.database.error_codes import hang_up, succeeds_later
 from django_durable.database.outages import is_connection_wanted
-from django_durable.worker.repeated_errors import Outages, Trouble
-from django_durable.worker.thread_events import Bell
+from django_durable.worker.repeated_errors import FailureLog, OutageLog
+from django_durable.worker.thread_events import Wakeup
 
 SHORTEST_PAUSE = 0.05
 LONGEST_PAUSE = 5.0
@@ -25,10 +25,10 @@ SPREAD = 0.5  # the least part of a pause: a fleet that lost its database does n
 logger = logging.getLogger("django_durable.worker")
 
 
-class Duty:
+class Job:
     """One thing that a service does again and again."""
 
-    name = "duty"
+    name = "job"
 
     def tick(self) -> float:
         """Do one unit of work; returns the seconds to rest, infinite to rest until woken."""
@@ -38,24 +38,24 @@ class Duty:
         """Do what is left to do at the end; an error here is logged and holds up nothing."""
 
 
-class Turn:
+class JobTimer:
     """When one duty is due next, and how often it failed since it last succeeded."""
 
-    def __init__(self, duty: Duty) -> None:
-        self.duty = duty
-        self.trouble = Trouble(duty.name)
+    def __init__(self, job: Job) -> None:
+        self.job = job
+        self.failure_log = FailureLog(job.name)
         self.due = 0.0
         self.woken = False
 
     def is_due(self, now: float) -> bool:
         """A wake-up cuts a rest, but not the pause after a failure."""
-        return now >= self.due or (self.woken and not self.trouble.failures)
+        return now >= self.due or (self.woken and not self.failure_log.failures)
 
     def rest(self, now: float) -> float:
         return 0.0 if self.is_due(now) else self.due - now
 
 
-class Service:
+class JobThread:
     """Does its duties on a thread and a database connection of its own until it is stopped.
 
     `start` and `stop` may come in any order, any number of times. What a duty raises is logged, once a kind,
@@ -65,9 +65,9 @@ class Service:
     def __init__(
         self,
         name: str,
-        *duties: Duty,
+        *jobs: Job,
         using: str,
-        outages: Outages | None = None,
+        outages: OutageLog | None = None,
         jitter: float = 0.0,
         longest_pause: float = LONGEST_PAUSE,
         interrupt: Callable[[], None] | None = None,
@@ -79,16 +79,16 @@ class Service:
         self.jitter = jitter
         self.longest_pause = longest_pause
         self.rounds = 0
-        self._turns = [Turn(duty) for duty in duties]
-        self._outages = outages or Outages()
+        self._timers = [JobTimer(job) for job in jobs]
+        self._outages = outages or OutageLog()
         self._interrupt = interrupt
         self._gives_way = gives_way
-        self._bell = Bell()
+        self._wakeup = Wakeup()
         self._lock = threading.Lock()
         self._thread: threading.Thread | None = None
         self._stopping = False
         self._ticking_since: float | None = None
-        self._wire: Callable[[], int] | None = None
+        self._socket: Callable[[], int] | None = None
 
     def start(self) -> None:
         while True:
@@ -115,11 +115,11 @@ class Service:
             self._stopping = True
         self._ring()
 
-    def wake(self, duty: Duty | None = None) -> None:
+    def wake(self, job: Job | None = None) -> None:
         """Cut the rest of one duty, or of all."""
-        for turn in self._turns:
-            if duty is None or turn.duty is duty:
-                turn.woken = True
+        for timer in self._timers:
+            if job is None or timer.job is job:
+                timer.woken = True
         self._ring()
 
     @property
@@ -137,99 +137,99 @@ class Service:
         since = self._ticking_since
         return 0.0 if since is None else time.monotonic() - since
 
-    def sever(self) -> None:
+    def cut_connection(self) -> None:
         """Cut the line to the database under a tick that does not come back: its call then fails."""
-        if self._wire is not None:
-            with suppress(OSError, Error), socket.socket(fileno=self._wire()) as line:
+        if self._socket is not None:
+            with suppress(OSError, Error), socket.socket(fileno=self._socket()) as line:
                 line.shutdown(socket.SHUT_RDWR)
 
     def _begin(self, ended: threading.Thread | None) -> None:
         self._stopping = False
         if ended is threading.current_thread():
             return
-        for turn in self._turns:
-            turn.due, turn.woken = 0.0, False
+        for timer in self._timers:
+            timer.due, timer.woken = 0.0, False
         self.rounds = 0
         self._thread = threading.Thread(target=self._run, name=f"durable-{self.name}")
         self._thread.start()
 
     def _ring(self) -> None:
-        self._bell.ring()
+        self._wakeup.set()
         if self._interrupt is not None:
             self._interrupt()
 
     def _run(self) -> None:
-        self._wire = _Wire(connections[self.using])
+        self._socket = _Socket(connections[self.using])
         try:
             while not self._stopping:
                 self._round()
                 if not self._stopping:
-                    self._bell.wait(self._rest())
+                    self._wakeup.wait(self._rest())
         finally:
             self._finish()
 
     def _round(self) -> None:
-        for turn in self._turns:
+        for timer in self._timers:
             if self._stopping:
                 return
-            if turn.is_due(time.monotonic()):
-                self._take(turn)
+            if timer.is_due(time.monotonic()):
+                self._take(timer)
         if self._gives_way and is_connection_wanted():
             connections[self.using].close()
         self.rounds += 1
 
-    def _take(self, turn: Turn) -> None:
-        turn.woken = False
+    def _take(self, timer: JobTimer) -> None:
+        timer.woken = False
         self._ticking_since = time.monotonic()
         try:
-            rest = turn.duty.tick()
+            rest = timer.job.tick()
         except BaseException as error:  # a thread has nobody above it who would do better
-            rest = self._failed(turn, error)
+            rest = self._failed(timer, error)
         else:
-            self._succeeded(turn)
+            self._succeeded(timer)
         self._ticking_since = None
-        turn.due = time.monotonic() + rest * random.uniform(1 - self.jitter, 1 + self.jitter)
+        timer.due = time.monotonic() + rest * random.uniform(1 - self.jitter, 1 + self.jitter)
 
     def _rest(self) -> float:
         now = time.monotonic()
-        return min((turn.rest(now) for turn in self._turns), default=math.inf)
+        return min((timer.rest(now) for timer in self._timers), default=math.inf)
 
-    def _succeeded(self, turn: Turn) -> None:
-        if turn.trouble.failures:
-            turn.trouble.succeeded()
-            self._outages.ended(turn, self.using)
+    def _succeeded(self, timer: JobTimer) -> None:
+        if timer.failure_log.failures:
+            timer.failure_log.succeeded()
+            self._outages.ended(timer, self.using)
 
-    def _failed(self, turn: Turn, error: BaseException) -> float:
+    def _failed(self, timer: JobTimer, error: BaseException) -> float:
         is_away = succeeds_later(error)
         if is_away:
-            turn.trouble.excused()
-            self._outages.began(turn, self.using, error)
+            timer.failure_log.excused()
+            self._outages.began(timer, self.using, error)
         else:
-            turn.trouble.failed(error)
+            timer.failure_log.failed(error)
         if is_away or isinstance(error, OperationalError | InterfaceError):
             hang_up(self.using)
-        pause = min(SHORTEST_PAUSE * 2.0 ** min(turn.trouble.failures - 1, 16), self.longest_pause)
+        pause = min(SHORTEST_PAUSE * 2.0 ** min(timer.failure_log.failures - 1, 16), self.longest_pause)
         return pause * random.uniform(SPREAD, 1.0)
 
     def _finish(self) -> None:
-        for turn in self._turns:
+        for timer in self._timers:
             try:
-                self._let_finish(turn.duty)
+                self._let_finish(timer.job)
             except Exception as error:
-                extra = {"event": "unfinished", "duty": turn.duty.name}
-                logger.warning("%s could not finish: %s", turn.duty.name, error, extra=extra)
-        self._wire = None
+                extra = {"event": "unfinished", "duty": timer.job.name}
+                logger.warning("%s could not finish: %s", timer.job.name, error, extra=extra)
+        self._socket = None
         connections.close_all()
 
-    def _let_finish(self, duty: Duty) -> None:
+    def _let_finish(self, job: Job) -> None:
         try:
-            duty.finish()
+            job.finish()
         except (OperationalError, InterfaceError):
             hang_up(self.using)  # it may have died while it rested
-            duty.finish()
+            job.finish()
 
 
-class _Wire:
+class _Socket:
     """A second handle on the socket of another thread's connection."""
 
     def __init__(self, wrapper: object) -> None:

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from types import FrameType
 
-from django_durable.worker.background_loop import Duty
+from django_durable.worker.background_loop import Job
 from django_durable.worker.event_loop import EventLoop
 from django_durable.workflows.context import surrounding
 
@@ -27,7 +27,7 @@ BLOCKED = (
 logger = logging.getLogger("django_durable.bodies")
 
 
-class ReportBlockedLoop(Duty):
+class ReportBlockedLoop(Job):
     """Looks at the loop's thread from outside, and reports a call that is still there at the next look."""
 
     name = "blocked loop"

@@ -16,7 +16,7 @@ from subprocess import Popen
 
 from django_durable.worker.code_changes import CodeChanges
 from django_durable.worker.command_line import heartbeat_of
-from django_durable.worker.shutdown import Requests, log_stacks
+from django_durable.worker.shutdown import StopRequests, log_stacks
 
 WATCH = 0.2
 GRACE = 10.0  # seconds beyond their own timeout that workers are waited for
@@ -27,7 +27,7 @@ FAILED = 1  # exit code of a process that an error ended
 logger = logging.getLogger("django_durable.worker")
 
 
-class Place:
+class ChildProcess:
     """One of the processes: whoever fills it now."""
 
     def __init__(self, command: Sequence[str]) -> None:
@@ -63,13 +63,13 @@ class Place:
         return code
 
 
-class Parent:
+class ProcessSupervisor:
     """Holds no database connection. A child that ends with 0 in a burst is done; any other is replaced."""
 
     def __init__(
         self,
         commands: Sequence[Sequence[str]],
-        requests: Requests,
+        requests: StopRequests,
         *,
         shutdown_timeout: float,
         burst: bool,
@@ -77,7 +77,7 @@ class Parent:
         heartbeat_file: Path | None = None,
     ) -> None:
         """With `changes` all are replaced when the code changes, and who cannot start waits for that."""
-        self.places = [Place(command) for command in commands]
+        self.places = [ChildProcess(command) for command in commands]
         self.requests = requests
         self.shutdown_timeout = shutdown_timeout
         self.burst = burst
@@ -91,7 +91,7 @@ class Parent:
         )
         while not self.requests.wants_stop and self.places:
             self._fill()
-            self.requests.bell.wait(WATCH)
+            self.requests.wakeup.wait(WATCH)
             self._watch()
             self._start_changed_code()
             self._beat()
@@ -144,7 +144,7 @@ class Parent:
                 is_forced = True
                 until = min(until, time.monotonic() + GRACE)
                 self._pull(FORCE)
-            self.requests.bell.wait(WATCH)
+            self.requests.wakeup.wait(WATCH)
         for place in self.places:
             if place.is_running and place.child:
                 logger.error("worker %d does not end; it is killed", place.child.pid, extra={"event": "kill"})
@@ -170,7 +170,7 @@ STOP = b"."
 FORCE = b"!"
 
 
-def obey(requests: Requests, descriptor: int = 0) -> None:
+def obey(requests: StopRequests, descriptor: int = 0) -> None:
     """Follow the leash at this file descriptor for as long as the process lives."""
     threading.Thread(target=_follow, args=(requests, descriptor), name="durable-leash", daemon=True).start()
 
@@ -181,7 +181,7 @@ def pull(child: Popen[bytes], word: bytes) -> None:
         os.write(child.stdin.fileno(), word) if child.stdin else None
 
 
-def _follow(requests: Requests, descriptor: int) -> None:
+def _follow(requests: StopRequests, descriptor: int) -> None:
     with suppress(OSError):
         while word := os.read(descriptor, 1):
             requests.force() if word == FORCE else requests.stop()

@@ -12,7 +12,7 @@ from django.db import connections
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.shutdown import Requests
+from django_durable.worker.shutdown import StopRequests
 
 GRACE = 10.0  # seconds beyond the shutdown timeout
 Application = Callable[[Any, Any, Any], Awaitable[None]]
@@ -25,14 +25,14 @@ class BackgroundWorker:
         own = settings()
         defaults = {"poll_interval": own.poll_interval, "listens": own.notify, "shutdown_timeout": 20.0}
         self.options = WorkerOptions(using=statements.alias(), **{**defaults, **options})
-        self._requests = Requests()
+        self._requests = StopRequests()
         self._thread: threading.Thread | None = None
 
     def start(self) -> None:
         """Begin to work on the queues; returns at once."""
-        from django_durable.worker.worker import Supervisor  # needs the models
+        from django_durable.worker.worker import Worker  # needs the models
 
-        supervisor = Supervisor(self.options, self._requests)
+        supervisor = Worker(self.options, self._requests)
 
         def work() -> None:
             try:

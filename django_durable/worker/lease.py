@@ -21,11 +21,11 @@ from uuid import UUID, uuid4
 from django.db import transaction
 
 from django_durable.conf import HEARTBEATS_PER_LEASE
-from django_durable.database.statements import Clock, Seconds
+from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.maintenance.crashed_workers import forget
 from django_durable.models import AppVersion, Executor
 from django_durable.signals import executor_lost
-from django_durable.worker.background_loop import Duty
+from django_durable.worker.background_loop import Job
 
 MARGIN = 0.1  # of the lease: trusted here for that much less than it runs
 LOST = (
@@ -37,7 +37,7 @@ LAPSED = "the lease was not renewed in time: nothing is claimed, and others may 
 logger = logging.getLogger("django_durable.worker")
 
 
-class Heartbeat(Duty):
+class Heartbeat(Job):
     """Registers, then renews. An executor that others took for lost is followed by a new one."""
 
     name = "heartbeat"
@@ -126,7 +126,9 @@ class Registration:
         """Write the row, and the version's if this process is the first of it; both start now."""
         with transaction.atomic(using=self.using):
             if self.app_version is not None:
-                version = AppVersion(name=self.app_version, registered_at=Clock(), promoted_at=Clock())
+                version = AppVersion(
+                    name=self.app_version, registered_at=ClockTimestamp(), promoted_at=ClockTimestamp()
+                )
                 AppVersion.objects.using(self.using).bulk_create([version], ignore_conflicts=True)
             Executor.objects.using(self.using).create(
                 id=executor_id,
@@ -135,9 +137,9 @@ class Registration:
                 app_version=self.app_version,
                 queues=list(self.queues),
                 excluded_queues=list(self.excluded_queues),
-                started_at=Clock(),
-                heartbeat_at=Clock(),
-                lease_expires_at=Clock() + Seconds(timedelta(seconds=self.lease)),
+                started_at=ClockTimestamp(),
+                heartbeat_at=ClockTimestamp(),
+                lease_expires_at=ClockTimestamp() + Seconds(timedelta(seconds=self.lease)),
             )
 
     def renew(self, executor_id: UUID) -> bool:
@@ -147,4 +149,4 @@ class Registration:
 
     def withdraw(self, executor_id: UUID) -> None:
         """End the lease now, so that whatever is still owned need not wait for its end."""
-        Executor.objects.using(self.using).filter(pk=executor_id).update(lease_expires_at=Clock())
+        Executor.objects.using(self.using).filter(pk=executor_id).update(lease_expires_at=ClockTimestamp())

@@ -17,7 +17,7 @@ from django.db import Error, OperationalError, connections
 from django_durable import sql
 from django_durable.database import statements
 from django_durable.database.outages import is_connection_wanted
-from django_durable.worker.background_loop import Duty
+from django_durable.worker.background_loop import Job
 
 PATIENCE = 3.0  # seconds for a probe to come back
 QUIET = 4.0  # seconds that it waits at a time: a tick that is longer is taken for stuck
@@ -32,7 +32,7 @@ DEAF = (
 logger = logging.getLogger("django_durable.worker")
 
 
-class Listener(Duty):
+class Listener(Job):
     """Connects, proves by a probe that notices arrive, and calls `on_notice` at each and at each connect."""
 
     name = "listener"
@@ -40,17 +40,17 @@ class Listener(Duty):
     def __init__(self, using: str) -> None:
         self.using = using
         self.on_notice: Callable[[], None] = lambda: None
-        self.is_hearing = False
+        self.is_listening = False
         self._heard: list[str] = []
-        self._ear: socket.socket | None = None
-        self._mouth: socket.socket | None = None
+        self._interrupt_reader: socket.socket | None = None
+        self._interrupt_writer: socket.socket | None = None
         self._last_heard = 0.0
         self._is_deafness_told = False
 
     def interrupt(self) -> None:
         """End the wait for notices."""
         with suppress(OSError, AttributeError):  # not listening yet, or no more
-            self._mouth.send(b".")  # type: ignore[union-attr]
+            self._interrupt_writer.send(b".")  # type: ignore[union-attr]
 
     def tick(self) -> float:
         try:
@@ -66,7 +66,7 @@ class Listener(Duty):
         if is_connection_wanted():
             self._disconnect()
             return RETRY_WHEN_FULL
-        if not self.is_hearing:
+        if not self.is_listening:
             return self._connect()
         if self._heard or self._wait(QUIET):
             self._pass_on()
@@ -76,12 +76,12 @@ class Listener(Duty):
 
     def _connect(self) -> float:
         self._disconnect()
-        self._open_ear()
+        self._open_interrupt_pair()
         statements.fetch("listen", {}, self.using)
         self._raw.add_notify_handler(self._hear)
-        self.is_hearing = self._comes_back(self._send_from_elsewhere)
+        self.is_listening = self._comes_back(self._send_from_elsewhere)
         self.on_notice()
-        if self.is_hearing:
+        if self.is_listening:
             return 0.0
         self._tell_deafness()
         self._disconnect()
@@ -97,17 +97,17 @@ class Listener(Duty):
 
     def _disconnect(self) -> None:
         """Close for good: a pool must not hand a listening connection to others."""
-        self.is_hearing = False
+        self.is_listening = False
         connection = connections[self.using]
         with suppress(Error, AttributeError):
             connection.connection.close()
         with suppress(Error):
             connection.close()
         self._heard.clear()
-        for end in (self._mouth, self._ear):
+        for end in (self._interrupt_writer, self._interrupt_reader):
             if end is not None:
                 end.close()
-        self._mouth = self._ear = None
+        self._interrupt_writer = self._interrupt_reader = None
 
     def _comes_back(self, send: Callable[[str], None]) -> bool:
         """Whether a notice that is sent so arrives here."""
@@ -145,7 +145,7 @@ class Listener(Duty):
 
     def _wait(self, seconds: float) -> bool:
         """Collect notices; False if none came, in that time or before an interruption."""
-        raw, ear = self._raw, self._open_ear()
+        raw, ear = self._raw, self._open_interrupt_pair()
         poll = select.poll()
         for end in (raw, ear):
             poll.register(end.fileno(), select.POLLIN)
@@ -157,13 +157,13 @@ class Listener(Duty):
         self._heard += arrived
         return bool(arrived)
 
-    def _open_ear(self) -> socket.socket:
+    def _open_interrupt_pair(self) -> socket.socket:
         """The end of a pair through which another thread ends a wait."""
-        if self._ear is None:
-            self._ear, self._mouth = socket.socketpair()
-            self._ear.setblocking(False)
-            self._mouth.setblocking(False)
-        return self._ear
+        if self._interrupt_reader is None:
+            self._interrupt_reader, self._interrupt_writer = socket.socketpair()
+            self._interrupt_reader.setblocking(False)
+            self._interrupt_writer.setblocking(False)
+        return self._interrupt_reader
 
     def _tell_deafness(self) -> None:
         if not self._is_deafness_told:

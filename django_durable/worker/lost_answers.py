@@ -16,7 +16,7 @@ logger = logging.getLogger("django_durable.worker")
 SOON, LATEST = 1.0, 60.0  # seconds between looks, twice as many each: the commit may still be under way
 
 
-class Strays:
+class UnansweredClaims:
     """To be asked by who claims, between two claims: then whatever is unknown is stray."""
 
     def __init__(self, using: str) -> None:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from django_durable.claimed_run import Fence
 from django_durable.runs.ownership import still_owned
-from django_durable.worker.background_loop import Duty
+from django_durable.worker.background_loop import Job
 from django_durable.workflows.stop import Executions
 
 INTERVAL = 0.5
 
 
-class StopLostRuns(Duty):
+class StopLostRuns(Job):
     """One statement an interval for all runs that go on longer than that, and none where there are none."""
 
     name = "lost runs"

@@ -13,18 +13,18 @@ from django_durable.database import statements
 from django_durable.instrumentation import Span, report
 from django_durable.maintenance.crashed_workers import Recovery
 from django_durable.maintenance.deadlines import Deadlines
-from django_durable.maintenance.due_runs import Promoter, Waker
+from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
 from django_durable.maintenance.retention import Pruner
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
-from django_durable.worker.background_loop import Duty
-from django_durable.worker.when_to_poll import HEARING, Patience
+from django_durable.worker.background_loop import Job
+from django_durable.worker.when_to_poll import LISTENING_INTERVAL, Backoff
 
 LONGEST_REST = 1.0
 HELD_ELSEWHERE = 0.1  # seconds until rows that a peer is at are looked at again
 
 
-class Due(NamedTuple):
+class DueTimes(NamedTuple):
     """Seconds until the next of each kind; None where there is none."""
 
     promotion: float | None
@@ -34,7 +34,7 @@ class Due(NamedTuple):
     schedule: float | None
 
 
-class Timekeeper(Duty):
+class MaintenanceTimer(Job):
     """Puts delayed and woken runs in line, starts those of schedules, ends overdue ones.
 
     Woken when an earlier instant may be there.
@@ -45,21 +45,21 @@ class Timekeeper(Duty):
     def __init__(self, using: str, *, schedules: bool = True) -> None:
         self.using = using
         self.scheduler = Scheduler(using) if schedules else None
-        self.promoter = Promoter(using)
+        self.delayed_runs = DelayedRuns(using)
         self.deadlines = Deadlines(using)
-        self.waker = Waker(using)
+        self.woken_runs = WokenRuns(using)
         self.on_work: Callable[[], None] = lambda: None
         self.wake: Callable[[], None] = lambda: None
         self.hears: Callable[[], bool] = lambda: False
-        self._patience = Patience()
-        self._punctuality = Patience()
+        self._patience = Backoff()
+        self._punctuality = Backoff()
         self._is_noticed = False
         self._looks_at = 0.0
 
-    def among(self, workers: int) -> None:
+    def set_worker_count(self, workers: int) -> None:
         """So many look at what is due, this one too."""
-        self._patience.among(workers)
-        self._punctuality.among(workers)
+        self._patience.set_worker_count(workers)
+        self._punctuality.set_worker_count(workers)
 
     def notice(self) -> None:
         """An earlier instant may be there; all workers hear of it at once."""
@@ -104,7 +104,7 @@ class Timekeeper(Duty):
 
     def _until_due(self, seconds: float) -> float:
         """All know the instant: who came to one in vain, as another was there, comes later to the next."""
-        longest = HEARING if self.hears() else LONGEST_REST
+        longest = LISTENING_INTERVAL if self.hears() else LONGEST_REST
         if seconds >= longest:
             self._punctuality.ends_at = math.inf
             return longest
@@ -112,14 +112,14 @@ class Timekeeper(Duty):
         self._punctuality.begin_at(now + seconds)
         return self._punctuality.ends_at - now
 
-    def next_due(self) -> Due:
+    def next_due(self) -> DueTimes:
         may_fire = NO_SCHEDULES if self.scheduler is None else self.scheduler.may_fire
         (row,) = statements.fetch("select_next_due_times", may_fire, self.using)
-        return Due(*row)
+        return DueTimes(*row)
 
-    def _into_line(self, due: Due) -> int:
-        done = self.promoter.run_once().queues.total() if _is_past(due.promotion) else 0
-        done += self.waker.run_once().queues.total() if _is_past(due.waking) else 0
+    def _into_line(self, due: DueTimes) -> int:
+        done = self.delayed_runs.run_once().queues.total() if _is_past(due.promotion) else 0
+        done += self.woken_runs.run_once().queues.total() if _is_past(due.waking) else 0
         if self.scheduler is not None and _is_past(due.schedule):
             done += self.scheduler.run_once()
         if done:
@@ -145,7 +145,7 @@ SYNC_INTERVAL = 60.0
 SPREAD = 0.1  # of an interval
 
 
-class RecoverLost(Duty):
+class RecoverCrashedWorkers(Job):
     """Recovers what lost executors ran, several times a lease."""
 
     name = "recovery"
@@ -165,7 +165,7 @@ class RecoverLost(Duty):
         return 0.0 if done.is_cut_short else self.interval * random.uniform(1 - SPREAD, 1 + SPREAD)
 
 
-class Prune(Duty):
+class Prune(Job):
     """Deletes what is kept long enough."""
 
     name = "pruner"
@@ -180,7 +180,7 @@ class Prune(Duty):
         return 0.0 if done.is_cut_short else PRUNE_INTERVAL * random.uniform(1 - SPREAD, 1 + SPREAD)
 
 
-class SyncSchedules(Duty):
+class SyncSchedules(Job):
     """Writes the schedules that the code declares to their table."""
 
     name = "schedules"

@@ -9,7 +9,7 @@ from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connectio
 from django.db.migrations.executor import MigrationExecutor
 
 from django_durable.models import Queue
-from django_durable.worker.shutdown import Requests
+from django_durable.worker.shutdown import StopRequests
 
 LONGEST = 60.0  # seconds; a project may leave a migration out on purpose
 GLANCE = 1.0
@@ -17,7 +17,7 @@ GLANCE = 1.0
 logger = logging.getLogger("django_durable.worker")
 
 
-def await_migrations(using: str, requests: Requests, longest: float = LONGEST) -> None:
+def await_migrations(using: str, requests: StopRequests, longest: float = LONGEST) -> None:
     """Return once none is missing, somebody asks to stop, or it took too long."""
     until, told = time.monotonic() + longest, False
     while (missing := pending(using)) and not requests.wants_stop:
@@ -28,7 +28,7 @@ def await_migrations(using: str, requests: Requests, longest: float = LONGEST) -
         if not told:
             logger.warning("waits for `migrate`; missing: %s", names, extra=extra)
             told = True
-        requests.bell.wait(GLANCE)
+        requests.wakeup.wait(GLANCE)
 
 
 def pending(using: str) -> list[str]:

@@ -19,7 +19,7 @@ CAUSES: dict[Meaning | None, str] = {
 logger = logging.getLogger("django_durable.worker")
 
 
-class Trouble:
+class FailureLog:
     """The failures of one duty since it last succeeded."""
 
     def __init__(self, what: str) -> None:
@@ -56,7 +56,7 @@ class Trouble:
         self.failures += 1
 
 
-class Outages:
+class OutageLog:
     """Logs an outage once for all threads that notice it, and again when its cause changes.
 
     After a failover the connections are lost first, and the new ones may lead to a read-only server.

@@ -22,17 +22,17 @@ from django_durable.database.error_codes import hang_up
 from django_durable.exceptions import Superseded
 from django_durable.models.transition_signal import has_receivers
 from django_durable.payloads import serializer
-from django_durable.runs.group_commit import Written, record_and_settle, set_aside, settle_awaited
+from django_durable.runs.group_commit import BatchResult, record_and_settle, set_aside, settle_awaited
 from django_durable.runs.step_record import Checkpoint, Ended, Ending, Receipt
-from django_durable.worker.background_loop import Duty
+from django_durable.worker.background_loop import Job
 from django_durable.worker.unwritten_results import (
-    Aside,
-    Handed,
-    InFlight,
-    Lane,
+    LockedWrites,
+    UnwrittenCheckpoint,
+    UnwrittenOutcome,
     Write,
+    WriteQueue,
     end_a_fork,
-    is_poison,
+    is_unstorable,
 )
 
 LAST_RESORT = 60.0  # seconds until a run is tried again whose outcome could not be stored in any form
@@ -42,7 +42,7 @@ SPARE = 1.0  # seconds of the end that rows which others hold may not take from 
 logger = logging.getLogger("django_durable.worker")
 
 
-class GroupRecorder(Duty):
+class ResultWriter(Job):
     """The engine's recorder for many slots; it calls `wake` when there is something for `tick` to write."""
 
     name = "recorder"
@@ -52,8 +52,8 @@ class GroupRecorder(Duty):
         self.using = using
         self.wake = wake
         self.is_waited_for = False  # a body may wait for a checkpoint
-        self._writes: Lane[Write] = Lane(self._write, self._refuse, attrgetter("size"))
-        self._locked: Aside[Write] = Aside()
+        self._writes: WriteQueue[Write] = WriteQueue(self._write, self._refuse, attrgetter("size"))
+        self._locked: LockedWrites[Write] = LockedWrites()
         self._unstorable: dict[Fence, Exception] = {}
         self._pid = os.getpid()
         self._give_up_at = math.inf
@@ -66,7 +66,7 @@ class GroupRecorder(Duty):
         end_a_fork(self._pid)
         if self._is_closed:
             raise Superseded(checkpoint.fence)
-        write = InFlight(checkpoint, self._pid)
+        write = UnwrittenCheckpoint(checkpoint, self._pid)
         self._writes.append(write)
         self.is_waited_for = True
         self.wake()
@@ -78,7 +78,7 @@ class GroupRecorder(Duty):
         if self._is_closed or isinstance(ending.outcome, Overtaken):
             then(False)
         else:
-            self._writes.append(Handed(ending, then))
+            self._writes.append(UnwrittenOutcome(ending, then))
             self.wake()
 
     @property
@@ -158,7 +158,7 @@ class GroupRecorder(Duty):
 
     def _refuse(self, write: Write, error: Exception) -> None:
         self._locked.forget(write.fence)
-        if isinstance(write, InFlight):
+        if isinstance(write, UnwrittenCheckpoint):
             self._unstorable[write.fence] = error
             write.refuse(error)
         else:
@@ -167,39 +167,39 @@ class GroupRecorder(Duty):
     def _tell_endings(self, some: Sequence[Write]) -> None:
         """A body that had returned before its last checkpoint was refused did not succeed."""
         for write in some:
-            if isinstance(write, Handed) and write.fence in self._unstorable:
+            if isinstance(write, UnwrittenOutcome) and write.fence in self._unstorable:
                 error = self._unstorable.pop(write.fence)
                 if isinstance(write.ending.outcome, Completed):
                     write.ending = Ending(write.fence, Failed(serializer.encode_error(error)))
 
-    def _refuse_ending(self, write: Handed, error: Exception) -> None:
+    def _refuse_ending(self, write: UnwrittenOutcome, error: Exception) -> None:
         fence = write.fence
         extra = {"event": "unstorable", "workflow_id": fence.workflow_id}
         logger.error("the outcome of workflow %r cannot be stored: %s", fence.workflow_id, error, extra=extra)
         for outcome in (Failed(serializer.encode_error(error)), Deferred(LAST_RESORT, keeps_place=True)):
             try:
-                return self._write_instead(Handed(Ending(fence, outcome), write.then))
+                return self._write_instead(UnwrittenOutcome(Ending(fence, outcome), write.then))
             except Error as refused:
-                if not is_poison(refused):
+                if not is_unstorable(refused):
                     raise
                 logger.error("nor can %s: %s", type(outcome).__name__, refused, extra=extra)
         write.answer(False)
 
-    def _write_instead(self, write: Handed) -> None:
+    def _write_instead(self, write: UnwrittenOutcome) -> None:
         left: Sequence[Write] = [write]
         while left:
             left, _ = send(left, self._locked, self.using)
 
 
 def send(
-    some: Sequence[Write], locked: Aside[Write], using: str, claim: PlainClaim | None = None
+    some: Sequence[Write], locked: LockedWrites[Write], using: str, claim: PlainClaim | None = None
 ) -> tuple[Sequence[Write], list[Run] | None]:
     """Write what goes first in one transaction, put aside what is locked.
 
     Returns what goes next, and what the claim took if it could go along.
     """
-    checkpoints = [write for write in some if isinstance(write, InFlight)]
-    plain, awaited, leaving = _by_kind([write for write in some if isinstance(write, Handed)])
+    checkpoints = [write for write in some if isinstance(write, UnwrittenCheckpoint)]
+    plain, awaited, leaving = _by_kind([write for write in some if isinstance(write, UnwrittenOutcome)])
     if checkpoints or plain:
         written = record_and_settle(
             [write.checkpoint for write in checkpoints], _endings(plain), using, claim
@@ -215,25 +215,29 @@ def send(
     return [], None
 
 
-def _by_kind(some: list[Handed]) -> tuple[list[Handed], list[Handed], list[Handed]]:
+def _by_kind(
+    some: list[UnwrittenOutcome],
+) -> tuple[list[UnwrittenOutcome], list[UnwrittenOutcome], list[UnwrittenOutcome]]:
     """Those that may go along with checkpoints, those that somebody hears of, those that leave the worker."""
     is_told = has_receivers()
-    plain: list[Handed] = []
-    awaited: list[Handed] = []
-    leaving: list[Handed] = []
+    plain: list[UnwrittenOutcome] = []
+    awaited: list[UnwrittenOutcome] = []
+    leaving: list[UnwrittenOutcome] = []
     for write in some:
         kind = leaving if write.leaves_the_worker else awaited if is_told or write.is_awaited else plain
         kind.append(write)
     return plain, awaited, leaving
 
 
-def _endings(some: list[Handed]) -> list[Ending]:
+def _endings(some: list[UnwrittenOutcome]) -> list[Ending]:
     return [write.ending for write in some]
 
 
-def _answer_endings(some: list[Handed], written: Written, locked: Aside[Write]) -> list[Handed]:
+def _answer_endings(
+    some: list[UnwrittenOutcome], written: BatchResult, locked: LockedWrites[Write]
+) -> list[UnwrittenOutcome]:
     """Returns those that are left for a transaction which wakes who waits for them."""
-    left: list[Handed] = []
+    left: list[UnwrittenOutcome] = []
     for write in some:
         if write.fence in written.awaited:
             write.is_awaited = True
@@ -243,7 +247,7 @@ def _answer_endings(some: list[Handed], written: Written, locked: Aside[Write]) 
     return left
 
 
-def _answer(write: Write, held: bool, written: Written, locked: Aside[Write]) -> None:
+def _answer(write: Write, held: bool, written: BatchResult, locked: LockedWrites[Write]) -> None:
     if not held and write.fence in written.locked:
         locked.put(write.fence, write, time.monotonic())
         return

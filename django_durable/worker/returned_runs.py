@@ -12,8 +12,8 @@ from django_durable.claimed_run import Fence, Run
 from django_durable.database import statements
 from django_durable.maintenance.release import release
 from django_durable.runs.ownership import free_places, still_owned
-from django_durable.worker.background_loop import Duty
-from django_durable.worker.unwritten_results import Aside
+from django_durable.worker.background_loop import Job
+from django_durable.worker.unwritten_results import LockedWrites
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -21,7 +21,7 @@ BATCH = 500
 HELD_ELSEWHERE = 0.5  # seconds until the places of runs are freed whose rows others hold
 
 
-class Returns(Duty):
+class ReturnedRuns(Job):
     """Releases what it is handed; through an outage too. A run whose row others hold waits for it alone."""
 
     name = "returns"
@@ -34,7 +34,7 @@ class Returns(Duty):
         self._begun: set[Fence] = set()
         self._ended: set[Fence] = set()
         self._keys: set[str] = set()
-        self._locked: Aside[Run] = Aside()
+        self._locked: LockedWrites[Run] = LockedWrites()
         self._give_up_at = math.inf
 
     def hand_over(self, runs: Iterable[Run]) -> None:

@@ -26,7 +26,7 @@ WORDS: dict[type, str] = {
 }
 
 
-class Tally:
+class RunCounts:
     """Counts per queue; rather too much than too little."""
 
     def __init__(self) -> None:

@@ -24,11 +24,11 @@ from uuid import UUID, uuid4
 from django.db import Error, connections, transaction
 
 from django_durable.claimed_run import Deferred, Run
-from django_durable.claims.allowed_versions import Identity
+from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.database.outages import through_outages
-from django_durable.database.statements import Clock, Seconds
+from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.exceptions import InsideWorkflow, InvalidOption
 from django_durable.maintenance.deadlines import Deadlines
 from django_durable.models import DEFAULT_QUEUE, Executor, Limit, Queue, WorkflowStatus
@@ -90,7 +90,7 @@ def _is_limited(key: str | None, using: str) -> bool:
     return key is not None and Limit.objects.using(using).filter(pk=key).exists()
 
 
-class Process:
+class LocalExecutor:
     """This process as an executor, as long as something runs that it started."""
 
     def __init__(self) -> None:
@@ -185,15 +185,15 @@ class Process:
         self._trusted_until = since + settings().lease * TRUSTED
 
 
-_processes: list[Process] = []
+_processes: list[LocalExecutor] = []
 _processes_lock = threading.Lock()
 
 
-def _process() -> Process:
+def _process() -> LocalExecutor:
     """The one of this process; a fork makes its own."""
     with _processes_lock:
         if not _processes or _processes[-1].pid != os.getpid():
-            _processes[:] = [Process()]
+            _processes[:] = [LocalExecutor()]
             atexit.register(_processes[-1]._threads.shutdown)
         return _processes[-1]
 
@@ -207,7 +207,7 @@ def _marked(workflow_id: str, executor: UUID, using: str) -> list[Run]:
     run = WorkflowStatus.objects.using(using).filter(pk=workflow_id).only("queue", "limit_key").first()
     if run is None or run.queue is None or _holds_back(run.queue, using) or _is_limited(run.limit_key, using):
         return []
-    mine = {"ids": [workflow_id], "queue": run.queue, **Identity.of(executor, using).new_claim()}
+    mine = {"ids": [workflow_id], "queue": run.queue, **WorkerIdentity.of(executor, using).new_claim()}
     with transaction.atomic(using=using) if hears_of_claims() else nullcontext():
         claimed: list[Run] = WorkflowStatus.objects.db_manager(using).mark_claimed(mine)
         announce_claims(claimed, using)
@@ -253,9 +253,9 @@ def _register(using: str) -> UUID:
         hostname=socket.gethostname(),
         pid=os.getpid(),
         app_version=settings().app_version,
-        started_at=Clock(),
-        heartbeat_at=Clock(),
-        lease_expires_at=Clock() + Seconds(timedelta(seconds=settings().lease)),
+        started_at=ClockTimestamp(),
+        heartbeat_at=ClockTimestamp(),
+        lease_expires_at=ClockTimestamp() + Seconds(timedelta(seconds=settings().lease)),
     )
     executor.save(using=using, force_insert=True)
     return executor.id

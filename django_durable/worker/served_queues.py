@@ -9,14 +9,14 @@ from collections.abc import Callable, Collection, Iterable
 from typing import NamedTuple
 from uuid import UUID
 
-from django_durable.claims.allowed_versions import Identity
-from django_durable.claims.claim_runs import Claimer, Claims
+from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.database.error_codes import Meaning, code_of, meaning_of
 from django_durable.models import Queue
 from django_durable.queues.limits_reached import StoppedBy
-from django_durable.worker.background_loop import Duty
-from django_durable.worker.repeated_errors import Trouble
-from django_durable.worker.when_to_poll import HEARING, SOON, Cadence
+from django_durable.worker.background_loop import Job
+from django_durable.worker.repeated_errors import FailureLog
+from django_durable.worker.when_to_poll import LISTENING_INTERVAL, SOON, Cadence
 
 INTERVAL = 1.0
 COLUMNS = ("name", "paused_at", "polling_interval", "worker_concurrency")
@@ -32,7 +32,7 @@ class ServedQueue(NamedTuple):
     worker_concurrency: int | None
 
 
-class QueueSet(Duty):
+class ServedQueues(Job):
     """The queues to ask, without the paused. A failed read keeps the last set: an empty one stopped all."""
 
     name = "queue set"
@@ -74,7 +74,7 @@ class QueueSet(Duty):
             self.queues = queues
             self.on_change()
         self._read_at = time.monotonic()
-        return HEARING if self.hears() else INTERVAL
+        return LISTENING_INTERVAL if self.hears() else INTERVAL
 
     @property
     def is_old(self) -> bool:
@@ -109,7 +109,7 @@ WORKER_LIMIT = "the limit of a worker"
 DEADLOCK = "40P01"  # claims lock in one order, so a deadlock is a fault and is logged as one
 
 
-class Asked:
+class QueueState:
     """`due` is a monotonic instant. A hungry queue has more work for the next free slot.
 
     It needs no question for that; one for runs that woke is put from `overdue` on.
@@ -118,9 +118,9 @@ class Asked:
     def __init__(self, queue: ServedQueue) -> None:
         self.queue = queue
         self.cadence = Cadence(queue.interval)
-        self.trouble = Trouble(f"claiming from queue {queue.name!r}")
+        self.failure_log = FailureLog(f"claiming from queue {queue.name!r}")
         self.due = self.overdue = self.asked_at = 0.0
-        self.is_hungry = False
+        self.has_backlog = False
         self.is_limited = False
         self.keeps_time = False  # what it needs is free when it is due, and not before
         self.stopped_by: StoppedBy | None = None  # what the last claim was stopped by
@@ -129,11 +129,11 @@ class Asked:
     def follow(self, queue: ServedQueue, *, hears: bool) -> None:
         """Take over a change; `hears`: notices arrive, so there is next to nothing to ask for."""
         self.queue = queue
-        self.cadence.own = max(queue.interval, HEARING) if hears else queue.interval
+        self.cadence.own = max(queue.interval, LISTENING_INTERVAL) if hears else queue.interval
 
     def is_asked(self, now: float, asks_all: bool, asks_busy: bool) -> bool:
         """Whether a question has to be put for it: to all, to those that may have got work, or it is due."""
-        if self.is_hungry:
+        if self.has_backlog:
             return self.overdue <= now
         return asks_all or self.due <= now or (asks_busy and not self.is_limited)
 
@@ -153,18 +153,18 @@ class Asked:
 
     def was_empty(self, now: float, jitter: float) -> None:
         """There was nothing to claim."""
-        self.is_hungry = self.is_limited = self.keeps_time = False
+        self.has_backlog = self.is_limited = self.keeps_time = False
         self.stopped_by = None
         self.cadence.went_well()
         self.due = now + self.cadence.interval * jitter
 
-    def was_claimed(self, claims: Claims, slots: int, now: float, jitter: float) -> None:
+    def was_claimed(self, claims: ClaimResult, slots: int, now: float, jitter: float) -> None:
         """A claim for so many slots came to its end."""
         self.was_empty(now, jitter)
-        self.trouble.succeeded()
-        self.is_hungry = len(claims.runs) >= slots
-        self.stopped_by = None if self.is_hungry else _limits_met(claims)
-        self.is_limited = self.stopped_by is not None or (claims.leaves_woken and not self.is_hungry)
+        self.failure_log.succeeded()
+        self.has_backlog = len(claims.runs) >= slots
+        self.stopped_by = None if self.has_backlog else _limits_met(claims)
+        self.is_limited = self.stopped_by is not None or (claims.leaves_woken and not self.has_backlog)
         self.tell(self.stopped_by.in_words if self.stopped_by else "")
 
     def is_full_here(self, now: float, jitter: float) -> None:
@@ -204,7 +204,7 @@ class Asked:
             case Meaning.CONFLICT if code_of(error) != DEADLOCK:
                 self.met_conflict(now, jitter)
             case _:
-                self.trouble.failed(error)
+                self.failure_log.failed(error)
                 self.was_empty(now, jitter)
                 return False
         return True
@@ -215,7 +215,7 @@ class Asked:
         self.due = now + self.cadence.interval * jitter
 
 
-def _limits_met(claims: Claims) -> StoppedBy | None:
+def _limits_met(claims: ClaimResult) -> StoppedBy | None:
     stopped = claims.stopped_by
     return None if stopped is None or stopped.line_ended else stopped
 
@@ -237,17 +237,17 @@ class KeptClaimer:
         if self._claimer is None:
             self._claimer = Claimer(executor, self.using)
         elif self._claimer.identity.executor != executor or self._is_stale(self._claimer.identity, now):
-            self._claimer.identity = Identity.of(executor, self.using)
+            self._claimer.identity = WorkerIdentity.of(executor, self.using)
         else:
             return self._claimer
         self._version_holds_until = now + VERSION_HOLDS
         return self._claimer
 
-    def _is_stale(self, identity: Identity, now: float) -> bool:
+    def _is_stale(self, identity: WorkerIdentity, now: float) -> bool:
         return identity.version is not None and now > self._version_holds_until
 
 
-class Look(NamedTuple):
+class FullPoll(NamedTuple):
     """The last look at all queues that was asked for: which one, and whether there was anything to do."""
 
     number: int

@@ -10,7 +10,7 @@ import traceback
 from types import FrameType
 from typing import Any, NamedTuple
 
-from django_durable.worker.thread_events import Bell
+from django_durable.worker.thread_events import Wakeup
 
 STOPS = ("SIGTERM", "SIGINT", "SIGHUP")
 STACKS = "SIGQUIT"
@@ -19,11 +19,11 @@ EXIT_CODES = {"SIGINT": 130, "SIGTERM": 143, "SIGHUP": 129}
 logger = logging.getLogger("django_durable.worker")
 
 
-class Requests:
+class StopRequests:
     """Counted from `install` on, before there is anything to stop. Outside the main thread there are none."""
 
     def __init__(self) -> None:
-        self.bell = Bell()
+        self.wakeup = Wakeup()
         self.wants_stop = False
         self.wants_force = False
         self.wants_stacks = False
@@ -46,11 +46,11 @@ class Requests:
 
     def stop(self) -> None:
         self.wants_stop = True
-        self.bell.ring()
+        self.wakeup.set()
 
     def force(self) -> None:
         self.wants_stop = self.wants_force = True
-        self.bell.ring()
+        self.wakeup.set()
 
     @property
     def exit_code(self) -> int:
@@ -66,7 +66,7 @@ class Requests:
             self._stops += 1
             self.wants_stop = True
             self.wants_force = self.wants_force or self._stops > 1
-        self.bell.ring()
+        self.wakeup.set()
 
 
 def log_stacks() -> None:
@@ -78,7 +78,7 @@ def log_stacks() -> None:
         logger.warning("thread %s:\n%s", name, stack, extra={"event": "stack", "thread_name": name})
 
 
-class Verdict(NamedTuple):
+class ExitStatus(NamedTuple):
     """With what code to exit, and whether threads are left that an ordinary exit would wait for."""
 
     code: int

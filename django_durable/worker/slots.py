@@ -21,7 +21,7 @@ from django_durable.runs.step_record import Ending, Recorder
 from django_durable.worker import connection_reset
 from django_durable.worker.async_queues import AsyncQueues, is_async
 from django_durable.worker.event_loop import AsyncRuns, EventLoop
-from django_durable.worker.run_counts import Tally, word_for
+from django_durable.worker.run_counts import RunCounts, word_for
 from django_durable.worker.slot_threads import SlotThreads
 from django_durable.workflows.runner import Runner
 
@@ -31,14 +31,14 @@ ASYNC_SLOTS = 1000
 logger = logging.getLogger("django_durable.worker")
 
 
-class Pool:
+class Slots:
     """At most `slots` blocking and `async_slots` async runs at a time, and `most` in all."""
 
     def __init__(
         self,
         slots: int,
         recorder: Recorder,
-        tally: Tally,
+        counts: RunCounts,
         using: str,
         *,
         async_slots: int = ASYNC_SLOTS,
@@ -47,7 +47,7 @@ class Pool:
         self.slots = slots
         self.async_slots = async_slots
         self.most = most
-        self.tally = tally
+        self.counts = counts
         self.on_slot_free: Callable[[], None] = lambda: None
         self.on_end: Callable[[Run, Outcome | None], None] = lambda run, outcome: None
         self.on_superseded: Callable[[Run], None] = lambda run: None
@@ -87,7 +87,7 @@ class Pool:
             kinds.append(self.free_slots < self.slots // enough)
         return bool(kinds) and all(kinds)
 
-    def parted(self, runs: list[Run], ahead: int) -> tuple[list[Run], list[Run]]:
+    def split_by_room(self, runs: list[Run], ahead: int) -> tuple[list[Run], list[Run]]:
         """Those of a claim that have a slot, and those of a kind that its queue did not have before.
 
         `ahead`: so many blocking ones may wait for a slot.
@@ -103,12 +103,12 @@ class Pool:
         return fitting, without_slot
 
     def _at_most(self, free: int) -> int:
-        return free if self.most == math.inf else min(free, int(self.most) - self.tally.done["claimed"])
+        return free if self.most == math.inf else min(free, int(self.most) - self.counts.done["claimed"])
 
     @property
     def is_spent(self) -> bool:
         """Whether it took as many as it may."""
-        return self.tally.done["claimed"] >= self.most
+        return self.counts.done["claimed"] >= self.most
 
     @property
     def is_idle(self) -> bool:
@@ -131,7 +131,7 @@ class Pool:
             if not self._is_open:
                 return False
             fence = run.fence
-            self.tally.take(run)
+            self.counts.take(run)
             self._owned[fence] = run
             if is_async(run):
                 self._async_owned.add(fence)
@@ -214,6 +214,6 @@ class Pool:
         run = self._owned.pop(fence, None)
         self._async_owned.discard(fence)
         if run is not None:
-            self.tally.give_back(run, what_became)
+            self.counts.give_back(run, what_became)
             self.on_end(run, outcome)
             self.on_slot_free()  # it may have been this outcome that claims waited for

@@ -11,8 +11,8 @@ from django_durable.claims.able_workers import AbleWorkers
 from django_durable.database import statements
 from django_durable.models import Queue
 from django_durable.runs.ownership import still_owned
-from django_durable.worker.background_loop import Duty
-from django_durable.worker.slots import Pool
+from django_durable.worker.background_loop import Job
+from django_durable.worker.slots import Slots
 
 LOOK = 5.0  # seconds between looks at the slots
 MINUTE = 60.0
@@ -29,12 +29,12 @@ UNSERVED = "queue %r has workflows in line and no worker serves it: start one, o
 logger = logging.getLogger("django_durable.worker")
 
 
-class ReportHeldSlots(Duty):
+class ReportHeldSlots(Job):
     """One statement a look for bodies that have run for longer than that, and none where there are none."""
 
     name = "held slots"
 
-    def __init__(self, pool: Pool, using: str) -> None:
+    def __init__(self, pool: Slots, using: str) -> None:
         self.using = using
         self.are_all_held = False
         self._pool = pool
@@ -59,7 +59,7 @@ class ReportHeldSlots(Duty):
         logger.warning(HELD, run.name, run.id, seconds, held, self._pool.slots, extra=extra)
 
 
-class ReportUnservedQueues(Duty):
+class ReportUnservedQueues(Job):
     """Each queue once, until a worker serves it."""
 
     name = "unserved queues"

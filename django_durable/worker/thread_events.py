@@ -10,19 +10,19 @@ from contextlib import suppress
 from typing import Protocol
 
 
-class Bell:
+class Wakeup:
     """Rung before it is waited for, it ends the next wait at once; rung twice, it still ends one."""
 
     def __init__(self) -> None:
         self._closed = threading.Lock()
         self._closed.acquire()
 
-    def ring(self) -> None:
+    def set(self) -> None:
         with suppress(RuntimeError):  # it was rung already
             self._closed.release()
 
     @property
-    def is_rung(self) -> bool:
+    def is_set(self) -> bool:
         """Whether the next wait ends at once."""
         return not self._closed.locked()
 
@@ -49,15 +49,15 @@ def keep_on(number: int) -> None:
 ONE = (1).to_bytes(8, sys.byteorder)
 
 
-class Rung(Protocol):
-    def ring(self) -> None:
+class Waitable(Protocol):
+    def set(self) -> None:
         """End the wait that is under way, or else the next one."""
 
     def wait(self) -> object:
         """Return once it rang; it may have rung for what came before."""
 
 
-class FileBell:
+class FileWakeup:
     """Rung and waited for without the interpreter's lock."""
 
     def __init__(self) -> None:
@@ -66,7 +66,7 @@ class FileBell:
     def __del__(self) -> None:
         os.close(self._file)
 
-    def ring(self) -> None:
+    def set(self) -> None:
         os.write(self._file, ONE)
 
     def wait(self) -> None:
@@ -76,10 +76,10 @@ class FileBell:
 _own = threading.local()
 
 
-def bell_of_this_thread() -> Rung:
+def wakeup_of_this_thread() -> Waitable:
     try:
-        bell: Rung = _own.bell
+        wakeup: Waitable = _own.wakeup
     except AttributeError:
         is_alone = len(cores()) == 1 and hasattr(os, "eventfd")
-        bell = _own.bell = FileBell() if is_alone else Bell()
-    return bell
+        wakeup = _own.wakeup = FileWakeup() if is_alone else Wakeup()
+    return wakeup

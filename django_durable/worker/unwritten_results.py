@@ -18,12 +18,12 @@ from django_durable.database.error_codes import Meaning, meaning_of
 from django_durable.database.transactions import is_conflict
 from django_durable.exceptions import Superseded
 from django_durable.runs.step_record import Checkpoint, Ended, Ending
-from django_durable.worker.thread_events import bell_of_this_thread
+from django_durable.worker.thread_events import wakeup_of_this_thread
 
 logger = logging.getLogger("django_durable.worker")
 
 
-class InFlight:
+class UnwrittenCheckpoint:
     """A checkpoint, and its receipt, by which any thread may wait for it."""
 
     __slots__ = ("_is_answered", "_then", "checkpoint", "pid", "refusal")
@@ -39,10 +39,10 @@ class InFlight:
         """Return once it is committed; raises what keeps it from that."""
         if not self._is_answered:
             end_a_fork(self.pid)
-            bell = bell_of_this_thread()
-            self._then.append(bell.ring)
+            wakeup = wakeup_of_this_thread()
+            self._then.append(wakeup.set)
             while not self._is_answered:  # set before the bells are rung, so looked at behind the append
-                bell.wait()
+                wakeup.wait()
         if self.refusal is not None:
             raise self.refusal
 
@@ -76,7 +76,7 @@ class InFlight:
             function()
 
 
-class Handed:
+class UnwrittenOutcome:
     """An ending, and who wants to know whether it held."""
 
     __slots__ = ("ending", "is_awaited", "then")
@@ -110,7 +110,7 @@ class Handed:
             logger.exception("what follows an ending raised")
 
 
-Write = InFlight | Handed
+Write = UnwrittenCheckpoint | UnwrittenOutcome
 
 
 def end_a_fork(pid: int) -> None:
@@ -126,62 +126,62 @@ T = TypeVar("T")
 
 
 @dataclass(slots=True)
-class _Shelf(Generic[T]):
+class _LockedRow(Generic[T]):
     due: float
     pause: float = SHORTEST
     writes: list[T] = field(default_factory=list)  # none while they are being tried
 
 
-class Aside(Generic[T]):
+class LockedWrites(Generic[T]):
     """Keyed by execution; a later write of the same one goes behind those that wait already."""
 
     def __init__(self) -> None:
-        self._shelves: dict[Hashable, _Shelf[T]] = {}
+        self._rows: dict[Hashable, _LockedRow[T]] = {}
 
     def __len__(self) -> int:
-        return sum(len(shelf.writes) for shelf in self._shelves.values())
+        return sum(len(row.writes) for row in self._rows.values())
 
     def __bool__(self) -> bool:
         """Whether any was ever put here and is not forgotten."""
-        return bool(self._shelves)
+        return bool(self._rows)
 
     def holds(self, key: Hashable) -> bool:
-        shelf = self._shelves.get(key)
-        return shelf is not None and bool(shelf.writes)
+        row = self._rows.get(key)
+        return row is not None and bool(row.writes)
 
     def put(self, key: Hashable, write: T, now: float) -> None:
-        shelf = self._shelves.get(key)
-        if shelf is None:
-            shelf = self._shelves[key] = _Shelf(now + SHORTEST)
-        elif not shelf.writes:
-            shelf.pause = min(shelf.pause * 2, LONGEST)
-            shelf.due = now + shelf.pause
-        shelf.writes.append(write)
+        row = self._rows.get(key)
+        if row is None:
+            row = self._rows[key] = _LockedRow(now + SHORTEST)
+        elif not row.writes:
+            row.pause = min(row.pause * 2, LONGEST)
+            row.due = now + row.pause
+        row.writes.append(write)
 
     def take(self, now: float = math.inf) -> list[T]:
         """Those that are due."""
         taken: list[T] = []
-        for shelf in self._shelves.values():
-            if shelf.writes and shelf.due <= now:
-                taken += shelf.writes
-                shelf.writes = []
+        for row in self._rows.values():
+            if row.writes and row.due <= now:
+                taken += row.writes
+                row.writes = []
         return taken
 
     def forget(self, key: Hashable) -> None:
         """Its row was free."""
         if not self.holds(key):
-            self._shelves.pop(key, None)
+            self._rows.pop(key, None)
 
     def rest(self, now: float) -> float:
         """Seconds until the next is due, infinite if there is none."""
-        due = min((shelf.due for shelf in self._shelves.values() if shelf.writes), default=math.inf)
+        due = min((row.due for row in self._rows.values() if row.writes), default=math.inf)
         return max(due - now, 0.0)
 
 
 TRIES = 3
 
 
-class Lane(Generic[T]):
+class WriteQueue(Generic[T]):
     """`write` sends some, answers them and returns those that go next; or it raises, and answered none.
 
     `refuse` answers one that cannot be stored. `size` says how many characters of a statement one takes.
@@ -232,7 +232,7 @@ class Lane(Generic[T]):
         try:
             self._batch = list(self._try(self._batch))
         except Exception as error:
-            if not is_poison(error):
+            if not is_unstorable(error):
                 raise
             self._send_singly()
 
@@ -241,7 +241,7 @@ class Lane(Generic[T]):
             try:
                 self._batch[:1] = self._try(self._batch[:1])
             except Exception as error:
-                if not is_poison(error):
+                if not is_unstorable(error):
                     raise
                 self._refuse(self._batch[0], error)
                 del self._batch[0]
@@ -251,12 +251,12 @@ class Lane(Generic[T]):
             try:
                 return self._write(some) or ()
             except Error as error:
-                if not (is_conflict(error) or (len(some) == 1 and is_poison(error))):
+                if not (is_conflict(error) or (len(some) == 1 and is_unstorable(error))):
                     raise
         return self._write(some) or ()
 
 
-def is_poison(error: Exception) -> bool:
+def is_unstorable(error: Exception) -> bool:
     """Whether it is about the values: what PostgreSQL or this side of the connection can never store."""
     meaning = meaning_of(error)
     if meaning is not None:

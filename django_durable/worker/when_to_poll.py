@@ -10,26 +10,26 @@ import math
 import random
 from collections.abc import Callable
 
-HEARING = 10.0  # seconds between questions that notices leave next to nothing to find for
+LISTENING_INTERVAL = 10.0  # seconds between questions that notices leave next to nothing to find for
 SOON = 0.02  # seconds, after which a peer that claims is through
-HOT = 0.25  # seconds of questions after a find, each twice as long after it as the one before
+FOLLOW_UP = 0.25  # seconds of questions after a find, each twice as long after it as the one before
 JITTER = 0.05  # of an interval, so that a fleet does not ask as one
 FEW = 5  # workers, each of which may ask every 20 ms while it finds work
 LONGER = 3  # patiences that the question after one in vain may come later
 
 
-class Heat:
+class PollTimer:
     """Instants are monotonic; `between` draws a number between two."""
 
     def __init__(self, between: Between = random.uniform) -> None:
-        self.patience = Patience(between)
+        self.patience = Backoff(between)
         self._again_at = math.inf
         self._found_at = self._hot_until = self._next_hot = 0.0
         self._quickly = SOON
 
-    def among(self, workers: int) -> None:
+    def set_worker_count(self, workers: int) -> None:
         """So many ask, this one too: those that are hot ask no more often together than a few do."""
-        self.patience.among(workers)
+        self.patience.set_worker_count(workers)
         self._quickly = SOON * max(1.0, workers / FEW)
 
     def noticed(self, now: float) -> None:
@@ -38,7 +38,7 @@ class Heat:
 
     def answers(self, now: float) -> bool:
         """Whether a notice is answered now, and asked for once more if that was in vain."""
-        latest = HOT + LONGER * self.patience.length
+        latest = FOLLOW_UP + LONGER * self.patience.length
         if not self.patience.answer(now):
             return False
         self._next_hot = now + self._quickly
@@ -58,7 +58,7 @@ class Heat:
         """There was something, and it was claimed."""
         self.patience.found()
         self._again_at = math.inf
-        self._found_at, self._hot_until = now, now + HOT
+        self._found_at, self._hot_until = now, now + FOLLOW_UP
 
     def next_at(self, now: float) -> float:
         """When it asks next, if nothing happens until then."""
@@ -73,7 +73,7 @@ UTMOST = 1.0
 Between = Callable[[float, float], float]
 
 
-class Patience:
+class Backoff:
     """Instants are monotonic; `between` draws a number between two."""
 
     def __init__(self, between: Between = random.uniform) -> None:
@@ -82,7 +82,7 @@ class Patience:
         self.longest = LONGEST
         self.ends_at = math.inf
 
-    def among(self, workers: int) -> None:
+    def set_worker_count(self, workers: int) -> None:
         """So many hear each notice, this one too."""
         self.longest = min(max(LONGEST, workers * PER_WORKER), UTMOST)
 

@@ -12,9 +12,9 @@ from pathlib import Path
 from django_durable.conf import settings
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.connection_budget import connections_needed
-from django_durable.worker.shutdown import Requests, Verdict, log_stacks
+from django_durable.worker.shutdown import ExitStatus, StopRequests, log_stacks
 from django_durable.worker.thread_events import keep_on
-from django_durable.worker.threads import Tree
+from django_durable.worker.threads import WorkerThreads
 
 WATCH = 1.0  # seconds between looks at the parts
 SOON = 0.02  # the same while the end is near: in a burst, and while draining
@@ -28,64 +28,64 @@ MEGABYTE = 1024 * 1024
 logger = logging.getLogger("django_durable.worker")
 
 
-class Supervisor:
+class Worker:
     """First stop request: claim nothing, drain, give back what is left. Second signal: give back now."""
 
-    def __init__(self, options: WorkerOptions, requests: Requests) -> None:
+    def __init__(self, options: WorkerOptions, requests: StopRequests) -> None:
         self.options = options
         self.requests = requests
-        self.tree = Tree(options, settings(), requests.bell)
+        self.threads = WorkerThreads(options, settings(), requests.wakeup)
         self._patience = max(settings().lease, SHORTEST_PATIENCE)
         self._look: int | None = None
         self._taken = 0  # when that look was asked for
 
-    def run(self) -> Verdict:
+    def run(self) -> ExitStatus:
         began = time.monotonic()
         if self.options.core is not None:
             keep_on(self.options.core)
         gc.freeze()  # the modules of the project stay: looking through them again and again finds nothing
-        self.tree.start()
+        self.threads.start()
         self._announce()
         while not self.requests.wants_stop and not self._is_over():
-            self.requests.bell.wait(SOON if self.options.burst else WATCH)
+            self.requests.wakeup.wait(SOON if self.options.burst else WATCH)
             self._watch()
         is_hung = not self._stop()
         self._close(time.monotonic() - began)
-        return Verdict(self.requests.exit_code, is_hung)
+        return ExitStatus(self.requests.exit_code, is_hung)
 
     def _stop(self) -> bool:
         """Whether every part ended."""
-        running, limit = len(self.tree.pool.owned), self.options.shutdown_timeout
+        running, limit = len(self.threads.pool.owned), self.options.shutdown_timeout
         if running:
             message = "stopping: %d workflows have %g s to end; a second signal (Ctrl-C) gives them back now"
             _say("stopping", message, running, limit)
         else:
             _say("stopping", "stopping")
-        self.tree.stop_claiming()
+        self.threads.stop_claiming()
         drained_by = time.monotonic() + self.options.shutdown_timeout
-        while not self.tree.is_drained and time.monotonic() < drained_by and not self.requests.wants_force:
-            self.requests.bell.wait(SOON)
+        while not self.threads.is_drained and time.monotonic() < drained_by and not self.requests.wants_force:
+            self.requests.wakeup.wait(SOON)
             self._watch()
-        return self.tree.finish(time.monotonic() + (HASTE if self.requests.wants_force else GRACE))
+        return self.threads.finish(time.monotonic() + (HASTE if self.requests.wants_force else GRACE))
 
     def _watch(self) -> None:
         if self.requests.wants_stacks:
             self.requests.wants_stacks = False
             log_stacks()
-        for service in self.tree.services.values():
-            if not service.is_alive and not service.is_stopping:
+        for job_thread in self.threads.job_threads.values():
+            if not job_thread.is_alive and not job_thread.is_stopping:
                 logger.critical(
-                    "%s ended by itself; it is started again", service.name, extra=_event("dead_part")
+                    "%s ended by itself; it is started again", job_thread.name, extra=_event("dead_part")
                 )
-                service.start()
-            elif service.stuck_for > self._patience:
+                job_thread.start()
+            elif job_thread.stuck_for > self._patience:
                 message = "%s has waited %.0f s for the database; its connection is cut"
-                logger.error(message, service.name, service.stuck_for, extra=_event("stuck"))
-                service.sever()
+                logger.error(message, job_thread.name, job_thread.stuck_for, extra=_event("stuck"))
+                job_thread.cut_connection()
 
     def _is_over(self) -> bool:
         """Whether this process has done what it was started for."""
-        if self.tree.pool.is_spent:
+        if self.threads.pool.is_spent:
             _say("recycled", "took %d workflows, as many as it may: it ends", self.options.max_tasks)
             return True
         if self.options.max_memory is not None and (used := resident_megabytes()) > self.options.max_memory:
@@ -99,11 +99,11 @@ class Supervisor:
         A run may begin, put others in line and end between two glances of this thread; hence the count. The
         order of the three readings matters: what the look overtook is counted, what is counted is owned.
         """
-        last, taken = self.tree.poller.last_look, self.tree.tally.done["claimed"]
-        if not self.tree.is_drained or taken != self._taken:
+        last, taken = self.threads.poller.last_full_poll, self.threads.counts.done["claimed"]
+        if not self.threads.is_drained or taken != self._taken:
             self._look, self._taken = None, taken
         elif self._look is None:
-            self._look = self.tree.poller.look()
+            self._look = self.threads.poller.look()
         elif last.number >= self._look:
             self._look = None
             return not last.found
@@ -129,7 +129,7 @@ class Supervisor:
             logger.warning(message, self.options.poll_interval, lease, extra=_event("seldom"))
 
     def _close(self, seconds: float) -> None:
-        done = dict(self.tree.tally.done)
+        done = dict(self.threads.counts.done)
         given_back = done.pop("released", 0)
         counts = ", ".join(f"{count} {word}" for word, count in done.items()) or "nothing claimed"
         extra = _event("end", seconds=seconds, released=given_back, **done)

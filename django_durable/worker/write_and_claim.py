@@ -11,10 +11,10 @@ import math
 import time
 from collections.abc import Callable
 
-from django_durable.worker.background_loop import Duty
+from django_durable.worker.background_loop import Job
 from django_durable.worker.poller import Poller
-from django_durable.worker.result_writer import GroupRecorder
-from django_durable.worker.slots import Pool
+from django_durable.worker.result_writer import ResultWriter
+from django_durable.worker.slots import Slots
 
 GATHER = 0.005  # seconds for more runs to end: to write many costs little more than to write one
 MANY = 100  # results that wait for no more, as runs go on while they are written
@@ -24,17 +24,17 @@ MOST_AHEAD = 800
 STALLED = 0.1  # seconds without an end, after which what was claimed ahead goes back for others to take
 
 
-class Exchange(Duty):
+class WriteAndClaim(Job):
     """The one duty that speaks to the database for all runs of a worker."""
 
     name = "claims and results"
 
-    def __init__(self, writer: GroupRecorder, poller: Poller, pool: Pool) -> None:
+    def __init__(self, writer: ResultWriter, poller: Poller, pool: Slots) -> None:
         self.writer = writer
         self.poller = poller
         self.pool = pool
         self.wake: Callable[[], None] = lambda: None
-        self._pace = Pace()
+        self._throughput = Throughput()
         self._is_gathering = False
         self._is_called = False  # since the last tick began
         self._goes_apart = False  # after an error, so that the next one tells whose it is
@@ -46,7 +46,7 @@ class Exchange(Duty):
         self._is_gathering = not self._is_gathering and self._may_gather
         if self._is_gathering:
             return GATHER
-        if self.writer.backlog and self._write() and (until_next := self.poller.until_next_question) > 0:
+        if self.writer.backlog and self._write() and (until_next := self.poller.until_next_poll) > 0:
             return min(until_next, self.writer.rest, self._give_back_stalled())
         return min(self.poller.tick(), self.writer.rest, self._give_back_stalled())
 
@@ -61,7 +61,7 @@ class Exchange(Duty):
         unbegun = self.pool.unbegun
         if unbegun:  # as many go on while the others are written
             return self.writer.backlog < min(unbegun, MANY)
-        return self.pool.has_few_slots(ENOUGH) and self.poller.is_hungry
+        return self.pool.has_few_slots(ENOUGH) and self.poller.has_backlog
 
     def _something_happened(self) -> None:
         if not (self._is_called or (self._is_gathering and self._may_gather)):
@@ -70,7 +70,7 @@ class Exchange(Duty):
 
     def _write(self) -> bool:
         """Whether a claim went along, and left more in line."""
-        self._pace.note(self.pool.unwritten, time.monotonic())
+        self._throughput.note(self.pool.unwritten, time.monotonic())
         ahead = self._ahead
         claim = None if self._goes_apart else self.poller.plain_claim(ahead)
         if claim is None:
@@ -93,20 +93,20 @@ class Exchange(Duty):
     def _ahead(self) -> int:
         if self.pool.most != math.inf:
             return 0
-        return max(0, min(int(self._pace.per_second * AHEAD), MOST_AHEAD) - self.pool.unbegun)
+        return max(0, min(int(self._throughput.per_second * AHEAD), MOST_AHEAD) - self.pool.unbegun)
 
     def _give_back_stalled(self) -> float:
         """Seconds until there may be something to give back."""
         if self._ahead_since == math.inf or not self.pool.unbegun:
             self._ahead_since = math.inf
             return math.inf
-        left = max(self._pace.last_end, self._ahead_since) + STALLED - time.monotonic()
+        left = max(self._throughput.last_end, self._ahead_since) + STALLED - time.monotonic()
         if left <= 0:
             self.poller.give_back(self.pool.withdraw())
         return max(left, 0.0)
 
 
-class Pace:
+class Throughput:
     """How many runs end in a second: the smaller of two measures, as a single one may be chance."""
 
     def __init__(self) -> None:

@@ -31,7 +31,7 @@ from django_durable.exceptions import (
 )
 from django_durable.workflows.blocking_calls import surely
 from django_durable.workflows.context import GIVEN_UP, WorkflowContext, current
-from django_durable.workflows.step_numbers import Place, place_here
+from django_durable.workflows.step_numbers import TaskScope, place_here
 
 Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
 
@@ -45,7 +45,7 @@ def counted_apart(context: WorkflowContext) -> Iterator[None]:
     loop = asyncio.get_running_loop()
     be_quiet_about_ends(loop)
     before = loop.get_task_factory()
-    token = place_here.set(Place(context.numbering, context.numbering.body))
+    token = place_here.set(TaskScope(context.numbering, context.numbering.body))
     if not isinstance(before, CountingTaskFactory):
         loop.set_task_factory(CountingTaskFactory(before))
     try:
@@ -67,7 +67,9 @@ class CountingTaskFactory:
         if place is None or run is None:  # nothing that a step starts counts: a recorded step starts nothing
             return self._make(loop, work, **options)
         in_order = not _is_started_as_completed()
-        own = Place(place.numbering, place.numbering.started(place.branch, _kind_of(work), in_order=in_order))
+        own = TaskScope(
+            place.numbering, place.numbering.started(place.branch, _kind_of(work), in_order=in_order)
+        )
         given = options.get("context")
         options["context"] = _context_of(own, place, copy_context() if given is None else given)
         task = self._make(loop, work, **options)
@@ -80,7 +82,7 @@ class CountingTaskFactory:
         return self.before(loop, work, **options)
 
 
-def _context_of(own: Place, place: Place, context: Context) -> Context:
+def _context_of(own: TaskScope, place: TaskScope, context: Context) -> Context:
     """A context that several tasks are given is that of the first; each other gets a copy."""
     context = context if context.get(place_here) is place else context.copy()
     context.run(place_here.set, own)
@@ -114,7 +116,7 @@ def _is_started_as_completed() -> bool:
 MARGIN = 5.0  # seconds that a replay waits longer than the first time
 
 
-class Call(NamedTuple):
+class AsyncCall(NamedTuple):
     """A durable call of an async body, under the first number that it took."""
 
     title: str
@@ -122,7 +124,7 @@ class Call(NamedTuple):
     place: int  # in the order in which the calls of the history ended
 
 
-async def give_up(context: WorkflowContext, call: Call, cancel: BaseException) -> None:
+async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
     """Record that the body waits no longer, unless the call is recorded, or the run ends here anyway.
 
     If the cancel ends the body, the call is what failed.
@@ -133,12 +135,12 @@ async def give_up(context: WorkflowContext, call: Call, cancel: BaseException) -
         await surely(lambda: _record(context, call))
 
 
-def refuse_to_record(context: WorkflowContext, call: Call) -> None:
+def refuse_to_record(context: WorkflowContext, call: AsyncCall) -> None:
     """What a step that still goes on will give is not recorded any more."""
     context.given_up.setdefault(call.number, context.calls)
 
 
-def _record(context: WorkflowContext, call: Call) -> None:
+def _record(context: WorkflowContext, call: AsyncCall) -> None:
     # needs the models, which may not be loaded when this module is
     from django_durable.payloads import serializer
 
@@ -149,7 +151,7 @@ def _record(context: WorkflowContext, call: Call) -> None:
     _write("insert_cancelled_call", context, call.number, **given)
 
 
-async def give_up_again(context: WorkflowContext, call: Call) -> None:
+async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
     """Wait to be cancelled as the first time; returns if that does not come."""
     kept = json.loads(context.history[call.number].output or "{}")
     if kept["call"] != call.title:

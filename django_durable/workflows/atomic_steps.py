@@ -17,7 +17,7 @@ from django_durable.workflows.history import read_step
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.replay import Operation, Pause, as_replayed, replayed
 from django_durable.workflows.sleep import rest, rest_if_lost
-from django_durable.workflows.step_attempts import Attempted, Attempts, Body
+from django_durable.workflows.step_attempts import Attempts, Body, StepOutcome
 from django_durable.workflows.step_context import running_step
 
 
@@ -54,11 +54,11 @@ class AtomicStep:
             else:
                 conflicts = Conflicts()
                 ended = self.attempts.failed(failure, again=failure is not self.unstorable)
-                if isinstance(ended, Attempted):
+                if isinstance(ended, StepOutcome):
                     return ended, False
                 yield from rest(self.context, self.attempts, ended)
 
-    def _commit(self) -> Attempted:
+    def _commit(self) -> StepOutcome:
         with transaction.atomic(using=self.context.using):
             with running_step(self.attempts.context()):
                 value = self.body()
@@ -67,13 +67,13 @@ class AtomicStep:
             output = self._record(ended)
         return ended._replace(value=as_replayed(value, output, self.context.run.serialization))
 
-    def _found(self) -> Attempted:
+    def _found(self) -> StepOutcome:
         """How an earlier try ended that was committed although its answer got lost."""
         run, number, using = self.context.run, self.attempts.number or 0, self.context.using
         recorded = through_outages(lambda: read_step(run.id, number, using), using)
         return self.attempts.succeeded(replayed(recorded))
 
-    def _record(self, ended: Attempted) -> str:
+    def _record(self, ended: StepOutcome) -> str:
         run = self.context.run
         output = self._encode(ended.value)
         checkpoint = Checkpoint(

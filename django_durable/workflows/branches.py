@@ -7,14 +7,14 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from django_durable.claimed_run import Wait
-from django_durable.workflows.step_numbers import Place
+from django_durable.workflows.step_numbers import TaskScope
 
 
 @dataclass(slots=True)
 class Branches:
     """The tasks that an async body started, how many are inside durable calls, and what those wait for."""
 
-    tasks: dict[asyncio.Task[Any], Place] = field(default_factory=dict)  # that have not ended
+    tasks: dict[asyncio.Task[Any], TaskScope] = field(default_factory=dict)  # that have not ended
     running: int = 0
     waits: list[Wait] = field(default_factory=list)
     leaves: asyncio.Event = field(default_factory=asyncio.Event)
@@ -24,7 +24,7 @@ class Branches:
     def joined(self) -> Wait:
         return Wait.joined(self.waits)
 
-    def started(self, task: asyncio.Task[Any], place: Place) -> None:
+    def started(self, task: asyncio.Task[Any], place: TaskScope) -> None:
         self.tasks[task] = place
         task.add_done_callback(self._ended)
 

@@ -23,14 +23,14 @@ from django_durable.workflows.replay import Operation, at_once, converted, raise
 from django_durable.workflows.sync_and_async import is_plain_call, perform
 
 
-class Done(NamedTuple):
+class WriteResult(NamedTuple):
     """What an effect gives its caller, and the workflow that it started or found."""
 
     value: Any = None
     child: str | None = None
 
 
-Effect = Callable[[int], Done]
+Effect = Callable[[int], WriteResult]
 
 
 def effect(context: WorkflowContext, name: str, do: Effect, *, own_row_first: bool = True) -> Operation:
@@ -82,7 +82,7 @@ def _commit(
             return keep_error(context, number, name, failure)
 
 
-def _record(context: WorkflowContext, number: int, name: str, done: Done) -> None:
+def _record(context: WorkflowContext, number: int, name: str, done: WriteResult) -> None:
     run = context.run
     output = serializer.encode(done.value, f"the result of {name}", run.serialization)
     checkpoint = Checkpoint(
@@ -144,7 +144,7 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
     context = current()
     if context is None:
         return at_once(lambda: guarded(act))
-    return effect(context, f"durable.{verb}", lambda number: Done(act()), own_row_first=False)
+    return effect(context, f"durable.{verb}", lambda number: WriteResult(act()), own_row_first=False)
 
 
 def cancel(ids: Sequence[str], *, reason: str, cascade: bool, using: str) -> Any:

@@ -9,7 +9,7 @@ from django_durable.exceptions import OutsideWorkflow
 from django_durable.options import Options
 from django_durable.runs import enqueue as launcher
 from django_durable.runs.enqueue import Call
-from django_durable.workflows.calls_that_write import Done, effect
+from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.ownership import guarded
@@ -68,8 +68,8 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
         launcher.refuse_shared_identity()
     inherited = _inherited(context, options)
 
-    def do(number: int) -> Done:
-        return Done(launcher.enqueue_children(name, inherited, calls, (context.run.id, number)))
+    def do(number: int) -> WriteResult:
+        return WriteResult(launcher.enqueue_children(name, inherited, calls, (context.run.id, number)))
 
     return converted(effect(context, ENQUEUE_MANY, do), lambda ids: list(map(Handle, ids)))
 
@@ -91,9 +91,9 @@ def _wait_for(context: WorkflowContext, start: Operation, number: int) -> Operat
 def _start(context: WorkflowContext, name: str, options: Options, call: Call) -> Operation:
     inherited = _inherited(context, options)
 
-    def do(number: int) -> Done:
+    def do(number: int) -> WriteResult:
         child = launcher.enqueue_child(name, inherited, call, (context.run.id, number))
-        return Done(child.id, child=child.id)
+        return WriteResult(child.id, child=child.id)
 
     return effect(context, ENQUEUE, do)
 

@@ -29,10 +29,10 @@ from django_durable.exceptions import (
     UnknownPatch,
 )
 from django_durable.runs.step_record import Checkpoint, Receipt, Recorded, Recorder, StepNumber
-from django_durable.runs.steps_to_repeat import Failures, Origin
+from django_durable.runs.steps_to_repeat import FailureOrigin, SeenFailures
 from django_durable.workflows.branches import Branches
 from django_durable.workflows.lost_connections import LostConnections
-from django_durable.workflows.replay import Deliveries, SideBySide
+from django_durable.workflows.replay import ResultOrder, SideBySide
 from django_durable.workflows.step_context import step_here
 from django_durable.workflows.step_numbers import LAST, Numbering
 
@@ -97,16 +97,16 @@ class WorkflowContext:
         return Numbering(self.run.id, self.history)
 
     @cached_property
-    def deliveries(self) -> Deliveries:
-        return Deliveries(self.history if self.is_async else {}, self.numbering)
+    def deliveries(self) -> ResultOrder:
+        return ResultOrder(self.history if self.is_async else {}, self.numbering)
 
     @cached_property
     def branches(self) -> Branches:
         return Branches()
 
     @cached_property
-    def failures(self) -> Failures:
-        return Failures()
+    def failures(self) -> SeenFailures:
+        return SeenFailures()
 
     @cached_property
     def side_by_side(self) -> SideBySide:
@@ -219,7 +219,7 @@ class WorkflowContext:
     def note_failure(self, error: BaseException, steps: tuple[int, ...]) -> None:
         self.failures.note(error, self.numbering.ordinals(steps), self.calls)
 
-    def origin_of(self, error: BaseException) -> Origin | None:
+    def origin_of(self, error: BaseException) -> FailureOrigin | None:
         """By the numbers that a retry has to drop, also those that the failure made the body give up."""
         origin = self.failures.origin_of(error, self.calls)
         if origin is None:
@@ -229,7 +229,7 @@ class WorkflowContext:
         if not self.numbering.has_branches:
             return origin
         dropped = {*self.numbering.numbers(origin.steps), *self.numbering.taken_from(origin.then)}
-        return Origin(tuple(sorted(dropped)), LAST)
+        return FailureOrigin(tuple(sorted(dropped)), LAST)
 
     def refuse_given_up(self, number: int) -> None:
         """Raise GivenUp if the body was cancelled in this call, which may still go on."""

@@ -15,7 +15,7 @@ from django_durable.options import Options, duration
 from django_durable.payloads import serializer
 from django_durable.runs import enqueue as launcher
 from django_durable.runs.enqueue import Call
-from django_durable.workflows.calls_that_write import Done, effect
+from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import current
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.ownership import guarded
@@ -49,9 +49,9 @@ def enqueue(debounce: Debounce, name: str, options: Options, call: Call) -> Oper
     if context is None:
         return at_once(lambda: guarded(lambda: _bounce(debounce, name, options, call), own_row_first=False))
 
-    def do(number: int) -> Done:
+    def do(number: int) -> WriteResult:
         run = _bounce(debounce, name, options, call)
-        return Done(run.id, child=run.id)
+        return WriteResult(run.id, child=run.id)
 
     return converted(effect(context, DEBOUNCE, do, own_row_first=False), Handle)
 

@@ -35,7 +35,7 @@ from django_durable.workflows.history import read_history
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.replay import EndOfHistory
 from django_durable.workflows.steps import call_step
-from django_durable.workflows.wait_for_result import Settled
+from django_durable.workflows.wait_for_result import EndedRun
 
 
 class End(NamedTuple):
@@ -49,7 +49,7 @@ def against(row: WorkflowStatus, end: End) -> str:
     """Empty: not at all, or the row tells none."""
     if row.status not in (Status.SUCCESS, Status.ERROR):
         return ""  # it goes on, or something else than its body ended it
-    settled = Settled(row.id, row.status, row.output, row.error, row.serialization)
+    settled = EndedRun(row.id, row.status, row.output, row.error, row.serialization)
     recorded = settled.failure(WorkflowCancelled)
     if recorded is not None and end.error is not None:
         same = recorded_exceptions.summary(row.error or "").type in _types(end.error)

@@ -13,7 +13,7 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.models import Event
 from django_durable.payloads import serializer
 from django_durable.runs.suspend_and_wake import wake_for_event
-from django_durable.workflows.calls_that_write import Done, effect, keep, keep_error
+from django_durable.workflows.calls_that_write import WriteResult, effect, keep, keep_error
 from django_durable.workflows.context import WorkflowContext, current, required, surrounding
 from django_durable.workflows.ownership import fenced
 from django_durable.workflows.replay import Operation, Pause, at_once, replayed
@@ -118,10 +118,10 @@ def _row(context: WorkflowContext, key: str, value: Any) -> dict[str, Any]:
     return {"workflow": run.id, "key": key, "value": text, "serialization": run.serialization}
 
 
-def _set(row: dict[str, Any], number: int, using: str) -> Done:
+def _set(row: dict[str, Any], number: int, using: str) -> WriteResult:
     statements.change("insert_event", {**row, "step": number}, using)
     wake_for_event(row["workflow"], row["key"], using)
-    return Done()
+    return WriteResult()
 
 
 def events_of(run_id: str, using: str) -> dict[str, Any]:

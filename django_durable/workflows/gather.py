@@ -29,7 +29,7 @@ from django_durable.workflows.replay import Operation, Pause, Raised, converted,
 from django_durable.workflows.sleep import NOTHING, begin, growing_pauses, look_until
 from django_durable.workflows.wait_for_result import (
     RESULT,
-    Settled,
+    EndedRun,
     refuse_own,
     result_checkpoint,
     settled,
@@ -85,7 +85,7 @@ def _gather(
     return _all([replayed(row) for row in recorded if row is not None], return_exceptions, context)
 
 
-def _settled_or_errors(ids: Sequence[str], using: str) -> dict[str, Settled | Raised]:
+def _settled_or_errors(ids: Sequence[str], using: str) -> dict[str, EndedRun | Raised]:
     """Those that have ended; one that does not exist has ended in WorkflowNotFound."""
     ended, missing = settled_and_missing(ids, using)
     hint = f"gather() takes {HANDLES}"
@@ -93,7 +93,7 @@ def _settled_or_errors(ids: Sequence[str], using: str) -> dict[str, Settled | Ra
 
 
 def _checkpoint(
-    context: WorkflowContext, number: int, found: dict[str, Settled | Raised], workflow_id: str
+    context: WorkflowContext, number: int, found: dict[str, EndedRun | Raised], workflow_id: str
 ) -> Checkpoint:
     return result_checkpoint(context, number, found[workflow_id], workflow_id)
 
@@ -151,7 +151,7 @@ def _gather_outside(ids: Sequence[str], return_exceptions: bool) -> Operation:
     return _all(values, return_exceptions)
 
 
-def _outcome(found: Settled | Raised) -> Any:
+def _outcome(found: EndedRun | Raised) -> Any:
     if isinstance(found, Raised):
         return found
     outcome = value_or_error(found, WorkflowCancelled)

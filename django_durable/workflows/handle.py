@@ -156,7 +156,7 @@ class Handle:
                 logger.warning("result() of workflow %s still waits: %s", self.id, reason)
                 return
 
-    def _ended(self) -> wait_for_result.Settled | None:
+    def _ended(self) -> wait_for_result.EndedRun | None:
         """None too for one that went on, by a retry or a resume, between the two looks."""
         if self._columns("status")[0] not in FINAL:
             return None

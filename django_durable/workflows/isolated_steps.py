@@ -36,7 +36,7 @@ _processes = contexts.ForkServerContext() if _forks else contexts.SpawnContext()
 _processes.set_forkserver_preload(["django_durable.workflows.preloaded"])
 
 
-class Work(NamedTuple):
+class IsolatedCall(NamedTuple):
     """What the process is told: which function it calls, with what, and for which run."""
 
     module: str
@@ -78,7 +78,7 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
     from django.db import connections
 
     context, function = surrounding(), step.function
-    work = Work(
+    work = IsolatedCall(
         function.__module__,
         function.__qualname__,
         args,
@@ -141,7 +141,7 @@ def _end_with_worker(connection: Connection) -> None:
     os.killpg(0, signal.SIGKILL)
 
 
-def _prepared(work: Work) -> Callable[[], Any]:
+def _prepared(work: IsolatedCall) -> Callable[[], Any]:
     from django.db import connections
 
     for alias, name in work.databases.items():
@@ -172,7 +172,7 @@ def _result(call: Callable[[], Any]) -> tuple[Any, str | None]:
         connections.close_all()
 
 
-def _call(work: Work, function: Callable[..., Any]) -> Any:
+def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
     """With the run around it, as in the worker."""
     from django_durable.runs.request_context import restored
     from django_durable.runs.save_results import DirectRecorder

@@ -21,11 +21,11 @@ from django_durable.payloads import serializer
 from django_durable.runs.step_record import StepNumber
 from django_durable.runs.suspend_and_wake import wake_for_message
 from django_durable.statuses import FINAL
-from django_durable.workflows.calls_that_write import Done, effect, keep
+from django_durable.workflows.calls_that_write import WriteResult, effect, keep
 from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.history import read_topics
 from django_durable.workflows.ownership import guarded
-from django_durable.workflows.replay import Light, Operation, at_once, is_light, replayed
+from django_durable.workflows.replay import NonBlocking, Operation, at_once, is_light, replayed
 from django_durable.workflows.sleep import NOTHING, begin, look_until, seconds_of, timer
 
 ENDED = "a message of topic %r went to workflow %s, which is %s: nobody receives it unless the run goes on"
@@ -57,14 +57,14 @@ def send(
         return at_once(lambda: guarded(lambda: _deliver_alone(ids, row), own_row_first=False))
     using = context.using
 
-    def do(number: int) -> Done:
+    def do(number: int) -> WriteResult:
         _deliver(ids, row, using)
-        return Done()
+        return WriteResult()
 
     return effect(context, SEND, do, own_row_first=False)
 
 
-def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | Light:
+def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | NonBlocking:
     context = required("recv()")
     check_identifier("topic", topic, optional=True)
     seconds = None if timeout is None else seconds_of("the timeout of recv()", timeout)
@@ -73,7 +73,7 @@ def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | Li
     receiving = _recv(context, numbers, topic or "", seconds)
     recorded = context.history.get(numbers[0])
     is_known = seconds is None and _is_empty(context, topic or "") if recorded is None else is_light(recorded)
-    return Light(receiving) if is_known else receiving
+    return NonBlocking(receiving) if is_known else receiving
 
 
 def _is_empty(context: WorkflowContext, topic: str) -> bool:

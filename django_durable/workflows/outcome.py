@@ -28,7 +28,7 @@ from django_durable.payloads.dataclasses_and_enums import type_name
 from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.ownership import lock_own_run
 from django_durable.runs.resume_retry_rewind import go_on
-from django_durable.runs.steps_to_repeat import Origin
+from django_durable.runs.steps_to_repeat import FailureOrigin
 from django_durable.workflows.context import WorkflowContext
 
 DEADLINE = "deadline"
@@ -48,7 +48,7 @@ def outcome_of(error: BaseException, context: WorkflowContext, declaration: Work
 
 
 def _judged(
-    error: BaseException, run: Run, declaration: WorkflowDeclaration, origin: Origin | None
+    error: BaseException, run: Run, declaration: WorkflowDeclaration, origin: FailureOrigin | None
 ) -> Outcome:
     match error:
         case Superseded():
@@ -79,7 +79,7 @@ def _snoozed(delay: Any) -> Outcome:
     return Deferred(length.total_seconds(), forgiven=1)
 
 
-def _told(error: BaseException, origin: Origin | None) -> str:
+def _told(error: BaseException, origin: FailureOrigin | None) -> str:
     return serializer.encode_error(error, None if origin is None else {"origin": origin.written()})
 
 
@@ -92,7 +92,7 @@ def _unreadable(error: BaseException, fault: BaseException) -> InvalidOption:
     return told.with_traceback(error.__traceback__)
 
 
-def _retried(context: WorkflowContext, origin: Origin, retry: Deferred) -> Outcome:
+def _retried(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -> Outcome:
     """Drops first: a crash between the two repeats what failed, which is what the retry would do."""
     delay = timedelta(seconds=retry.seconds)
     try:
@@ -102,7 +102,7 @@ def _retried(context: WorkflowContext, origin: Origin, retry: Deferred) -> Outco
     return retry
 
 
-def _drop(context: WorkflowContext, origin: Origin, delay: timedelta) -> None:
+def _drop(context: WorkflowContext, origin: FailureOrigin, delay: timedelta) -> None:
     with read_committed(context.using), transaction.atomic(using=context.using):
         lock_own_run(context.fence, context.using)
         go_on({context.run.id: origin}, context.using, delay=delay)

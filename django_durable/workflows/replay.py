@@ -53,7 +53,7 @@ class Waiter(NamedTuple):
     is_next: asyncio.Future[None]
 
 
-class Deliveries:
+class ResultOrder:
     """The places of the recorded calls of one execution, and who waits for its turn; of the loop alone."""
 
     def __init__(self, history: Mapping[int, Recorded], numbering: Numbering) -> None:
@@ -190,7 +190,7 @@ class Pause(NamedTuple):
     seconds: float
 
 
-class Light(NamedTuple):
+class NonBlocking(NamedTuple):
     """A call whose first turn touches no database: an event loop may run that turn itself."""
 
     operation: Operation
@@ -208,13 +208,13 @@ class Commit(NamedTuple):
     receipt: Receipt
 
 
-class Known(NamedTuple):
+class FromRecord(NamedTuple):
     """A call that its record answers at once, without the database."""
 
     recorded: Recorded
 
 
-Asked = Operation | Light | Known
+DurableCall = Operation | NonBlocking | FromRecord
 
 
 class Raised(NamedTuple):

@@ -39,7 +39,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.runs.step_record import Ending, Recorded, Recorder
-from django_durable.runs.suspend_and_wake import Left, suspend, warn_of_starvation
+from django_durable.runs.suspend_and_wake import SuspendResult, suspend, warn_of_starvation
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.call_body import acall_body, call_body, due_of
 from django_durable.workflows.calls_that_write import depth
@@ -159,9 +159,9 @@ def _leave(run: Run, wait: Wait, using: str) -> Outcome | None:
     if wait.is_sleep:
         return Waiting(wait)
     match through_outages(lambda: suspend(run.fence, wait, using), using):
-        case Left.HAS_COME:
+        case SuspendResult.HAS_COME:
             return None
-        case Left.SUPERSEDED:
+        case SuspendResult.SUPERSEDED:
             return Overtaken()
     through_outages(lambda: warn_of_starvation(run, wait.runs, using), using)
     return Waiting(wait, is_written=True)

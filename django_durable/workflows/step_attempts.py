@@ -30,7 +30,7 @@ Body = Callable[[], Any]
 Result = tuple[Any, BaseException | None]
 
 
-class Attempted(NamedTuple):
+class StepOutcome(NamedTuple):
     """What came of a step: a value or the error its caller shall see; `seconds` covers all attempts."""
 
     value: Any
@@ -71,7 +71,7 @@ class Attempts:
         self._records.extend(records)
         self.errors.extend(map(recorded_exceptions.restore, self._records))
 
-    def failed(self, error: BaseException, *, again: bool = True) -> Attempted | float:
+    def failed(self, error: BaseException, *, again: bool = True) -> StepOutcome | float:
         """Note a failure: how the step ended, or the seconds to wait before the next try."""
         self.errors.append(error)
         self.failures += 1
@@ -93,16 +93,16 @@ class Attempts:
             facts |= {} if run is None else {"id": run.run.id, "workflow": run.run.name}
             report(Span("step.failed", facts, time.monotonic() - self.started, error))
 
-    def succeeded(self, value: Any) -> Attempted:
+    def succeeded(self, value: Any) -> StepOutcome:
         return self._end(value, None)
 
-    def ended(self, result: Result) -> Attempted | float:
+    def ended(self, result: Result) -> StepOutcome | float:
         value, error = result
         return self.succeeded(value) if error is None else self.failed(error)
 
-    def _end(self, value: Any, error: BaseException | None) -> Attempted:
+    def _end(self, value: Any, error: BaseException | None) -> StepOutcome:
         tries = self.failures + (error is None)
-        return Attempted(value, error, tries, time.monotonic() - self.started)
+        return StepOutcome(value, error, tries, time.monotonic() - self.started)
 
 
 def body_of(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Body:

@@ -163,7 +163,7 @@ class Numbering:
         return self._numbers.of(self.branch, self.branch.calls + 1)
 
     @property
-    def _place(self) -> Place | None:
+    def _place(self) -> TaskScope | None:
         """Within an async body, or under a key."""
         place = place_here.get()
         return place if place is not None and place.numbering is self else None
@@ -235,7 +235,7 @@ class Numbering:
 
 
 @dataclass(slots=True, eq=False)
-class Place:
+class TaskScope:
     """Where code stands that an async body runs, in one task: the first that calls from there."""
 
     numbering: Numbering
@@ -258,7 +258,7 @@ def current_task() -> asyncio.Task[Any] | None:
         return None
 
 
-place_here: ContextVar[Place | None] = ContextVar("durable_place", default=None)
+place_here: ContextVar[TaskScope | None] = ContextVar("durable_place", default=None)
 
 
 @contextmanager
@@ -267,7 +267,7 @@ def calls_under(numbering: Numbering, key: str) -> Iterator[None]:
     outer = place_here.get()
     if outer is not None:
         outer.has_called = True
-    token = place_here.set(Place(numbering, numbering.keyed(key)))
+    token = place_here.set(TaskScope(numbering, numbering.keyed(key)))
     try:
         yield
     finally:

@@ -18,10 +18,10 @@ from django_durable.workflows.calls_that_write import refuse_open_transaction
 from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.replay import (
-    Asked,
     Commit,
-    Known,
-    Light,
+    DurableCall,
+    FromRecord,
+    NonBlocking,
     Operation,
     as_replayed,
     at_once,
@@ -30,7 +30,7 @@ from django_durable.workflows.replay import (
     replayed,
 )
 from django_durable.workflows.sleep import remembered, rest, rest_if_lost
-from django_durable.workflows.step_attempts import Attempted, Attempts, Body, body_of, try_once
+from django_durable.workflows.step_attempts import Attempts, Body, StepOutcome, body_of, try_once
 from django_durable.workflows.sync_and_async import perform
 
 
@@ -48,18 +48,18 @@ def call_step(
 
 def _begin(
     context: WorkflowContext, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
-) -> Asked:
+) -> DurableCall:
     if not context.is_async:
         refuse_open_transaction(context, step.title)
     number = context.take_number()
     recorded = context.find(number, step.name)
     if recorded is not None:
-        return Known(recorded) if is_light(recorded) else at_once(lambda: replayed(recorded))
+        return FromRecord(recorded) if is_light(recorded) else at_once(lambda: replayed(recorded))
     if step.lacks_idempotency_key(args, kwargs):
         kwargs = {**kwargs, "idempotency_key": _idempotency_key(context.run.id, number, step.name)}
     running = _run(context, number, step, body_of(step, args, kwargs))
     has_tried = -number in context.history
-    return Light(running) if step.is_async and not has_tried else running
+    return NonBlocking(running) if step.is_async and not has_tried else running
 
 
 def _idempotency_key(workflow_id: str, number: StepNumber, name: str) -> str:
@@ -97,12 +97,12 @@ def _attempt_through_outages(context: WorkflowContext, attempts: Attempts, body:
         ):
             continue
         ended = attempts.ended((value, error))
-        if isinstance(ended, Attempted):
+        if isinstance(ended, StepOutcome):
             return ended
         yield from rest(context, attempts, ended)
 
 
-def _record(context: WorkflowContext, number: int, step: StepDeclaration, ended: Attempted) -> Operation:
+def _record(context: WorkflowContext, number: int, step: StepDeclaration, ended: StepOutcome) -> Operation:
     """Record how the step ended; returns what its record gives, now and at each replay."""
     run, failure = context.run, ended.error
     output = error = None

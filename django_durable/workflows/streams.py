@@ -15,7 +15,7 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.text import quoted
-from django_durable.workflows.calls_that_write import Done, effect
+from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, required, surrounding
 from django_durable.workflows.ownership import fenced
 from django_durable.workflows.replay import Operation, at_once
@@ -26,7 +26,7 @@ CLOSE = "durable.close_stream"
 BATCH = 100
 
 
-class Look(NamedTuple):
+class StreamPage(NamedTuple):
     """What one look at a stream found: new values, and whether it has ended."""
 
     values: list[Any]
@@ -55,11 +55,11 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
         "closes": name == CLOSE,
     }
 
-    def do(number: int) -> Done:
+    def do(number: int) -> WriteResult:
         appended = statements.fetch("insert_stream_value", {**row, "step": number}, context.using)
         if not appended and name == WRITE:
             raise StreamClosed(context.run.id, key)
-        return Done()
+        return WriteResult()
 
     if current() is None:
         return at_once(lambda: fenced(do).value)
@@ -90,7 +90,7 @@ async def aread_stream(workflow_id: str, key: str, position: int) -> AsyncIterat
         look = await _look_for_loop(workflow_id, key, look.position)
 
 
-def _first(workflow_id: str, key: str, position: int) -> tuple[Look, Iterator[float]]:
+def _first(workflow_id: str, key: str, position: int) -> tuple[StreamPage, Iterator[float]]:
     if current() is not None:
         raise InsideWorkflow("read_stream()")
     check_identifier("stream key", key)
@@ -99,7 +99,7 @@ def _first(workflow_id: str, key: str, position: int) -> tuple[Look, Iterator[fl
     return look_at(workflow_id, key, position), growing_pauses()
 
 
-def look_at(workflow_id: str, key: str, position: int) -> Look:
+def look_at(workflow_id: str, key: str, position: int) -> StreamPage:
     """The next values; a writer that has ended can have written no more than this look sees."""
     params = {"workflow": workflow_id, "key": key, "position": position, "batch": BATCH}
     rows = statements.fetch("select_stream", params, statements.alias())
@@ -108,12 +108,12 @@ def look_at(workflow_id: str, key: str, position: int) -> Look:
     values: list[Any] = []
     for is_active, at, value, serialization, closes in rows:
         if at is None:
-            return Look(values, position, ended=not is_active)
+            return StreamPage(values, position, ended=not is_active)
         if closes:
-            return Look(values, position, ended=True)
+            return StreamPage(values, position, ended=True)
         values.append(serializer.decode(value, serialization))
         position = at + 1
-    return Look(values, position, ended=False)
+    return StreamPage(values, position, ended=False)
 
 
 _first_for_loop = sync_to_async(looked_up_at_once()(_first))

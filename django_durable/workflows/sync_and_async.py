@@ -16,18 +16,19 @@ from django.core.exceptions import SynchronousOnlyOperation
 
 from django_durable.claimed_run import Wait
 from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePassed, Superseded, Suspended
-from django_durable.workflows.async_tasks import Call, give_up, give_up_again, refuse_to_record
+from django_durable.payloads import serializer
+from django_durable.workflows.async_tasks import AsyncCall, give_up, give_up_again, refuse_to_record
 from django_durable.workflows.blocking_calls import committed, on_thread
 from django_durable.workflows.branches import Branches
 from django_durable.workflows.context import WorkflowContext, current, surrounding
 from django_durable.workflows.replay import (
     LAST,
     LEAVING,
-    Asked,
     Commit,
+    DurableCall,
     EndOfHistory,
-    Known,
-    Light,
+    FromRecord,
+    NonBlocking,
     Operation,
     Pause,
     Raised,
@@ -61,7 +62,7 @@ class _Finished(NamedTuple):
         return self.value
 
 
-def perform(call: str, begin: Callable[[], Asked], *, is_async: bool = False, instead: str = "") -> Any:
+def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
     """The value of the call, or a coroutine of it if an async twin asked or the call is async by itself.
 
     `begin` takes the call's numbers, so calls are numbered in the order in which they are made. `instead` is
@@ -80,7 +81,7 @@ def perform(call: str, begin: Callable[[], Asked], *, is_async: bool = False, in
             except EndOfHistory as end:
                 asked = _raising(end)
         place = context.deliveries.place_of(numbers)
-        return _adrive(context, asked, Call(call, numbers[0], place) if numbers else None)
+        return _adrive(context, asked, AsyncCall(call, numbers[0], place) if numbers else None)
     if wants_coroutine and (not is_async or (context is not None and is_on_loop())):
         return _adrive_freely(begin, context)
     try:
@@ -118,10 +119,10 @@ def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any,
     return markcoroutinefunction(call)
 
 
-def drive(context: WorkflowContext | None, asked: Asked) -> Any:
-    if isinstance(asked, Known):
+def drive(context: WorkflowContext | None, asked: DurableCall) -> Any:
+    if isinstance(asked, FromRecord):
         return _Finished(replayed(asked.recorded)).result(context)
-    operation = asked.operation if isinstance(asked, Light) else asked
+    operation = asked.operation if isinstance(asked, NonBlocking) else asked
     answer = None
     try:
         while not isinstance(turn := _advance(operation, answer), _Finished):
@@ -169,11 +170,14 @@ def _raising(error: BaseException) -> Operation:
     yield
 
 
-async def _adrive(context: WorkflowContext | None, asked: Asked, call: Call | None = None) -> Any:
+async def _adrive(context: WorkflowContext | None, asked: DurableCall, call: AsyncCall | None = None) -> Any:
     if context is not None:
         context.branches.running += 1
     try:
-        finished = await _adrive_or_give_up(context, asked, call)
+        if context is None or call is None:
+            finished = await _adrive_on(context, asked, lambda: None)
+        else:
+            finished = await _adrive_or_give_up(context, asked, call)
     except EndOfHistory:
         while context is not None:  # until the other branches have come to theirs
             await _leave_or_linger(context, Wait())
@@ -189,9 +193,7 @@ async def _adrive(context: WorkflowContext | None, asked: Asked, call: Call | No
     return finished.result(context)
 
 
-async def _adrive_or_give_up(context: WorkflowContext | None, asked: Asked, call: Call | None) -> _Finished:
-    if context is None or call is None:
-        return await _adrive_on(context, asked, lambda: None)
+async def _adrive_or_give_up(context: WorkflowContext, asked: DurableCall, call: AsyncCall) -> _Finished:
     try:
         place = call.place
         if context.was_given_up(call.number):
@@ -207,11 +209,11 @@ async def _adrive_or_give_up(context: WorkflowContext | None, asked: Asked, call
 
 
 async def _adrive_on(
-    context: WorkflowContext | None, asked: Asked, on_cancel: Callable[[], None]
+    context: WorkflowContext | None, asked: DurableCall, on_cancel: Callable[[], None]
 ) -> _Finished:
-    if isinstance(asked, Known):
+    if isinstance(asked, FromRecord):
         return _Finished(replayed(asked.recorded))
-    if isinstance(asked, Light):
+    if isinstance(asked, NonBlocking):
         operation = asked.operation
         turn = _advance(operation, None)
     else:
@@ -232,14 +234,11 @@ def _goes_on_here(context: WorkflowContext | None, turn: Any, answer: Any) -> bo
         return True
     if context is None or context.recorder.blocks or not isinstance(turn, Try):
         return False
-    # needs the models, which may not be loaded when this module is
-    from django_durable.payloads import serializer
-
     value, error = answer
     return error is None and serializer.is_plain(value, context.run.serialization)
 
 
-async def _adrive_freely(begin: Callable[[], Asked], context: WorkflowContext | None) -> Any:
+async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowContext | None) -> Any:
     with nullcontext() if context is None else context.side_by_side.calling():
         return await _adrive(None, await sync_to_async(begin, thread_sensitive=True)())
 

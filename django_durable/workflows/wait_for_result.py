@@ -35,7 +35,7 @@ RESULT = "durable.result"
 RESULT_TIMER = "durable.result.timer"
 
 
-class Settled(NamedTuple):
+class EndedRun(NamedTuple):
     """What the row of a run says that has ended."""
 
     id: str
@@ -72,7 +72,7 @@ class Settled(NamedTuple):
         return cancelled.reason if isinstance(cancelled, WorkflowCancelled) else ""
 
 
-def settled(ids: Sequence[str], using: str) -> dict[str, Settled]:
+def settled(ids: Sequence[str], using: str) -> dict[str, EndedRun]:
     """Those of the runs that have ended, in the order in which they did; raises WorkflowNotFound."""
     ended, missing = settled_and_missing(ids, using)
     for workflow_id in missing:
@@ -80,12 +80,12 @@ def settled(ids: Sequence[str], using: str) -> dict[str, Settled]:
     return ended
 
 
-def settled_and_missing(ids: Sequence[str], using: str) -> tuple[dict[str, Settled], list[str]]:
+def settled_and_missing(ids: Sequence[str], using: str) -> tuple[dict[str, EndedRun], list[str]]:
     """Those of the runs that have ended, in the order in which they did, and the ids that no run has."""
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids).order_by("completed_at")
     rows = list(runs.values_list("id", "status", "output", "error", "serialization"))
     known = {row[0] for row in rows}
-    ended = {row[0]: Settled(*row) for row in rows if row[1] in FINAL}
+    ended = {row[0]: EndedRun(*row) for row in rows if row[1] in FINAL}
     return ended, [workflow_id for workflow_id in ids if workflow_id not in known]
 
 
@@ -140,7 +140,7 @@ def _look(workflow_id: str, using: str) -> Any:
     return through_outages(lambda: settled([workflow_id], using), using).get(workflow_id, NOTHING)
 
 
-def value_or_error(row: Settled, cancelled: type[WorkflowCancelled] = ChildCancelled) -> Any:
+def value_or_error(row: EndedRun, cancelled: type[WorkflowCancelled] = ChildCancelled) -> Any:
     """The value, or the error as `Raised`."""
     error = row.failure(cancelled)
     if error is not None:
@@ -149,7 +149,7 @@ def value_or_error(row: Settled, cancelled: type[WorkflowCancelled] = ChildCance
 
 
 def result_checkpoint(
-    context: WorkflowContext, number: int, found: Settled | Raised, workflow_id: str
+    context: WorkflowContext, number: int, found: EndedRun | Raised, workflow_id: str
 ) -> Checkpoint:
     """The record of the awaited run's own payload, as it was written."""
     run = context.run

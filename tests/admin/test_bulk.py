@@ -9,7 +9,7 @@ from django.contrib.admin.models import LogEntry
 from django.urls import reverse
 
 from django_durable.admin import bulk_changes, confirm_page
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
@@ -59,7 +59,7 @@ def test_a_list_without_a_filter_is_never_changed(admin_client):
 def test_what_failed_after_the_question_is_not_touched(admin_client):
     failed(2)
     address = ask(admin_client, "retry", status="ERROR").context["address"]
-    late = WorkflowFactory(status=Status.ERROR, updated_at=Clock() + timedelta(seconds=1))
+    late = WorkflowFactory(status=Status.ERROR, updated_at=ClockTimestamp() + timedelta(seconds=1))
     admin_client.post(address)
     assert statuses(pk=late.pk) == [Status.ERROR]
     assert WorkflowStatus.objects.filter(status=Status.ENQUEUED).count() == 2
@@ -81,7 +81,7 @@ def test_many_are_changed_by_a_run_that_shows_how_far_it_is(admin_client, drain)
 @pytest.mark.usefixtures("_few_at_once")
 def test_the_run_changes_each_of_them_once_and_counts_the_others(admin_client, drain):
     ExecutorFactory()
-    QueueFactory(name="mail", paused_at=Clock())
+    QueueFactory(name="mail", paused_at=ClockTimestamp())
     runs = [WorkflowFactory(status=Status.ENQUEUED, queue="mail") for _ in range(5)]
     WorkflowFactory(status=Status.SUCCESS, queue="mail")
     admin_client.post(ask(admin_client, "cancel", queue="mail").context["address"])

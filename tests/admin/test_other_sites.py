@@ -12,7 +12,7 @@ from django.db import connection
 from django.urls import reverse
 from django.utils import translation
 
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue
 from django_durable.statuses import Status
 from tests.admin import unfold_pages
@@ -22,7 +22,7 @@ from tests.factories import QueueFactory, WorkflowFactory
 @pytest.mark.django_db
 @pytest.mark.urls("tests.admin.two_sites")
 def test_each_link_of_another_site_stays_there(admin_client):
-    QueueFactory(name="mail", paused_at=Clock())
+    QueueFactory(name="mail", paused_at=ClockTimestamp())
     run = WorkflowFactory(status=Status.ENQUEUED, queue="mail")
     question = "workflowstatus/ask/cancel/?queue=mail"
     for page in ("", "workflowstatus/", f"workflowstatus/{run.pk}/change/", question):

@@ -16,7 +16,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
 from django_durable import control
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models.limit import Limit, RateStart
 from django_durable.models.queue import Queue
 from django_durable.queues.limits import limit_bucket
@@ -223,7 +223,9 @@ class TestLimits:
             WorkflowFactory(status=Status.PENDING, limit_key=key)
         WorkflowFactory(status=Status.SUCCESS, limit_key="rate")
         for age in (1, 30, 90):
-            RateStart.objects.create(bucket=limit_bucket("rate"), started_at=Clock() - timedelta(seconds=age))
+            RateStart.objects.create(
+                bucket=limit_bucket("rate"), started_at=ClockTimestamp() - timedelta(seconds=age)
+            )
         html = admin_client.get(LIMITS).content.decode()
         assert '<td class="field-running"><span class="durable-chip durable-busy">2 of 2</span></td>' in html
         assert '<td class="field-running">1</td><td class="field-starts">2 of 3 in 1 min</td>' in html

@@ -7,7 +7,7 @@ from django.contrib.auth.models import Permission, User
 from django.urls import reverse
 
 from django_durable.admin.commands import COMMANDS
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.statuses import Status
 from tests.factories import QueueFactory, WorkflowFactory
@@ -68,7 +68,7 @@ def test_a_command_is_given_by_who_holds_its_right_and_only_by_post(client, user
 
 @pytest.mark.parametrize("user", USERS)
 def test_a_pause_needs_its_right_and_a_post(client, user):
-    QueueFactory(name="mail", paused_at=Clock())
+    QueueFactory(name="mail", paused_at=ClockTimestamp())
     log_in(client, user, "pause_queue")
     address = reverse("admin:durable_queue_unpause", args=["mail"])
     assert client.get(address).status_code in (302, 405)

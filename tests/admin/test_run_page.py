@@ -10,8 +10,8 @@ from django.contrib.auth.models import Permission, User
 from django.urls import reverse
 
 from django_durable import api
-from django_durable.admin.time_scale import CUT, WIDTH, Span, TimeScale
-from django_durable.database.statements import Clock
+from django_durable.admin.time_scale import CUT, WIDTH, TimeRange, TimeScale
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.message import Message
 from django_durable.payloads.recorded_exceptions import describe
@@ -55,7 +55,7 @@ class TestTheReason:
         assert [row.pk for row in held] == [holder.pk]
 
     def test_of_a_child_it_tells_the_reason_of_the_child(self, admin_client):
-        QueueFactory(name="mail", paused_at=Clock())
+        QueueFactory(name="mail", paused_at=ClockTimestamp())
         parent = WorkflowFactory(status=Status.WAITING, wake_at=None, wait_topic="children")
         WorkflowFactory(status=Status.ENQUEUED, queue="mail", parent_id=parent.pk, parent_step=1)
         ExecutorFactory()
@@ -63,7 +63,7 @@ class TestTheReason:
         assert "Queue 'mail' is paused" in reason.because[0].text
 
     def test_a_pause_ends_by_the_button_beside_it(self, admin_client):
-        QueueFactory(name="mail", paused_at=Clock())
+        QueueFactory(name="mail", paused_at=ClockTimestamp())
         run = WorkflowFactory(status=Status.ENQUEUED, queue="mail")
         reason = next(reason for reason in shown(admin_client, run)["reasons"] if reason.unpause)
         response = admin_client.post(reason.unpause, {"back": page(run)})
@@ -71,7 +71,7 @@ class TestTheReason:
         assert Queue.objects.get(pk="mail").paused_at is None
 
     def test_a_button_leads_back_to_this_site_only(self, admin_client):
-        QueueFactory(name="mail", paused_at=Clock())
+        QueueFactory(name="mail", paused_at=ClockTimestamp())
         address = reverse("admin:durable_queue_unpause", args=["mail"])
         response = admin_client.post(address, {"back": "https://elsewhere.example/"})
         assert response.headers["Location"] == reverse("admin:durable_queue_change", args=["mail"])
@@ -179,10 +179,10 @@ class TestCommands:
 class TestWhatWasTold:
     def test_events_and_the_latest_values_of_a_stream_are_shown(self, admin_client):
         run = WorkflowFactory(status=Status.PENDING)
-        run.events.create(key="progress", value="0.5", updated_at=Clock())
+        run.events.create(key="progress", value="0.5", updated_at=ClockTimestamp())
         for position in (1, 2):
             run.stream_entries.create(
-                key="log", position=position, step=1, value=f'"line {position}"', written_at=Clock()
+                key="log", position=position, step=1, value=f'"line {position}"', written_at=ClockTimestamp()
             )
         published = [(value.what, value.text) for value in shown(admin_client, run)["published"]]
         assert published == [
@@ -254,14 +254,14 @@ class TestSteps:
 class TestTheScale:
     def test_it_is_true_to_length_where_nothing_is_cut(self):
         start, middle, end = minutes(0, 30, 60)
-        scale = TimeScale(Span(start, end), [Span(start, end)])
+        scale = TimeScale(TimeRange(start, end), [TimeRange(start, end)])
         assert [scale.at(start), scale.at(middle), scale.at(end)] == [0, WIDTH / 2, WIDTH]
         assert scale.cuts == []
 
     def test_long_idle_times_are_cut_to_a_mark_however_different_they_are(self):
         instants = minutes(0, 1, 4321, 4322, 4422, 4423)
-        busy = [Span(*instants[place : place + 2]) for place in (0, 2, 4)]
-        scale = TimeScale(Span(instants[0], instants[-1]), busy)
+        busy = [TimeRange(*instants[place : place + 2]) for place in (0, 2, 4)]
+        scale = TimeScale(TimeRange(instants[0], instants[-1]), busy)
         assert len(scale.cuts) == 2
         places = [scale.at(instant) for instant in instants]
         assert places == sorted(places)
@@ -271,4 +271,4 @@ class TestTheScale:
 
     def test_a_moment_without_length_has_a_place(self):
         (moment,) = minutes(0)
-        assert TimeScale(Span(moment, moment), []).at(moment) == 0
+        assert TimeScale(TimeRange(moment, moment), []).at(moment) == 0

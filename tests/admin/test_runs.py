@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from django_durable.admin import lists, steps
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models.schedule import Schedule
 from django_durable.models.step import StepOutput
 from django_durable.models.workflow import WorkflowStatus
@@ -140,7 +140,9 @@ class TestTheList:
             assert ("no code here" in html) == is_told
 
     def test_a_duration_is_never_negative(self, admin_client):
-        run_in(started_at=Clock() + timedelta(hours=1), created_at=Clock() + timedelta(hours=1))
+        run_in(
+            started_at=ClockTimestamp() + timedelta(hours=1), created_at=ClockTimestamp() + timedelta(hours=1)
+        )
         assert "took 0 ms<" in admin_client.get(LIST).content.decode()
 
 
@@ -274,7 +276,7 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
         StepFactory(workflow=run, step=1, name=EVIL, output=EVIL, child=EVIL)
         StepFactory(workflow=run, step=2, name=EVIL, output=None, error=describe(kind(EVIL)))
         for topic in (EVIL, dropped_arguments.TOPIC):
-            run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=Clock())
+            run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=ClockTimestamp())
         of_run = ("change", "history", "again")
         urls = [reverse(f"admin:durable_workflowstatus_{name}", args=[run.pk]) for name in of_run]
         ask = reverse("admin:durable_workflowstatus_ask", args=["cancel"], query={"q": EVIL, "name": EVIL})

@@ -16,7 +16,7 @@ from django.contrib.auth.models import User
 from django.db import connection
 from django.test import Client
 
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue
 from tests.benchmarks.report import Report
 from tests.factories import ExecutorFactory
@@ -109,7 +109,7 @@ def run(quick: bool, only: Sequence[str], *, runs: int = 0) -> Report:
     report = Report("admin")
     count = runs or (QUICK if quick else RUNS)
     _fill(count)
-    ExecutorFactory.create(lease_expires_at=Clock() + timedelta(hours=1))
+    ExecutorFactory.create(lease_expires_at=ClockTimestamp() + timedelta(hours=1))
     settings.ALLOWED_HOSTS = ["testserver"]
     client = Client()
     client.force_login(User.objects.create_superuser("admin"))

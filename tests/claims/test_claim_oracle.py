@@ -10,7 +10,7 @@ import pytest
 from django.db import connection
 
 from django_durable.claims import count_running, read_from_front
-from django_durable.claims.claim_runs import Claimer, Claims
+from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.models import RateStart, WorkflowStatus
 from django_durable.queues import claim_plan
 from django_durable.queues.limits import limit_bucket
@@ -131,7 +131,7 @@ def claimer_of(world: QueueWorld) -> Claimer:
     return claimer
 
 
-def assert_written(world: QueueWorld, claims: Claims) -> None:
+def assert_written(world: QueueWorld, claims: ClaimResult) -> None:
     stored = {row.id: row for row in WorkflowStatus.objects.all()}
     taken = {run.id for run in claims.runs}
     assert len({run.token for run in claims.runs}) <= 1

@@ -21,8 +21,8 @@ from django.utils import timezone
 
 from django_durable import sql
 from django_durable.claims import count_from_oldest
-from django_durable.claims.claim_runs import Claimer, Claims
-from django_durable.claims.count_from_oldest import FROM_NOTHING, Numbers, Oldest
+from django_durable.claims.claim_runs import Claimer, ClaimResult
+from django_durable.claims.count_from_oldest import FROM_NOTHING, ClaimNumbers, OldestInFlight
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.queues.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
@@ -163,7 +163,7 @@ def test_a_transaction_that_only_reads_the_sequence_holds_nothing_back():
 
 
 def test_nothing_is_learned_inside_a_transaction_that_may_undo_what_ended():
-    looked = Numbers("default")
+    looked = ClaimNumbers("default")
     with transaction.atomic():
         looked.look().note("a", None)
         assert looked.look().of("a") == FROM_NOTHING
@@ -195,7 +195,7 @@ def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_lat
 
 def test_a_look_is_made_once_a_while(monkeypatch):
     monkeypatch.setattr(count_from_oldest, "EVERY", 3600.0)
-    known = Numbers("default")
+    known = ClaimNumbers("default")
     with CaptureQueriesContext(connection) as sent:
         for _ in range(5):
             known.look()
@@ -219,7 +219,7 @@ def test_a_graveyard_is_walked_by_the_first_counts_alone(limits):
 
 
 def test_without_the_oldest_each_claim_walks_it(monkeypatch):
-    monkeypatch.setattr(Oldest, "of", lambda self, bucket: FROM_NOTHING)
+    monkeypatch.setattr(OldestInFlight, "of", lambda self, bucket: FROM_NOTHING)
     with graveyard({"concurrency": 5}), override_settings(DURABLE=ALWAYS):
         assert min(buffers_of_claims()) > FEW
 
@@ -266,16 +266,16 @@ def unlimited_claim(chosen: list[str]) -> Iterator[psycopg.Connection[Any]]:
         peer.close()
 
 
-def known_of_ten() -> Numbers:
+def known_of_ten() -> ClaimNumbers:
     """Of numbers that ten draws went up to, each over."""
-    known = Numbers("default")
+    known = ClaimNumbers("default")
     with connection.cursor() as cursor:
         cursor.execute("SELECT nextval('durable_claim_seq') FROM generate_series(1, 10)")
     known.look().note("a", None)
     return known
 
 
-def ids(claims: Claims) -> list[str]:
+def ids(claims: ClaimResult) -> list[str]:
     return [run.id for run in claims.runs]
 
 

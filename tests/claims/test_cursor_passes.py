@@ -13,7 +13,7 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable import sql
 from django_durable.claims import skip_dead_rows
-from django_durable.claims.allowed_versions import Identity
+from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.claim_runs import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
@@ -139,8 +139,8 @@ def test_no_head_is_asked_of_a_queue_known_to_be_paused():
 
 
 def test_a_version_that_becomes_the_newest_begins_with_a_pass(poll):
-    def identity(*, newest: bool) -> Identity:
-        return Identity(poll.claimer.identity.executor, "a", newest)
+    def identity(*, newest: bool) -> WorkerIdentity:
+        return WorkerIdentity(poll.claimer.identity.executor, "a", newest)
 
     poll.claimer.identity = identity(newest=False)
     run = echo.enqueue()

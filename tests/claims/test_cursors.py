@@ -20,11 +20,11 @@ from django_durable import sql
 from django_durable.claims import read_from_cursor, skip_dead_rows
 from django_durable.claims.claim_runs import Claimer
 from django_durable.claims.new_arrivals import Snapshot
-from django_durable.claims.queues_with_work import Served
+from django_durable.claims.queues_with_work import ServedGroups
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.queues import claim_plan, cursor_positions
-from django_durable.queues.cursor_positions import Cursor, Positions
-from django_durable.queues.free_capacity import Rooms
+from django_durable.queues.cursor_positions import Cursor, QueueCursors
+from django_durable.queues.free_capacity import FreeCapacity
 from django_durable.queues.waiting_run import END, Candidate
 from django_durable.runs.group_commit import record_and_settle
 from tests import oracle
@@ -143,7 +143,7 @@ class History:
     def claim(self) -> None:
         slots = self.dice.randint(1, 6)
         claimer = self.claimer_at_work()
-        expected = self._expected(slots, claimer.memory.served.get(self.queue.name, Served()).groups)
+        expected = self._expected(slots, claimer.memory.served.get(self.queue.name, ServedGroups()).groups)
         taken = [run.id for run in claimer.claim(self.queue.name, slots).runs]
         if taken != expected:
             self.differences.append(f"took {taken}, the ranking says {expected}")
@@ -166,7 +166,7 @@ class History:
             busy[group] = busy.get(group, 0) + 1
             if key in used:
                 used[key] += 1
-        rooms = Rooms(slots, keys={key: most - used[key] for key, most in self.limits.items()})
+        rooms = FreeCapacity(slots, keys={key: most - used[key] for key, most in self.limits.items()})
         return oracle.rank(self._candidates(), rooms, busy, self.queue.fair, held=self._held(), served=served)
 
     def _candidates(self) -> list[Candidate]:
@@ -325,12 +325,12 @@ def test_plain_claims_die_without_a_rule(
 
 
 def test_positions_die_when_the_floor_follows_what_was_claimed(monkeypatch: pytest.MonkeyPatch) -> None:
-    def follow(self: Positions, cursor: Any, seen: Any, taken: Any) -> None:
+    def follow(self: QueueCursors, cursor: Any, seen: Any, taken: Any) -> None:
         lines = [row.line for row in seen if row.id in taken]
         if lines and cursor.rank in self._cursors.get(cursor.group, {}):
             self._set(cursor.group, cursor.rank, max(lines))
 
-    monkeypatch.setattr(Positions, "rise", follow)
+    monkeypatch.setattr(QueueCursors, "rise", follow)
     assert differences(range(120))
 
 
@@ -341,32 +341,32 @@ def test_positions_die_when_the_tail_ignores_running_transactions(monkeypatch: p
 
 
 def test_positions_die_when_a_group_that_gave_nothing_is_forgotten(monkeypatch: pytest.MonkeyPatch) -> None:
-    rise = Positions.rise
+    rise = QueueCursors.rise
 
-    def forget_blocked(self: Positions, cursor: Any, seen: Any, taken: Any) -> None:
+    def forget_blocked(self: QueueCursors, cursor: Any, seen: Any, taken: Any) -> None:
         if seen and not any(row.id in taken for row in seen):
             for rank in [*self._cursors.get(cursor.group, {})]:
                 self._forget(cursor.group, rank)
         else:
             rise(self, cursor, seen, taken)
 
-    monkeypatch.setattr(Positions, "rise", forget_blocked)
+    monkeypatch.setattr(QueueCursors, "rise", forget_blocked)
     assert differences(range(120))
 
 
 def test_positions_die_when_a_failed_claim_lets_them_rise(monkeypatch: pytest.MonkeyPatch) -> None:
-    from django_durable.claims.read_from_cursor import PositionedReader
+    from django_durable.claims.read_from_cursor import CursorReader
 
-    take = PositionedReader._take
+    take = CursorReader._take
 
-    def take_and_rise(self: PositionedReader, *args: Any) -> dict[Cursor, list[Candidate]]:
+    def take_and_rise(self: CursorReader, *args: Any) -> dict[Cursor, list[Candidate]]:
         rows = take(self, *args)
         for cursor, seen in list(self._seen.items()):
             self.positions.rise(cursor, seen, frozenset(row.id for row in seen))
         self._seen.clear()
         return rows
 
-    monkeypatch.setattr(PositionedReader, "_take", take_and_rise)
+    monkeypatch.setattr(CursorReader, "_take", take_and_rise)
     assert differences(range(120))
 
 
@@ -414,12 +414,12 @@ def test_positions_die_when_the_tail_starts_after_the_full_pass(monkeypatch: pyt
 def test_positions_die_when_a_window_is_said_to_reach_past_floors_it_did_not_ask(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    next_cursors = Positions.next_cursors
+    next_cursors = QueueCursors.next_cursors
 
-    def reach_the_end(self: Positions, *args: Any) -> tuple[list[Cursor], Any]:
+    def reach_the_end(self: QueueCursors, *args: Any) -> tuple[list[Cursor], Any]:
         return next_cursors(self, *args)[0], END
 
-    monkeypatch.setattr(Positions, "next_cursors", reach_the_end)
+    monkeypatch.setattr(QueueCursors, "next_cursors", reach_the_end)
     assert differences(range(120))
 
 

@@ -10,7 +10,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from django_durable.claims import count_running
-from django_durable.claims.count_from_oldest import Oldest
+from django_durable.claims.count_from_oldest import OldestInFlight
 from django_durable.claims.count_running import counted_from
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.queues.limits import QueueLimits, limit_bucket
@@ -43,8 +43,8 @@ def running(name: str | None, seq: int, *, of_key: bool = True, executor: UUID =
     return Row(f"r{seq}", seq, **bucket, **given)
 
 
-def full_keys(oldest: Oldest | None = None) -> list[str]:
-    return sorted(count_running.full_keys(oldest or Oldest(), "default"))
+def full_keys(oldest: OldestInFlight | None = None) -> list[str]:
+    return sorted(count_running.full_keys(oldest or OldestInFlight(), "default"))
 
 
 def times(part: str, sent: CaptureQueriesContext) -> int:
@@ -56,7 +56,7 @@ class TestKeys:
         rows = [running(key, seq) for seq, key in enumerate(STRANGE)]
         keys = {name: {"max_running": 1} for key in STRANGE for name in (key, f"{key}!")}
         QueueWorld(rows, keys=keys).load()
-        known = Oldest()
+        known = OldestInFlight()
         assert full_keys(known) == sorted(STRANGE)
         assert full_keys(known) == sorted(STRANGE)
 
@@ -92,7 +92,7 @@ class TestKeys:
     def test_tell_from_where_on_to_count_them_and_are_counted_from_there(self):
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
-        oldest = Oldest()
+        oldest = OldestInFlight()
         oldest.look(second, frozenset())
         full_keys(oldest)
         assert oldest.of(limit_bucket("a")) == first
@@ -116,7 +116,7 @@ class TestKeys:
     def test_are_asked_for_with_no_more_of_what_is_known_than_is_looked_at(self, monkeypatch):
         monkeypatch.setattr(count_running, "MOST_LIMITS", 2)
         QueueWorld([running("b", 1)], keys={key: {"max_running": 1} for key in "abc"}).load()
-        known = Oldest()
+        known = OldestInFlight()
         for key in "cbdafe":
             known.note(limit_bucket(key), 7)
         with CaptureQueriesContext(connection) as sent:
@@ -155,7 +155,7 @@ class TestKeys:
 
 class TestPartitions:
     def named(self, **limits: int) -> set[str | None]:
-        counted = counted_from(HERE, ME, Oldest())
+        counted = counted_from(HERE, ME, OldestInFlight())
         return set(count_running.full_partitions(QueueLimits(**limits), counted, "default"))
 
     def test_are_named_whatever_characters_they_have_and_the_null_partition_is_one(self):
@@ -167,7 +167,7 @@ class TestPartitions:
     def test_the_null_partition_alone_is_no_empty_answer(self):
         load_rows([running(None, 1, of_key=False)])
         assert count_running.full_partitions(
-            QueueLimits(partition_concurrency=1), counted_from(HERE, ME, Oldest()), "default"
+            QueueLimits(partition_concurrency=1), counted_from(HERE, ME, OldestInFlight()), "default"
         ) == [None]
 
     def test_are_full_in_the_fleet_or_in_this_worker(self):

@@ -17,9 +17,9 @@ from django_durable.models import Queue
 from django_durable.statuses import Status
 from django_durable.worker import lost_answers as straying
 from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.lost_answers import Strays
-from django_durable.worker.thread_events import Bell
-from django_durable.worker.threads import Tree
+from django_durable.worker.lost_answers import UnansweredClaims
+from django_durable.worker.thread_events import Wakeup
+from django_durable.worker.threads import WorkerThreads
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
 
@@ -47,14 +47,14 @@ WAITS = "SELECT count(*) FROM pg_locks WHERE NOT granted AND locktype = 'advisor
 
 
 @contextmanager
-def worker() -> Iterator[Tree]:
-    tree = Tree(WorkerOptions(using="default", slots=3, poll_interval=0.1), settings(), Bell())
-    tree.start()
+def worker() -> Iterator[WorkerThreads]:
+    threads = WorkerThreads(WorkerOptions(using="default", slots=3, poll_interval=0.1), settings(), Wakeup())
+    threads.start()
     try:
-        yield tree
+        yield threads
     finally:
-        tree.stop_claiming()
-        assert tree.finish(time.monotonic() + 20)
+        threads.stop_claiming()
+        assert threads.finish(time.monotonic() + 20)
 
 
 def until(fact, seconds: float) -> bool:
@@ -78,10 +78,10 @@ def test_runs_of_a_claim_whose_answer_was_lost_go_on(limits):
         cursor.execute(HOLD_THE_COMMIT)
         cursor.execute("SELECT pg_advisory_lock(42)")
     try:
-        with override_settings(DURABLE={"LEASE": LEASE}), worker() as tree:
+        with override_settings(DURABLE={"LEASE": LEASE}), worker() as threads:
             with connection.cursor() as cursor:
                 assert until(lambda: someone_waits(cursor), 10)
-                tree.services["exchange"].sever()
+                threads.job_threads["poller"].cut_connection()
                 cursor.execute("SELECT pg_advisory_unlock(42)")
             assert until(lambda: run.status == Status.PENDING, 5)
             later = echo.enqueue(2)
@@ -99,9 +99,9 @@ class TestStrays:
         return Claimer(ExecutorFactory.create().id, "default")
 
     @pytest.fixture
-    def strays(self, monkeypatch) -> Strays:
+    def strays(self, monkeypatch) -> UnansweredClaims:
         monkeypatch.setattr(straying, "SOON", 0.0)
-        found = Strays("default")
+        found = UnansweredClaims("default")
         found.note_lost_answer()
         return found
 
@@ -125,12 +125,12 @@ class TestStrays:
         echo.enqueue(1)
         claimer.claim("default", 5)
         with django_assert_num_queries(0):
-            assert Strays("default").look(claimer.identity.executor, []) == []
+            assert UnansweredClaims("default").look(claimer.identity.executor, []) == []
 
     def test_looks_go_on_at_growing_pauses_as_a_commit_may_still_be_under_way(self, claimer, monkeypatch):
         clock = SimpleNamespace(now=0.0)
         monkeypatch.setattr(straying, "time", SimpleNamespace(monotonic=lambda: clock.now))
-        strays, pauses = Strays("default"), []
+        strays, pauses = UnansweredClaims("default"), []
         strays.note_lost_answer()
         for _ in range(9):
             pauses.append(strays.due - clock.now)

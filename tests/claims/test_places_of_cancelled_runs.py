@@ -6,10 +6,10 @@ import pytest
 
 from django_durable import control, recv, workflow
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.crashed_workers import Recovery, forget
 from django_durable.maintenance.deadlines import Deadlines
-from django_durable.maintenance.due_runs import Promoter
+from django_durable.maintenance.due_runs import DelayedRuns
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.runs.ownership import free_places
@@ -28,7 +28,7 @@ LIMITS = {
 
 
 def time_out(run):
-    WorkflowStatus.objects.filter(pk=run.id).update(deadline=Clock())
+    WorkflowStatus.objects.filter(pk=run.id).update(deadline=ClockTimestamp())
     assert Deadlines("default").run_once().timed_out == (run.id,)
 
 
@@ -72,7 +72,7 @@ def cancelled(claim, end):
 
 def test_the_next_run_starts_once_its_worker_is_lost(cancelled, claim):
     echo.enqueue(2)
-    Executor.objects.update(lease_expires_at=Clock())
+    Executor.objects.update(lease_expires_at=ClockTimestamp())
     assert len(Recovery("default", 30.0).run_once().executors) == 1
     assert len(claim()) == 1
 
@@ -85,10 +85,10 @@ def test_a_worker_that_leaves_before_the_body_does_is_kept_on_record(cancelled):
 
 def test_one_that_is_resumed_begins_once_its_former_body_has_ended(cancelled, claim):
     control.resume(cancelled.id)
-    assert Promoter("default").run_once().queues.total() == 0
+    assert DelayedRuns("default").run_once().queues.total() == 0
     assert claim() == []
     free_places({cancelled.fence}, "default")
-    assert Promoter("default").run_once().queues == {"default": 1}
+    assert DelayedRuns("default").run_once().queues == {"default": 1}
     (again,) = claim()
     assert (again.id, again.token != cancelled.token) == (cancelled.id, True)
 

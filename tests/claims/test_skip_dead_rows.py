@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from django_durable.claims.skip_dead_rows import COSTLY, REFUSAL, SLOW_READS, Engagement
+from django_durable.claims.skip_dead_rows import COSTLY, REFUSAL, SLOW_READS, CursorChoice
 
 SLOW, QUICK = COSTLY * 2, COSTLY / 2
 
@@ -19,9 +19,9 @@ def clock(monkeypatch) -> list[float]:
 
 
 @pytest.fixture
-def engaged(settings, clock) -> Engagement:
+def engaged(settings, clock) -> CursorChoice:
     settings.DURABLE = {"CURSORS": "auto"}
-    engagement = Engagement()
+    engagement = CursorChoice()
     for extra in range(SLOW_READS):
         assert not engagement.includes("q")
         engagement.note_cold("q", SLOW + extra)
@@ -30,7 +30,7 @@ def engaged(settings, clock) -> Engagement:
 
 def test_slow_claims_count_though_the_question_for_work_is_quick(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
-    engagement = Engagement()
+    engagement = CursorChoice()
     for _ in range(SLOW_READS):
         assert not engagement.includes("q")
         engagement.note_cold("q", QUICK, "poll")
@@ -40,7 +40,7 @@ def test_slow_claims_count_though_the_question_for_work_is_quick(settings, clock
 
 def test_slow_reads_in_a_row_engage_and_a_quick_one_begins_the_row_anew(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
-    engagement = Engagement()
+    engagement = CursorChoice()
     for seconds in [SLOW] * (SLOW_READS - 1) + [QUICK] + [SLOW] * (SLOW_READS - 1):
         engagement.note_cold("q", seconds)
     assert not engagement.includes("q")
@@ -68,7 +68,7 @@ def test_reads_worse_than_the_best_of_the_slow_ones_end_it_for_a_while(engaged, 
 
 def test_a_claim_is_not_measured_by_the_question_alone(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
-    engagement = Engagement()
+    engagement = CursorChoice()
     for _ in range(SLOW_READS):
         engagement.note_cold("q", SLOW, "poll")
         engagement.note_cold("q", SLOW)
@@ -77,7 +77,7 @@ def test_a_claim_is_not_measured_by_the_question_alone(settings, clock):
 
 def test_who_always_wants_positions_has_them_however_slow(settings, clock):
     settings.DURABLE = {"CURSORS": "always"}
-    engagement = Engagement()
+    engagement = CursorChoice()
     assert not any(engagement.note_warm("q", 99.0) for _ in range(SLOW_READS))
     assert engagement.includes("q")
     engagement.refuse("q")
@@ -86,7 +86,7 @@ def test_who_always_wants_positions_has_them_however_slow(settings, clock):
 
 def test_who_never_wants_them_has_none(settings, clock):
     settings.DURABLE = {"CURSORS": "never"}
-    engagement = Engagement()
+    engagement = CursorChoice()
     for _ in range(SLOW_READS):
         engagement.note_cold("q", SLOW)
     assert not engagement.includes("q")

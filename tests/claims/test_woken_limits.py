@@ -9,9 +9,9 @@ import pytest
 from django.db import connection
 
 from django_durable import sleep, sql, workflow
-from django_durable.claims.allowed_versions import Identity
-from django_durable.database.statements import Clock
-from django_durable.maintenance.due_runs import Waker
+from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.database.statements import ClockTimestamp
+from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Queue, RateStart, WorkflowStatus
 from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, WorkflowFactory
@@ -26,7 +26,7 @@ class Worker:
         self.executor = ExecutorFactory.create().id
 
     def takes(self, slots: int = 10, queue: str = "woken") -> list[str]:
-        mine = Identity.of(self.executor, "default").new_claim()
+        mine = WorkerIdentity.of(self.executor, "default").new_claim()
         return sorted(run.id for run in WorkflowStatus.objects.claim_woken(queue, slots, mine))
 
 
@@ -36,13 +36,18 @@ def worker() -> Worker:
 
 
 def put(run: str, partition: str | None = None, seconds_ago: int = 5, **changes: Any) -> None:
-    wake_at = Clock() - timedelta(seconds=seconds_ago)
+    wake_at = ClockTimestamp() - timedelta(seconds=seconds_ago)
     row = {"status": Status.WAITING, "queue": "woken", "partition_key": partition, "wake_at": wake_at}
     WorkflowFactory.create(id=run, **{**row, **changes})
 
 
 def end(*runs: str) -> None:
-    changes = {"status": Status.SUCCESS, "completed_at": Clock(), "claim_seq": None, "claim_token": None}
+    changes = {
+        "status": Status.SUCCESS,
+        "completed_at": ClockTimestamp(),
+        "claim_seq": None,
+        "claim_token": None,
+    }
     WorkflowStatus.objects.filter(id__in=runs).update(executor=None, **changes)
 
 
@@ -117,7 +122,7 @@ def test_who_still_sleeps_is_not_taken_and_who_is_in_a_paused_queue_neither(work
     put("asleep", seconds_ago=-60)
     assert worker.takes() == []
     put("awake")
-    Queue.objects.filter(name="woken").update(paused_at=Clock())
+    Queue.objects.filter(name="woken").update(paused_at=ClockTimestamp())
     assert worker.takes() == []
     Queue.objects.filter(name="woken").update(paused_at=None)
     assert worker.takes() == ["awake"]
@@ -130,7 +135,7 @@ def test_who_still_sleeps_is_not_taken_and_who_is_in_a_paused_queue_neither(work
 def test_what_a_worker_runs_is_counted_only_where_a_limit_asks(worker, execute, limits, counts):
     Queue.objects.set("woken", **limits)
     put("run")
-    params = {"queue": "woken", "slots": 5, **Identity.of(worker.executor, "default").new_claim()}
+    params = {"queue": "woken", "slots": 5, **WorkerIdentity.of(worker.executor, "default").new_claim()}
     with connection.cursor() as cursor:
         cursor.execute("EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) " + sql.load("update_claimed_woken"), params)
         plan = "\n".join(line for (line,) in cursor.fetchall())
@@ -146,8 +151,8 @@ def test_each_wake_without_a_held_place_counts_as_a_start(drain):
     for starts in (1, 2):
         drain()
         assert (run.status, RateStart.objects.count()) == (Status.WAITING, starts)
-        WorkflowStatus.objects.filter(id=run.id).update(wake_at=Clock())
-        assert Waker("default").run_once().queues == {"loose": 1}
+        WorkflowStatus.objects.filter(id=run.id).update(wake_at=ClockTimestamp())
+        assert WokenRuns("default").run_once().queues == {"loose": 1}
     assert drain() == []
     assert run.status == Status.ENQUEUED
 
@@ -158,5 +163,5 @@ def test_a_wake_that_kept_its_place_is_no_start(drain):
     run = sleeps.enqueue()
     for _ in range(3):
         drain()
-        WorkflowStatus.objects.filter(id=run.id).update(wake_at=Clock())
+        WorkflowStatus.objects.filter(id=run.id).update(wake_at=ClockTimestamp())
     assert (run.status, RateStart.objects.count()) == (Status.WAITING, 1)

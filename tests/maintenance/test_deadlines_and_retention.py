@@ -10,7 +10,7 @@ from django.db import connection
 from django.db.models.expressions import CombinedExpression
 
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.database.transactions import bounded
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.maintenance import retention as pruner
@@ -37,7 +37,7 @@ DAY = 86_400.0
 
 
 def ago(seconds: float) -> CombinedExpression:
-    return Clock() - timedelta(seconds=seconds)
+    return ClockTimestamp() - timedelta(seconds=seconds)
 
 
 class TestDeadlines:
@@ -61,7 +61,7 @@ class TestDeadlines:
         assert run.status == status
 
     def test_one_with_time_left_runs_on(self, db):
-        WorkflowFactory.create(status=Status.PENDING, deadline=Clock() + timedelta(seconds=60))
+        WorkflowFactory.create(status=Status.PENDING, deadline=ClockTimestamp() + timedelta(seconds=60))
         assert Deadlines("default").run_once().total == 0
 
     @pytest.mark.parametrize("status", [Status.DELAYED, Status.ENQUEUED])
@@ -250,7 +250,7 @@ class TestRelease:
 
 
 def hang_everything_on(run: WorkflowStatus) -> None:
-    now = Clock()
+    now = ClockTimestamp()
     StepFactory.create(workflow=run)
     Event.objects.create(workflow=run, key="k", value="1", updated_at=now)
     EventHistory.objects.create(workflow=run, key="k", step=1, value="1", set_at=now)

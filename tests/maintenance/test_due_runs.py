@@ -7,25 +7,25 @@ from types import SimpleNamespace
 
 import pytest
 
-from django_durable.database.statements import Clock
-from django_durable.maintenance.due_runs import Promoter
+from django_durable.database.statements import ClockTimestamp
+from django_durable.maintenance.due_runs import DelayedRuns
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import Status
-from django_durable.worker.maintenance_timer import LONGEST_REST, Timekeeper
+from django_durable.worker.maintenance_timer import LONGEST_REST, MaintenanceTimer
 from django_durable.worker.when_to_poll import LONGEST
 from tests.factories import QueueFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
 
 def delayed(seconds: float, **more: object) -> WorkflowStatus:
-    due = Clock() + timedelta(seconds=seconds)
+    due = ClockTimestamp() + timedelta(seconds=seconds)
     row: WorkflowStatus = WorkflowFactory.create(status=Status.DELAYED, delay_until=due, **more)
     return row
 
 
 @pytest.fixture
-def promoter(db: None) -> Promoter:
-    return Promoter("default")
+def delayed_runs(db: None) -> DelayedRuns:
+    return DelayedRuns("default")
 
 
 def in_line() -> list[str]:
@@ -34,25 +34,25 @@ def in_line() -> list[str]:
     )
 
 
-def test_those_whose_time_has_come_stand_in_line_in_the_order_of_their_times(promoter):
+def test_those_whose_time_has_come_stand_in_line_in_the_order_of_their_times(delayed_runs):
     late, early = delayed(-1), delayed(-2)
     later = delayed(60)
-    assert promoter.run_once().queues == {"default": 2}
+    assert delayed_runs.run_once().queues == {"default": 2}
     assert in_line() == [early.id, late.id]
     later.refresh_from_db()
     assert (later.status, later.line) == (Status.DELAYED, None)
 
 
-def test_one_that_had_a_place_gets_it_back(promoter):
+def test_one_that_had_a_place_gets_it_back(delayed_runs):
     first = echo.enqueue(1)
     returned = delayed(-1, seq=first.record.seq - 1)
-    promoter.run_once()
+    delayed_runs.run_once()
     assert in_line() == [returned.id, first.id]
 
 
-def test_what_it_writes_is_what_an_enqueue_writes(promoter):
+def test_what_it_writes_is_what_an_enqueue_writes(delayed_runs):
     run = delayed(-1)
-    promoter.run_once()
+    delayed_runs.run_once()
     enqueued = echo.enqueue(1).record
     run.refresh_from_db()
     for mark in ("status", "delay_until", "claim_token", "executor_id", "claim_seq"):
@@ -63,10 +63,10 @@ def test_what_it_writes_is_what_an_enqueue_writes(promoter):
 
 def test_a_batch_takes_the_earliest_and_leaves_the_rest_to_the_next(db):
     runs = [delayed(-10 + number) for number in range(5)]
-    promoter = Promoter("default", batch=2)
-    promoter.run_once()
+    delayed_runs = DelayedRuns("default", batch=2)
+    delayed_runs.run_once()
     assert in_line() == [run.id for run in runs[:2]]
-    promoter.run_once()
+    delayed_runs.run_once()
     assert in_line() == [run.id for run in runs[:4]]
 
 
@@ -78,74 +78,76 @@ def test_one_that_a_peer_is_at_is_left_to_it(transactional_db):
     try:
         peer.begin()
         peer.do(WorkflowStatus.objects.select_for_update().get, pk=held.pk)
-        Promoter("default").run_once()
+        DelayedRuns("default").run_once()
         assert in_line() == [free.id]
-        timekeeper = Timekeeper("default")
-        assert 0 < timekeeper.tick() < LONGEST_REST  # overdue, and not to be had: neither spin nor oversleep
+        maintenance_timer = MaintenanceTimer("default")
+        assert (
+            0 < maintenance_timer.tick() < LONGEST_REST
+        )  # overdue, and not to be had: neither spin nor oversleep
     finally:
         peer.close()
 
 
 def test_the_timekeeper_rests_until_the_next_is_due_and_no_longer_than_a_second(db):
-    timekeeper = Timekeeper("default")
-    assert timekeeper.tick() == LONGEST_REST
+    maintenance_timer = MaintenanceTimer("default")
+    assert maintenance_timer.tick() == LONGEST_REST
     delayed(3600)
-    assert timekeeper.tick() == LONGEST_REST
+    assert maintenance_timer.tick() == LONGEST_REST
     delayed(0.5)
-    assert 0 < timekeeper.tick() <= 0.5
+    assert 0 < maintenance_timer.tick() <= 0.5
 
 
 def test_the_timekeeper_looks_again_at_once_after_it_did_something(db):
     woken = []
-    timekeeper = Timekeeper("default")
-    timekeeper.on_work = lambda: woken.append(1)
+    maintenance_timer = MaintenanceTimer("default")
+    maintenance_timer.on_work = lambda: woken.append(1)
     run = delayed(-1)
-    assert timekeeper.tick() == 0
+    assert maintenance_timer.tick() == 0
     assert in_line() == [run.id]
     assert woken == [1]
-    assert timekeeper.tick() == LONGEST_REST
+    assert maintenance_timer.tick() == LONGEST_REST
 
 
 def test_the_timekeeper_wakes_those_that_go_back_in_line(db):
     QueueFactory.create(name="light", waiting_holds_slot=False)
-    past = Clock() - timedelta(seconds=1)
+    past = ClockTimestamp() - timedelta(seconds=1)
     waiting = {"status": Status.WAITING, "queue": "light", "claim_seq": None}
     run = WorkflowFactory.create(**waiting, wake_at=past, seq=7)
-    WorkflowFactory.create(**waiting, wake_at=Clock() + timedelta(seconds=0.5))
-    timekeeper = Timekeeper("default")
-    assert timekeeper.tick() == 0
+    WorkflowFactory.create(**waiting, wake_at=ClockTimestamp() + timedelta(seconds=0.5))
+    maintenance_timer = MaintenanceTimer("default")
+    assert maintenance_timer.tick() == 0
     assert in_line() == [run.id]
-    assert 0 < timekeeper.tick() <= 0.5
+    assert 0 < maintenance_timer.tick() <= 0.5
 
 
 def test_the_first_notice_makes_the_timekeeper_look_at_once_and_later_ones_wait_if_it_was_in_vain(
     db, django_assert_num_queries
 ):
     wakes = []
-    timekeeper = Timekeeper("default")
-    timekeeper.wake = lambda: wakes.append(1)
-    timekeeper.tick()
-    timekeeper.notice()
+    maintenance_timer = MaintenanceTimer("default")
+    maintenance_timer.wake = lambda: wakes.append(1)
+    maintenance_timer.tick()
+    maintenance_timer.notice()
     assert wakes == [1]
-    assert timekeeper.tick() == LONGEST_REST  # it looked
-    timekeeper._patience.between = lambda low, high: high
-    timekeeper.notice()
+    assert maintenance_timer.tick() == LONGEST_REST  # it looked
+    maintenance_timer._patience.between = lambda low, high: high
+    maintenance_timer.notice()
     with django_assert_num_queries(0):
-        assert 0 < timekeeper.tick() <= LONGEST
+        assert 0 < maintenance_timer.tick() <= LONGEST
     delayed(0.5)
-    assert 0 < timekeeper.tick() <= 0.5
+    assert 0 < maintenance_timer.tick() <= 0.5
 
 
 def test_a_timekeeper_that_found_something_due_looks_at_the_next_notice_at_once(db):
-    timekeeper = Timekeeper("default")
-    timekeeper._patience.between = lambda low, high: high
+    maintenance_timer = MaintenanceTimer("default")
+    maintenance_timer._patience.between = lambda low, high: high
     for _ in range(5):
-        timekeeper.notice()
-        timekeeper.tick()
+        maintenance_timer.notice()
+        maintenance_timer.tick()
     delayed(-1)
-    assert timekeeper.tick() == 0
-    timekeeper.notice()
-    assert timekeeper.tick() == LONGEST_REST  # it looked
+    assert maintenance_timer.tick() == 0
+    maintenance_timer.notice()
+    assert maintenance_timer.tick() == LONGEST_REST  # it looked
 
 
 HALF = 0.5
@@ -158,12 +160,12 @@ class AtItsInstant:
         self.now = 0.0
         clock = SimpleNamespace(monotonic=lambda: self.now)
         monkeypatch.setattr("django_durable.worker.maintenance_timer.time", clock)
-        self.timekeeper = Timekeeper("default")
-        self.timekeeper._punctuality.between = lambda low, high: high
+        self.maintenance_timer = MaintenanceTimer("default")
+        self.maintenance_timer._punctuality.between = lambda low, high: high
 
     def comes_late(self) -> float:
         """Rest until what is due in half a second; by how many hundredths of one it comes later than that."""
-        rest = self.timekeeper.tick()
+        rest = self.maintenance_timer.tick()
         self.now += rest
         return round((rest - HALF) * 100)
 
@@ -175,10 +177,10 @@ def test_who_comes_to_an_instant_in_vain_comes_later_to_the_next_until_it_finds_
         run = delayed(HALF)
         late.append(keeper.comes_late())
         run.delete()  # a peer was there
-        assert keeper.timekeeper.tick() == LONGEST_REST
+        assert keeper.maintenance_timer.tick() == LONGEST_REST
     assert late == pytest.approx([0, 2, 4, 8, 16, 25], abs=1.5)
     delayed(-1)
-    assert keeper.timekeeper.tick() == 0
+    assert keeper.maintenance_timer.tick() == 0
     delayed(HALF)
     assert keeper.comes_late() == pytest.approx(0, abs=1.5)
 
@@ -187,12 +189,12 @@ def test_who_is_woken_before_an_instant_did_not_come_in_vain(db, monkeypatch):
     keeper = AtItsInstant(monkeypatch)
     delayed(HALF)
     for _ in range(3):
-        assert round(keeper.timekeeper.tick(), 1) == HALF
+        assert round(keeper.maintenance_timer.tick(), 1) == HALF
 
 
 def test_a_timekeeper_at_rest_loses_no_punctuality(db, monkeypatch):
     keeper = AtItsInstant(monkeypatch)
     for _ in range(3):
-        keeper.now += keeper.timekeeper.tick()
+        keeper.now += keeper.maintenance_timer.tick()
     delayed(HALF)
     assert keeper.comes_late() == pytest.approx(0, abs=1.5)

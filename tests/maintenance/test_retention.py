@@ -8,7 +8,7 @@ import pytest
 from django.core.management import call_command
 
 from django_durable import recv, send, workflow
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.statuses import Status
@@ -20,7 +20,7 @@ DAY = 86_400.0
 
 
 def ended(days, status=Status.SUCCESS):
-    run = WorkflowFactory.create(status=status, completed_at=Clock() - timedelta(days=days))
+    run = WorkflowFactory.create(status=status, completed_at=ClockTimestamp() - timedelta(days=days))
     StepFactory.create(workflow=run)
     return run.id
 
@@ -51,7 +51,7 @@ def test_a_child_is_kept_until_its_parent_has_ended(drain):
 
     run = parent.enqueue()
     drain()
-    WorkflowStatus.objects.filter(parent=run.id).update(completed_at=Clock() - timedelta(days=9))
+    WorkflowStatus.objects.filter(parent=run.id).update(completed_at=ClockTimestamp() - timedelta(days=9))
     pruner = Pruner("default", {"SUCCESS": DAY})
     assert not pruner.run_once().runs.total()
 

@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 
 from django_durable import step, workflow
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import Status
@@ -37,7 +37,9 @@ def parent():
 
 def prune(*statuses: str) -> None:
     """All that ended so has done it long ago."""
-    WorkflowStatus.objects.filter(status__in=statuses).update(completed_at=Clock() - timedelta(days=9))
+    WorkflowStatus.objects.filter(status__in=statuses).update(
+        completed_at=ClockTimestamp() - timedelta(days=9)
+    )
     pruner = Pruner("default", dict.fromkeys(statuses, DAY))
     while pruner.run_once().runs.total():
         pass
@@ -68,7 +70,7 @@ def test_children_go_once_nobody_can_ask_for_them(failed):
 def test_children_of_a_run_that_succeeded_go_before_it(drain):
     run = parent.enqueue()
     drain()
-    WorkflowStatus.objects.filter(parent=run.id).update(completed_at=Clock() - timedelta(days=9))
+    WorkflowStatus.objects.filter(parent=run.id).update(completed_at=ClockTimestamp() - timedelta(days=9))
     pruner = Pruner("default", {"SUCCESS": DAY})
     while pruner.run_once().runs.total():
         pass

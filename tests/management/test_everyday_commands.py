@@ -13,7 +13,7 @@ from django.utils import timezone
 
 from django_durable import control, schedules, workflow
 from django_durable.management.moments import ago, instant
-from django_durable.management.progress import Progress
+from django_durable.management.progress import ProgressBar
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 from django_durable.workflows.handle import Handle
@@ -141,10 +141,10 @@ class Screen(StringIO):
 
 def test_a_long_command_shows_how_far_it_is_and_wipes_that_at_its_end():
     screen = Screen()
-    with Progress(400, screen, shown_after=0) as progress:
+    with ProgressBar(400, screen, shown_after=0) as progress:
         progress.advance(100)
     assert screen.getvalue() == f"\r[{'#' * 7}{'.' * 23}]  25%  100 of 400\r\x1b[K"
-    with Progress(400, screen := Screen()) as progress:
+    with ProgressBar(400, screen := Screen()) as progress:
         progress.advance(400)
     assert screen.getvalue() == ""
 

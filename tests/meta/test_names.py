@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from collections import Counter
 from itertools import pairwise
 from pathlib import Path
 
@@ -47,6 +48,16 @@ def _public_module() -> str:
     if not path.exists():
         pytest.skip("the package exports nothing yet")
     return path.read_text()
+
+
+def test_no_two_classes_have_the_same_name():
+    names = Counter(
+        node.name
+        for path in (ROOT / PACKAGE).rglob("*.py")
+        for node in ast.parse(path.read_text()).body
+        if isinstance(node, ast.ClassDef)
+    )
+    assert {name for name, count in names.items() if count > 1} == {"Command", "Migration"}  # Django's
 
 
 def test_no_module_has_a_name_that_says_nothing():

@@ -16,11 +16,11 @@ from django.test.utils import CaptureQueriesContext
 from django_durable import control, recv, workflow
 from django_durable.claimed_run import Deferred, Run, Wait, Waiting
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import Refused
 from django_durable.maintenance.crashed_workers import Recovery
 from django_durable.maintenance.deadlines import Deadlines
-from django_durable.maintenance.due_runs import Promoter, Waker
+from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
 from django_durable.maintenance.release import release
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
@@ -32,7 +32,7 @@ from tests.worker.test_result_writer import claimed, desk
 __all__ = ["desk"]
 pytestmark = pytest.mark.django_db(transaction=True)
 
-PAST = Clock() - timedelta(seconds=1)
+PAST = ClockTimestamp() - timedelta(seconds=1)
 
 
 class Ear:
@@ -74,7 +74,7 @@ def recovers(ids: list[str]) -> None:
 
 
 def promotes(ids: list[str]) -> None:
-    Promoter("default").run_once()
+    DelayedRuns("default").run_once()
 
 
 def cancels_the_late(ids: list[str]) -> None:
@@ -82,7 +82,7 @@ def cancels_the_late(ids: list[str]) -> None:
 
 
 def wakes(ids: list[str]) -> None:
-    Waker("default").run_once()
+    WokenRuns("default").run_once()
 
 
 def releases(ids: list[str]) -> None:

@@ -11,9 +11,9 @@ from _pytest.mark import ParameterSet
 
 from django_durable.queues import plan_is_final, priority_and_fairness, unread_rows
 from django_durable.queues.claim_plan import Planner
-from django_durable.queues.free_capacity import Ledger, PartitionRoom, Rooms
-from django_durable.queues.priority_and_fairness import TURN, Line, Ranking
-from django_durable.queues.unread_rows import Exclusions, Reading
+from django_durable.queues.free_capacity import CapacityLeft, FreeCapacity, PartitionRoom
+from django_durable.queues.priority_and_fairness import TURN, RankedLine, Ranking
+from django_durable.queues.unread_rows import Exclusions, ReadProgress
 from django_durable.queues.waiting_run import END
 from tests.queues.test_random_worlds import Claim, random_world
 
@@ -103,12 +103,12 @@ def an_unread_row_is_taken_to_stand_behind_all_read(original, ranking, load, pla
 # How reading goes on
 
 
-@breaks(Reading, "_pull_back_windows")
+@breaks(ReadProgress, "_pull_back_windows")
 def what_is_lifted_is_not_read_again(*_):
     pass
 
 
-@breaks(Reading, "_pull_back_groups")
+@breaks(ReadProgress, "_pull_back_groups")
 def a_key_lifted_is_not_read_again_in_its_groups(*_):
     pass
 
@@ -118,29 +118,29 @@ def what_stays_left_out_keeps_its_place_when_reading_starts_again(*_):
     pass
 
 
-@breaks(Reading, "leave_out")
+@breaks(ReadProgress, "leave_out")
 def what_is_left_out_already_moves_on_with_the_cursor(_, reading, names):
     for left_out, new in zip(reading.left_out.by_kind, names.by_kind, strict=True):
         left_out.update(dict.fromkeys(new, reading.cursor))
 
 
-@breaks(Line, "_is_touched")
+@breaks(RankedLine, "_is_touched")
 def a_new_count_lets_no_row_in_that_had_no_room(*_):
     return False
 
 
-@breaks(Reading, "recount")
+@breaks(ReadProgress, "recount")
 def what_had_no_room_at_first_is_out_for_good(original, reading, shut):
     if not reading.shut.keys and not reading.shut.partitions:
         original(reading, shut)
 
 
-@breaks(Reading, "advance_group")
+@breaks(ReadProgress, "advance_group")
 def a_group_is_taken_to_have_ended_with_the_first_rows_read(original, reading, group, rows, ended):
     original(reading, group, rows, True)
 
 
-@breaks(Reading, "_starts")
+@breaks(ReadProgress, "_starts")
 def a_directory_makes_known_what_was_left_out(_, reading):
     return {group: max(reading.cursor, (place[0], place[1] - 1)) for group, place in reading._places.items()}
 
@@ -148,7 +148,7 @@ def a_directory_makes_known_what_was_left_out(_, reading):
 # What rows use
 
 
-@breaks(Line, "__init__")
+@breaks(RankedLine, "__init__")
 def rows_in_flight_are_no_load(original, line, rooms, busy, *more):
     original(line, rooms, {}, *more)
 
@@ -158,12 +158,12 @@ def a_partition_and_a_limit_key_of_one_name_are_one_group(_, partition, key):
     return f"p:{partition or key}"
 
 
-@breaks(Line, "ranks")
+@breaks(RankedLine, "ranks")
 def a_lower_priority_goes_first(original, line):
     return original(line)[::-1]
 
 
-@breaks(Line, "remove")
+@breaks(RankedLine, "remove")
 def a_gone_row_comes_back_by_the_next_read(original, line, ids):
     original(line, ids)
     for id in ids:
@@ -180,7 +180,7 @@ def a_held_row_loses_its_place(_, planner, ids):
     planner.gone(ids)
 
 
-@breaks(Ledger, "spend")
+@breaks(CapacityLeft, "spend")
 def a_held_row_uses_no_room(original, ledger, partition, key, held):
     if held:
         ledger.turn += 1
@@ -188,28 +188,28 @@ def a_held_row_uses_no_room(original, ledger, partition, key, held):
         original(ledger, partition, key, held)
 
 
-@breaks(Ledger, "spend")
+@breaks(CapacityLeft, "spend")
 def a_held_row_uses_the_rooms_of_this_worker(original, ledger, partition, key, held):
     original(ledger, partition, key, False)
 
 
-@breaks(Ledger, "_spend_key")
+@breaks(CapacityLeft, "_spend_key")
 def a_limit_key_has_room_without_end(*_):
     pass
 
 
-@breaks(Ledger, "_spend_partition")
+@breaks(CapacityLeft, "_spend_partition")
 def the_null_partition_is_not_limited(original, ledger, partition, held):
     if partition is not None:
         original(ledger, partition, held)
 
 
-@breaks(Rooms, "of_partition")
+@breaks(FreeCapacity, "of_partition")
 def a_partition_is_not_limited_on_this_worker(original, rooms, partition):
     return PartitionRoom(original(rooms, partition).fleet, None)
 
 
-@breaks(Rooms, "of_partition")
+@breaks(FreeCapacity, "of_partition")
 def a_partition_is_not_limited_in_the_fleet(original, rooms, partition):
     return PartitionRoom(None, original(rooms, partition).worker)
 

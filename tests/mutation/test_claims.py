@@ -9,9 +9,9 @@ import pytest
 from django.db import DatabaseError, connection
 
 from django_durable.claims import unlimited_queue as head_module
-from django_durable.claims.count_running import Meter
+from django_durable.claims.count_running import UsageCounter
 from django_durable.claims.limited_queue import WindowedClaim
-from django_durable.claims.read_from_front import Directory, LineReader, Window
+from django_durable.claims.read_from_front import FrontReader, GroupHeads, Window
 from django_durable.queues.limits import Usage
 from tests.claims.test_claim_oracle import (
     CHOSEN,
@@ -38,10 +38,10 @@ def forgets_how_far_it_read(self, planner):
 
 def takes_a_part_for_all(self, planner, busy):
     directory = right_walk(self, planner, busy)
-    return directory and Directory(directory.places, True)
+    return directory and GroupHeads(directory.places, True)
 
 
-right_window, right_walk = LineReader.next_window, LineReader.walk
+right_window, right_walk = FrontReader.next_window, FrontReader.walk
 
 MUTANTS = [
     Mutant("a rate has a window", in_sql("select_start_counts", WINDOW.format("%(period)s::interval"), "")),
@@ -94,8 +94,8 @@ MUTANTS = [
             "(%(rank)s::int, %(line)s::bigint + 1)\n        ORDER",
         ),
     ),
-    Mutant("a stretch is not the line", in_python(LineReader, "next_window", reads_stretches_as_ends)),
-    Mutant("a part of the walk is not all", in_python(LineReader, "walk", takes_a_part_for_all)),
+    Mutant("a stretch is not the line", in_python(FrontReader, "next_window", reads_stretches_as_ends)),
+    Mutant("a part of the walk is not all", in_python(FrontReader, "walk", takes_a_part_for_all)),
     Mutant(
         "a key is not a partition",
         in_sql("select_waiting_except_full", "OR w.partition_key IS NOT NULL\n", "\n"),
@@ -109,10 +109,12 @@ MUTANTS = [
         ),
     ),
     Mutant("starts are counted", in_python(WindowedClaim, "_count_starts", lambda self, runs: None)),
-    Mutant("keys are counted as they are met", in_python(Meter, "_count_keys", lambda self, keys: False)),
+    Mutant(
+        "keys are counted as they are met", in_python(UsageCounter, "_count_keys", lambda self, keys: False)
+    ),
     Mutant(
         "partitions are counted as they are met",
-        in_python(Meter, "_count_partitions", lambda self, new: False),
+        in_python(UsageCounter, "_count_partitions", lambda self, new: False),
     ),
     Mutant(
         "the head may carry a limit",

@@ -9,7 +9,7 @@ import pytest
 from django.db import DatabaseError, connection
 
 from django_durable.claims import claim_runs as attempt_module
-from django_durable.claims.count_running import Meter
+from django_durable.claims.count_running import UsageCounter
 from tests.mutants import Mutant, in_python, in_sql
 from tests.queue_world import HERE, QueueWorld
 from tests.races import test_claim_meetings as meetings
@@ -30,7 +30,7 @@ from tests.races.test_claim_interleavings import (
 WORLDS = 150
 
 
-right_lock = Meter.lock
+right_lock = UsageCounter.lock
 
 
 def keeps_what_it_counted_first(self, keys):
@@ -42,7 +42,8 @@ def keeps_what_it_counted_first(self, keys):
 
 MUTANTS = [
     Mutant(
-        "keys are counted again behind their locks", in_python(Meter, "lock", keeps_what_it_counted_first)
+        "keys are counted again behind their locks",
+        in_python(UsageCounter, "lock", keeps_what_it_counted_first),
     ),
     Mutant("limits are locked", in_sql("lock_limits", "FOR NO KEY UPDATE SKIP LOCKED", "")),
     Mutant("a lock never waits", in_sql("lock_limits", " SKIP LOCKED", "")),
@@ -63,10 +64,10 @@ MUTANTS_OF_MEETINGS = {
         "select_still_waiting", "SELECT w.id FROM", "SELECT unnest(%(ids)s::text[]) UNION SELECT w.id FROM"
     ),
     meetings.test_two_claims_of_one_fair_queue_share_it_without_gaps: in_python(
-        Meter, "recount_groups", lambda self: None
+        UsageCounter, "recount_groups", lambda self: None
     ),
     meetings.test_a_peer_between_count_and_lock_does_not_carry_a_limit_beyond_itself: in_python(
-        Meter, "lock", keeps_what_it_counted_first
+        UsageCounter, "lock", keeps_what_it_counted_first
     ),
 }
 

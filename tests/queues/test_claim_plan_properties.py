@@ -9,8 +9,8 @@ from itertools import pairwise
 import pytest
 
 from django_durable.queues.claim_plan import MAX_PASSES, Planner
-from django_durable.queues.free_capacity import Rooms
-from django_durable.queues.priority_and_fairness import Line, Ranking
+from django_durable.queues.free_capacity import FreeCapacity
+from django_durable.queues.priority_and_fairness import RankedLine, Ranking
 from django_durable.queues.waiting_run import Candidate
 from tests import oracle
 from tests.queues.test_random_worlds import Claim, Reader, World, random_world
@@ -51,7 +51,7 @@ def test_an_unsettled_plan_respects_every_room_as_well(block):
             assert not overrun(planner.plan, world.rooms), seed
 
 
-def overrun(plan: list[Candidate], rooms: Rooms) -> list[str]:
+def overrun(plan: list[Candidate], rooms: FreeCapacity) -> list[str]:
     """Name the rooms that hold less than the plan."""
     used = [("slots", rooms.slots, len(plan)), ("queue", rooms.queue, len(plan))]
     keys = Counter(row.limit_key for row in plan)
@@ -67,7 +67,7 @@ def overrun(plan: list[Candidate], rooms: Rooms) -> list[str]:
 def test_turns_grow(block):
     for seed in worlds(block):
         world = random_world(seed)
-        line = Line(world.rooms, world.busy, world.fair, world.served)
+        line = RankedLine(world.rooms, world.busy, world.fair, world.served)
         line.add(world.rows)
         turns = Ranking(line, world.held).turns
         assert all(before < after for before, after in pairwise(turns)), seed

@@ -7,7 +7,7 @@ import random
 import pytest
 
 from django_durable.claims import count_from_oldest as oldest_module
-from django_durable.claims.count_from_oldest import FROM_NOTHING, Oldest
+from django_durable.claims.count_from_oldest import FROM_NOTHING, OldestInFlight
 
 BUCKETS = "abc"
 HISTORIES = 400
@@ -19,7 +19,7 @@ class History:
 
     def __init__(self, seed: int) -> None:
         self.dice = random.Random(seed)
-        self.oldest = Oldest()
+        self.oldest = OldestInFlight()
         self.last = 0
         self.claims = 0
         self.open: dict[str, list[tuple[str, int]]] = {}  # by claim: the bucket and number of each row marked
@@ -115,14 +115,14 @@ def looks_who_is_open_first(self):
     self.oldest.look(self.last, under_way)
 
 
-right_look, right_note = Oldest.look, Oldest.note
+right_look, right_note = OldestInFlight.look, OldestInFlight.note
 
 MUTANTS = [
-    (Oldest, "look", looks_at_numbers_alone),
-    (Oldest, "look", takes_open_claims_for_over),
-    (Oldest, "look", overlooks_a_sequence_set_back),
-    (Oldest, "note", goes_past_what_it_found),
-    (Oldest, "note", trusts_the_lowest_number_it_found),
+    (OldestInFlight, "look", looks_at_numbers_alone),
+    (OldestInFlight, "look", takes_open_claims_for_over),
+    (OldestInFlight, "look", overlooks_a_sequence_set_back),
+    (OldestInFlight, "note", goes_past_what_it_found),
+    (OldestInFlight, "note", trusts_the_lowest_number_it_found),
     (History, "look", looks_who_is_open_first),
 ]
 
@@ -134,7 +134,7 @@ def test_a_broken_rule_is_noticed(owner, name, wrong, monkeypatch):
 
 
 def test_what_ended_is_left_behind_once_all_claims_before_are_over():
-    oldest = Oldest()
+    oldest = OldestInFlight()
     oldest.look(100, frozenset())
     oldest.note("a", None)
     oldest.note("b", 70)
@@ -143,7 +143,7 @@ def test_what_ended_is_left_behind_once_all_claims_before_are_over():
 
 def test_claims_that_never_cease_do_not_hold_the_oldest_back():
     """One of a busy fleet is always under way; it is enough that those of the look before are over."""
-    oldest = Oldest()
+    oldest = OldestInFlight()
     for look in range(1, 10):
         oldest.look(look * 10, {f"claim {look}"})
         oldest.note("a", None)
@@ -151,7 +151,7 @@ def test_claims_that_never_cease_do_not_hold_the_oldest_back():
 
 
 def test_a_claim_that_stays_open_holds_back_no_more_than_its_own_look():
-    oldest = Oldest()
+    oldest = OldestInFlight()
     oldest.look(10, frozenset())
     for look in range(2, 10):
         oldest.look(look * 10, {"claim"})
@@ -161,7 +161,7 @@ def test_a_claim_that_stays_open_holds_back_no_more_than_its_own_look():
 
 def test_as_many_buckets_are_kept_as_fit(monkeypatch):
     monkeypatch.setattr(oldest_module, "MOST_BUCKETS", 3)
-    oldest = Oldest()
+    oldest = OldestInFlight()
     oldest.look(10, frozenset())
     for bucket in "abcd":
         oldest.note(bucket, None)

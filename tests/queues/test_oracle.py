@@ -7,7 +7,7 @@ from collections import Counter
 
 import pytest
 
-from django_durable.queues.free_capacity import PartitionRoom, Rooms
+from django_durable.queues.free_capacity import FreeCapacity, PartitionRoom
 from django_durable.queues.waiting_run import Candidate
 from tests import oracle
 
@@ -19,41 +19,41 @@ def line(*rows: tuple[str, int]) -> list[Candidate]:
 
 def test_default_order_goes_down_the_line_and_passes_over_rows_without_room():
     rows = line(("a", 0), ("a", 0), ("b", 0), ("c", 0))
-    assert oracle.rank(rows, Rooms(3, keys={"a": 1}), {}, fair=False) == ["a0", "b2", "c3"]
+    assert oracle.rank(rows, FreeCapacity(3, keys={"a": 1}), {}, fair=False) == ["a0", "b2", "c3"]
 
 
 def test_a_higher_priority_goes_before_the_fairest_turn():
     rows = line(("a", 0), ("b", -1), ("b", -1))
-    assert oracle.rank(rows, Rooms(2), {"k:b": 9}, fair=True) == ["b1", "b2"]
+    assert oracle.rank(rows, FreeCapacity(2), {"k:b": 9}, fair=True) == ["b1", "b2"]
 
 
 def test_fair_order_takes_from_the_least_loaded_group_first():
     rows = line(("a", 0), ("a", 0), ("b", 0), ("c", 0))
-    assert oracle.rank(rows, Rooms(3), {"k:c": 1}, fair=True) == ["a0", "b2", "a1"]
+    assert oracle.rank(rows, FreeCapacity(3), {"k:c": 1}, fair=True) == ["a0", "b2", "a1"]
 
 
 def test_a_turn_at_one_priority_is_no_load_at_another():
     rows = line(("a", -1), ("a", 0), ("b", 0))
-    assert oracle.rank(rows, Rooms(2), {}, fair=True) == ["a0", "a1"]
+    assert oracle.rank(rows, FreeCapacity(2), {}, fair=True) == ["a0", "a1"]
 
 
 def test_a_partition_and_a_limit_key_of_one_name_are_two_groups():
     rows = [Candidate("p", 0, 1, "a", None), Candidate("k", 0, 2, None, "a")]
-    assert oracle.rank(rows, Rooms(1), {"p:a": 1}, fair=True) == ["k"]
+    assert oracle.rank(rows, FreeCapacity(1), {"p:a": 1}, fair=True) == ["k"]
 
 
 def test_a_held_row_uses_the_rooms_of_the_fleet_and_not_those_of_the_worker():
     rows = [Candidate(f"w{at}", 0, at, "p") for at in range(4)]
-    rooms = Rooms(2, queue=3, partition=PartitionRoom(fleet=3, worker=2))
+    rooms = FreeCapacity(2, queue=3, partition=PartitionRoom(fleet=3, worker=2))
     assert oracle.rank(rows, rooms, {}, fair=False, held={"w0"}) == ["w1", "w2"]
 
 
 def test_rows_without_a_partition_share_the_room_of_one():
     rows = [Candidate("w0", 0, 0), Candidate("w1", 0, 1, None, "k"), Candidate("w2", 0, 2, "p")]
-    assert oracle.rank(rows, Rooms(3, partition=PartitionRoom(1)), {}, fair=False) == ["w0", "w2"]
+    assert oracle.rank(rows, FreeCapacity(3, partition=PartitionRoom(1)), {}, fair=False) == ["w0", "w2"]
 
 
-def by_formula(rows: list[Candidate], rooms: Rooms, busy: dict[str, int], fair: bool) -> list[str]:
+def by_formula(rows: list[Candidate], rooms: FreeCapacity, busy: dict[str, int], fair: bool) -> list[str]:
     """Rank without a loop over turns: a key takes its first rows, a turn is load + place in the group."""
     rows = sorted(rows, key=oracle.place)
     seen: Counter[str | None] = Counter()
@@ -80,5 +80,5 @@ def test_the_oracle_agrees_with_the_closed_formula_where_a_row_has_one_key(fair)
         ]
         busy = {"" if key is None else f"k:{key}": rng.randint(0, 3) for key in keys}
         limits = {key: rng.randint(-1, 4) for key in keys if key is not None and rng.random() < 0.6}
-        rooms = Rooms(rng.randint(0, 9), keys=limits)
+        rooms = FreeCapacity(rng.randint(0, 9), keys=limits)
         assert oracle.rank(rows, rooms, busy, fair) == by_formula(rows, rooms, busy, fair), seed

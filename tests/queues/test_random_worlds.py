@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from itertools import islice
 
 from django_durable.queues.claim_plan import MAX_PASSES, Planner
-from django_durable.queues.free_capacity import PartitionRoom, Rooms
+from django_durable.queues.free_capacity import FreeCapacity, PartitionRoom
 from django_durable.queues.unread_rows import Exclusions
 from django_durable.queues.waiting_run import HEAD, Candidate, Place
 from tests import oracle
@@ -24,7 +24,7 @@ class World:
     """One queue at one moment, and how its claim happens to read it."""
 
     rows: list[Candidate]
-    rooms: Rooms
+    rooms: FreeCapacity
     busy: dict[str, int] = field(default_factory=dict)
     fair: bool = False
     held: set[str] = field(default_factory=set)
@@ -32,7 +32,7 @@ class World:
     windows: list[int] = field(default_factory=lambda: [80])  # sizes; the last one goes on
     directory_after: int | None = None  # windows read before the walk begins
     walk_step: int = 1000
-    first_count: Rooms | None = None  # the rooms as counted before the locks
+    first_count: FreeCapacity | None = None  # the rooms as counted before the locks
     keys_counted_when_met: bool = False
     served: set[str] = field(default_factory=set)  # groups that had their turn in earlier claims
     stretch: int | None = None  # how many rows a window looks at, those left out among them; None: to the end
@@ -93,7 +93,7 @@ class Claim:
     reads: int = 0
     walked: int = 0
     sought: int = 0
-    rooms: Rooms = field(init=False)
+    rooms: FreeCapacity = field(init=False)
     keys_met: set[str | None] = field(default_factory=set)
     locked: set[str] = field(default_factory=set)
 
@@ -166,7 +166,7 @@ class Claim:
             self.keys_met |= new
             self.planner.recount(self._counted())
 
-    def _counted(self) -> Rooms:
+    def _counted(self) -> FreeCapacity:
         if not self.world.keys_counted_when_met:
             return self.rooms
         keys = {key: room for key, room in self.rooms.keys.items() if key in self.keys_met}
@@ -224,15 +224,17 @@ def random_rows(rng: random.Random, names: str) -> list[Candidate]:
     return rows
 
 
-def random_rooms(rng: random.Random, names: str, slots: int, partitioned: bool) -> Rooms:
+def random_rooms(rng: random.Random, names: str, slots: int, partitioned: bool) -> FreeCapacity:
     keys = {key: rng.choice([-1, 0, 0, 1, 1, 2, 3, 5]) for key in names if rng.random() < 0.7}
     queue = rng.choice([None, None, None, rng.randint(-1, 8)])
     if not partitioned:
-        return Rooms(slots, queue, keys)
+        return FreeCapacity(slots, queue, keys)
     partitions: dict[str | None, PartitionRoom] = {
         name: random_partition_room(rng, lowest=-1) for name in [*names, None] if rng.random() < 0.5
     }
-    return Rooms(slots, queue, keys, random_partition_room(rng, lowest=rng.choice([0, 1, 1, 1])), partitions)
+    return FreeCapacity(
+        slots, queue, keys, random_partition_room(rng, lowest=rng.choice([0, 1, 1, 1])), partitions
+    )
 
 
 def random_partition_room(rng: random.Random, lowest: int) -> PartitionRoom:
@@ -240,7 +242,7 @@ def random_partition_room(rng: random.Random, lowest: int) -> PartitionRoom:
     return PartitionRoom(fleet, worker)
 
 
-def other_count(rng: random.Random, names: str, rooms: Rooms) -> Rooms:
+def other_count(rng: random.Random, names: str, rooms: FreeCapacity) -> FreeCapacity:
     """Count everything but this worker's own slots at another moment."""
     return random_rooms(rng, names, rooms.slots, rooms.partition is not None)
 
@@ -269,19 +271,19 @@ def test_a_window_leaves_out_what_it_is_told_to():
         Candidate("group", 0, 3, None, "c"),
         Candidate("left", 0, 4, "b", None),
     ]
-    reader = Reader(World(rows, Rooms(1)))
+    reader = Reader(World(rows, FreeCapacity(1)))
     found, ended, reached = reader.window(HEAD, Exclusions(["a"], ["a"], ["k:c"]), 10)
     assert ([row.id for row in found], ended, reached) == (["left"], True, None)
 
 
 def test_a_window_that_fills_up_does_not_say_that_the_line_ended():
-    reader = Reader(World([Candidate("w1", 0, 1)], Rooms(1)))
+    reader = Reader(World([Candidate("w1", 0, 1)], FreeCapacity(1)))
     assert reader.window(HEAD, Exclusions([], [], []), 1) == ([Candidate("w1", 0, 1)], False, None)
 
 
 def test_a_window_looks_no_further_than_its_stretch():
     rows = [Candidate(f"w{line}", 0, line, None, "a") for line in range(9)]
-    reader = Reader(World(rows, Rooms(1), stretch=4))
+    reader = Reader(World(rows, FreeCapacity(1), stretch=4))
     assert reader.window(HEAD, Exclusions(["a"], [], []), 3) == ([], False, (0, 3))
 
 

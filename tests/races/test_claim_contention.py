@@ -9,9 +9,9 @@ import pytest
 from django.db import OperationalError, connection, transaction
 
 from django_durable.claims import claim_runs as claiming
-from django_durable.claims.claim_runs import Attempt, Claimer
+from django_durable.claims.claim_runs import Claimer, ClaimTransaction
 from django_durable.database import statements
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.statuses import Status
 from tests.factories import LimitFactory, QueueFactory, WorkflowFactory
 from tests.queue_world import HERE
@@ -84,7 +84,7 @@ def test_a_peer_that_does_not_end_is_waited_for_once_and_then_passed_by(peer, mo
 
 def test_a_claim_that_holds_woken_runs_does_not_wait(peer):
     claimer = after_meeting(LOCK_LIMIT, "k")
-    woken = WorkflowFactory.create(queue=HERE, status=Status.WAITING, wake_at=Clock())
+    woken = WorkflowFactory.create(queue=HERE, status=Status.WAITING, wake_at=ClockTimestamp())
     assert ids(claimer.claim(HERE, 2)) == [woken.id, "w1"]
 
 
@@ -106,7 +106,7 @@ def test_a_lock_timeout_that_is_not_the_waits_is_raised(monkeypatch):
             cursor.execute("SET LOCAL lock_timeout = '1ms'")
             cursor.execute("SELECT FROM durable_queue WHERE name = %s FOR UPDATE", ["there"])
 
-    monkeypatch.setattr(Attempt, "_take_woken_first", times_out)
+    monkeypatch.setattr(ClaimTransaction, "_take_woken_first", times_out)
     with (
         held("SELECT name FROM durable_queue WHERE name = %s FOR UPDATE", "there"),
         pytest.raises(OperationalError) as raised,

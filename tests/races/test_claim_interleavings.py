@@ -26,7 +26,7 @@ from django.db import connection, connections, transaction
 from django_durable.claims import claim_runs as attempt_module
 from django_durable.claims import claim_runs as claimer_module
 from django_durable.claims import count_running, read_from_front
-from django_durable.claims.claim_runs import Claimer, Claims
+from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.claims.limited_queue import WindowedClaim
 from django_durable.models import RateStart, WorkflowStatus
 from django_durable.queues import claim_plan
@@ -49,7 +49,7 @@ LOCK_QUEUE = "SELECT name FROM durable_queue WHERE name = %s FOR UPDATE"
 class Account:
     """One claim and, where it planned in windows, how."""
 
-    claims: Claims
+    claims: ClaimResult
     planned: WindowedClaim | None
 
     @property
@@ -78,7 +78,7 @@ class Recorded(WindowedClaim):
 
     of_thread = threading.local()
 
-    def take(self) -> Claims:
+    def take(self) -> ClaimResult:
         Recorded.of_thread.claim = self
         return super().take()
 

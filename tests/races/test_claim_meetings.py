@@ -10,7 +10,7 @@ import pytest
 from django.db import connection
 from psycopg import IsolationLevel
 
-from django_durable.claims.claim_runs import Claimer, Claims
+from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
 from django_durable.statuses import Status
 from tests.factories import LimitFactory, QueueFactory
@@ -30,11 +30,11 @@ def line(*keys: str | None, queue: str = HERE, partition: str | None = None, fir
     )
 
 
-def claim(queue: str = HERE, slots: int = 2) -> Claims:
+def claim(queue: str = HERE, slots: int = 2) -> ClaimResult:
     return Claimer(uuid4(), "default").claim(queue, slots)
 
 
-def ids(claims: Claims) -> list[str]:
+def ids(claims: ClaimResult) -> list[str]:
     return [run.id for run in claims.runs]
 
 
@@ -221,7 +221,7 @@ def test_limits_hold_whatever_the_isolation_of_the_connection(stage, level):
     LimitFactory(key="k", max_running=1)
     line("k", "k")
 
-    def strictly() -> Claims:
+    def strictly() -> ClaimResult:
         connection.ensure_connection()
         connection.connection.isolation_level = level
         return claim()

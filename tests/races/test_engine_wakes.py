@@ -9,7 +9,7 @@ from django_durable import send
 from django_durable.claimed_run import Wait
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.ownership import lock_own_run
-from django_durable.runs.suspend_and_wake import Left, suspend
+from django_durable.runs.suspend_and_wake import SuspendResult, suspend
 from django_durable.statuses import Status
 from django_durable.workflows import events
 from tests.races.executions import ENDINGS, USING, cancel, claim, end, owner, recover, running, status
@@ -57,7 +57,7 @@ def test_who_is_about_to_wait_waits_for_what_is_just_coming_and_stays(race, two,
     waiter, other = two
     with race.holding(comes, kind, other):
         leaving = race.blocked(suspend, waiter.fence, WAITS[kind], USING)
-    assert leaving.result(30) is Left.HAS_COME
+    assert leaving.result(30) is SuspendResult.HAS_COME
     assert status() == Status.PENDING
 
 
@@ -66,7 +66,7 @@ def test_who_is_about_to_wait_leaves_when_what_was_coming_is_taken_back(race, tw
     waiter, other = two
     with race.holding(comes, kind, other, commits=False):
         leaving = race.blocked(suspend, waiter.fence, WAITS[kind], USING)
-    assert leaving.result(30) is Left.WAITS
+    assert leaving.result(30) is SuspendResult.WAITS
     assert not is_woken()
 
 
@@ -86,13 +86,13 @@ def test_what_comes_to_somebody_who_stayed_after_all_is_simply_there(race, two, 
         coming = race.blocked(comes, kind, other)
     coming.result(30)
     assert status() == Status.PENDING
-    assert suspend(waiter.fence, WAITS[kind], USING) is Left.HAS_COME
+    assert suspend(waiter.fence, WAITS[kind], USING) is SuspendResult.HAS_COME
 
 
 @pytest.mark.parametrize("how", [how for how in ENDINGS if how != "defer"])
 def test_every_end_of_a_run_wakes_who_waits_for_it(race, two, how):
     waiter, other = two
-    assert suspend(waiter.fence, WAITS["run"], USING) is Left.WAITS
+    assert suspend(waiter.fence, WAITS["run"], USING) is SuspendResult.WAITS
     assert end(other, how)
     assert is_woken()
 
@@ -116,14 +116,14 @@ def test_a_waiter_that_is_cancelled_while_it_leaves_does_not_leave(race, two):
     waiter, _ = two
     with race.holding(cancel, "w"):
         leaving = race.blocked(suspend, waiter.fence, WAITS["message"], USING)
-    assert leaving.result(30) is Left.SUPERSEDED
+    assert leaving.result(30) is SuspendResult.SUPERSEDED
     assert status() == Status.CANCELLED
 
 
 def test_a_superseded_execution_cannot_leave(race, two):
     waiter, _ = two
     recover(owner(waiter))
-    assert suspend(waiter.fence, WAITS["message"], USING) is Left.SUPERSEDED
+    assert suspend(waiter.fence, WAITS["message"], USING) is SuspendResult.SUPERSEDED
     assert status() == Status.ENQUEUED
 
 

@@ -22,8 +22,8 @@ from django_durable.registry import workflows
 from django_durable.runs.save_results import settle_params
 from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.statuses import Status
-from django_durable.worker.background_loop import Service
-from django_durable.worker.result_writer import GroupRecorder
+from django_durable.worker.background_loop import JobThread
+from django_durable.worker.result_writer import ResultWriter
 from django_durable.workflows.runner import Runner
 from tests.factories import ExecutorFactory
 from tests.faults import fault
@@ -38,7 +38,7 @@ class Slot:
     """A thread that executes one run; the recorder writes when the test says so."""
 
     def __init__(self) -> None:
-        self.recorder = GroupRecorder("default")
+        self.recorder = ResultWriter("default")
         self.told: list[bool] = []
         self.thread = ThreadPoolExecutor(1)
 
@@ -81,11 +81,11 @@ def slot() -> Iterator[Slot]:
 @pytest.fixture
 def served(slot: Slot) -> Iterator[Slot]:
     """With a service that writes at once."""
-    service = Service("recorder", slot.recorder, using="default")
-    slot.recorder.wake = lambda: service.wake(slot.recorder)
-    service.start()
+    job_thread = JobThread("recorder", slot.recorder, using="default")
+    slot.recorder.wake = lambda: job_thread.wake(slot.recorder)
+    job_thread.start()
     yield slot
-    assert service.stop(LONGEST)
+    assert job_thread.stop(LONGEST)
 
 
 @step

@@ -16,9 +16,9 @@ from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.statuses import Status
-from django_durable.worker.background_loop import Service
-from django_durable.worker.result_writer import GroupRecorder
-from django_durable.worker.returned_runs import Returns
+from django_durable.worker.background_loop import JobThread
+from django_durable.worker.result_writer import ResultWriter
+from django_durable.worker.returned_runs import ReturnedRuns
 from tests.factories import ExecutorFactory
 from tests.race import LONGEST
 from tests.races.executions import running, status
@@ -32,7 +32,7 @@ class Desk:
 
     def __init__(self, race: Any) -> None:
         self.side = race.side()
-        self.recorder = GroupRecorder("default")
+        self.recorder = ResultWriter("default")
         self.told: list[tuple[str, bool]] = []
         self.slots = ThreadPoolExecutor(20)
 
@@ -69,7 +69,7 @@ def desk(race: Any) -> Iterator[Desk]:
     race.sides.clear()
 
 
-def write(recorder: GroupRecorder, checkpoint: Checkpoint) -> None:
+def write(recorder: ResultWriter, checkpoint: Checkpoint) -> None:
     recorder.hand_over(checkpoint).wait()
 
 
@@ -188,11 +188,11 @@ def test_a_recorder_that_ends_gives_up_what_stays_locked_and_tells_its_callers(r
 
 
 def test_a_service_writes_what_is_free_and_later_what_was_not(race):
-    recorder = GroupRecorder("default")
-    service = Service("recorder", recorder, using="default")
-    recorder.wake = lambda: service.wake(recorder)
+    recorder = ResultWriter("default")
+    job_thread = JobThread("recorder", recorder, using="default")
+    recorder.wake = lambda: job_thread.wake(recorder)
     runs = [running(name) for name in "abc"]
-    service.start()
+    job_thread.start()
     with ThreadPoolExecutor(3) as slots:
         with race.holding(lock, "b"):
             futures = {
@@ -205,11 +205,11 @@ def test_a_service_writes_what_is_free_and_later_what_was_not(race):
                 futures[name].result(LONGEST)
             assert not futures["b"].done()
         futures["b"].result(LONGEST)
-    assert service.stop(LONGEST)
+    assert job_thread.stop(LONGEST)
 
 
 def test_a_run_to_give_back_whose_row_is_locked_holds_up_no_other(race):
-    side, returns = race.side(), Returns("default")
+    side, returns = race.side(), ReturnedRuns("default")
     held, free = running("held"), running("free")
     with race.holding(lock, "held"):
         returns.hand_over([held, free])
@@ -221,7 +221,7 @@ def test_a_run_to_give_back_whose_row_is_locked_holds_up_no_other(race):
 
 
 def test_a_run_to_give_back_whose_row_stays_locked_is_left_at_the_end(race):
-    side, returns = race.side(), Returns("default")
+    side, returns = race.side(), ReturnedRuns("default")
     held = running("held")
     with race.holding(lock, "held"):
         returns.hand_over([held])

@@ -17,7 +17,7 @@ from django_durable.runs import enqueue as launcher
 from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
 from django_durable.schedules.sync import keep_schedules, sync
-from django_durable.worker.maintenance_timer import Timekeeper
+from django_durable.worker.maintenance_timer import MaintenanceTimer
 from tests.sent import texts
 
 pytestmark = pytest.mark.django_db
@@ -163,7 +163,7 @@ def test_whoever_changes_its_times_need_not_tell_the_workers(report):
     schedules.set("nightly", report, cron=HOURLY)
     Scheduler("default").run_once()
     Schedule.objects.filter(pk="nightly").update(cron="0 0 1 1 *", zone="Asia/Tokyo")
-    assert Timekeeper("default").next_due().schedule == 0
+    assert MaintenanceTimer("default").next_due().schedule == 0
     Scheduler("default").run_once()
     assert f"{Schedule.objects.get().next_at:%m-%d %H:%M}" == "12-31 15:00"
 
@@ -205,7 +205,7 @@ def test_a_schedule_whose_enqueue_raises_is_put_off_and_stops_no_other(report, m
     assert [run.schedule_name for run in WorkflowStatus.objects.all()] == ["good"]
     assert "schedule 'a-bad' could not start its run" in caplog.text
     assert scheduler.run_once() == 0
-    assert Timekeeper("default").next_due().schedule < 0  # another worker tries
+    assert MaintenanceTimer("default").next_due().schedule < 0  # another worker tries
     monkeypatch.undo()
     Scheduler("default").run_once()
     assert len(ids()) == 2
@@ -219,7 +219,7 @@ def test_a_row_starts_only_what_the_code_has_opened():
         with pytest.raises(error):
             schedules.set("sly", name, cron=HOURLY)
         Schedule.objects.create(name=name, workflow=name, cron=HOURLY, input="{}", next_at=ago(hours=1))
-    assert Timekeeper("default").next_due().schedule is None
+    assert MaintenanceTimer("default").next_due().schedule is None
     assert Scheduler("default").run_once() == 0
     assert ids() == []
 
@@ -267,7 +267,7 @@ def test_a_schedule_that_the_code_dropped_stops_and_its_row_goes_with_the_next_m
     due_since("shop.report", ago(hours=1))
     declared.clear()
     assert Scheduler("default").run_once() == 0
-    assert Timekeeper("default").next_due().schedule is None
+    assert MaintenanceTimer("default").next_due().schedule is None
     keep_schedules(using="default")
     assert not Schedule.objects.exists()
 
@@ -283,5 +283,5 @@ def test_a_schedule_that_the_code_dropped_can_be_deleted_before_that(report):
 
 def test_a_worker_may_leave_schedules_to_others(report):
     schedules.set("nightly", report, cron=HOURLY)
-    assert Timekeeper("default").next_due().schedule == 0
-    assert Timekeeper("default", schedules=False).next_due().schedule is None
+    assert MaintenanceTimer("default").next_due().schedule == 0
+    assert MaintenanceTimer("default", schedules=False).next_due().schedule is None

@@ -12,19 +12,19 @@ from django.db import connection
 
 from django_durable.conf import settings
 from django_durable.models import Executor
-from django_durable.worker.background_loop import Duty, Service
+from django_durable.worker.background_loop import Job, JobThread
 from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.thread_events import Bell
-from django_durable.worker.threads import Tree
+from django_durable.worker.thread_events import Wakeup
+from django_durable.worker.threads import WorkerThreads
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
 THREADS = 10
 TURNS = 50
-PARTS = ("heartbeat", "exchange", "maintenance", "listener")
+PARTS = ("heartbeat", "poller", "maintenance", "listener")
 
 
-class Counted(Duty):
+class Counted(Job):
     """Tells how often it was done, and that it is never done twice at once."""
 
     name = "counted"
@@ -48,13 +48,13 @@ class Counted(Duty):
         self.finishes += 1
 
 
-def storm(service: Service, seed: int) -> None:
+def storm(job_thread: JobThread, seed: int) -> None:
     """Many threads that start, wake and stop as they like; then all is still."""
 
     def rage(number: int) -> None:
         chance = random.Random(seed * THREADS + number)
         for _ in range(TURNS):
-            chance.choice((service.start, service.stop, service.wake, service.ask_to_stop))()
+            chance.choice((job_thread.start, job_thread.stop, job_thread.wake, job_thread.ask_to_stop))()
 
     threads = [threading.Thread(target=rage, args=(number,)) for number in range(THREADS)]
     for thread in threads:
@@ -62,39 +62,39 @@ def storm(service: Service, seed: int) -> None:
     for thread in threads:
         thread.join(LONGEST)
         assert not thread.is_alive()
-    assert service.stop(LONGEST)
-    assert not service.is_alive
+    assert job_thread.stop(LONGEST)
+    assert not job_thread.is_alive
 
 
 @pytest.mark.parametrize("seed", range(3))
 def test_a_storm_of_starts_and_stops_leaves_one_thread_or_none(seed):
-    duty = Counted()
+    job = Counted()
     before = threading.active_count()
-    storm(Service("storm", duty, using="default"), seed)
-    assert not duty.is_shared
+    storm(JobThread("storm", job, using="default"), seed)
+    assert not job.is_shared
     assert threading.active_count() == before
 
 
 @pytest.fixture
-def tree() -> Iterator[Tree]:
-    tree = Tree(WorkerOptions(using="default", slots=2), settings(), Bell())
-    yield tree
-    tree.stop_claiming()
-    tree.finish(time.monotonic() + LONGEST)
+def threads() -> Iterator[WorkerThreads]:
+    threads = WorkerThreads(WorkerOptions(using="default", slots=2), settings(), Wakeup())
+    yield threads
+    threads.stop_claiming()
+    threads.finish(time.monotonic() + LONGEST)
 
 
 @pytest.mark.parametrize("part", PARTS)
-def test_each_part_of_a_worker_survives_the_storm_and_works_after_it(tree, part):
-    service = tree.services[part]
-    storm(service, seed=1)
-    service.start()
-    rounds = service.rounds
+def test_each_part_of_a_worker_survives_the_storm_and_works_after_it(threads, part):
+    job_thread = threads.job_threads[part]
+    storm(job_thread, seed=1)
+    job_thread.start()
+    rounds = job_thread.rounds
     until = time.monotonic() + LONGEST
-    while service.rounds <= rounds:
-        service.wake()
+    while job_thread.rounds <= rounds:
+        job_thread.wake()
         assert time.monotonic() < until
         time.sleep(0.01)
-    assert service.stop(LONGEST)
+    assert job_thread.stop(LONGEST)
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT count(*) FROM pg_stat_activity"

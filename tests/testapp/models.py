@@ -7,7 +7,7 @@ from contextlib import closing
 
 from django.db import connections, models
 
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 
 
 class Probe(models.Model):
@@ -17,7 +17,7 @@ class Probe(models.Model):
     step = models.TextField()
     pid = models.IntegerField()
     ev = models.TextField()
-    at = models.DateTimeField(db_default=Clock())
+    at = models.DateTimeField(db_default=ClockTimestamp())
 
     def __str__(self) -> str:
         return f"{self.run_id} {self.step} {self.ev}"
@@ -41,7 +41,7 @@ class Ledger(models.Model):
     run_id = models.TextField(db_index=True)
     step = models.TextField()
     amount = models.IntegerField(default=1)
-    at = models.DateTimeField(db_default=Clock())
+    at = models.DateTimeField(db_default=ClockTimestamp())
 
     def __str__(self) -> str:
         return f"{self.run_id} {self.step} {self.amount}"

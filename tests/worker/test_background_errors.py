@@ -11,14 +11,14 @@ from collections.abc import Callable, Iterator
 import pytest
 from django.db import OperationalError, connections
 
-from django_durable.worker.background_loop import LONGEST_PAUSE, SHORTEST_PAUSE, SPREAD, Duty, Service
-from django_durable.worker.repeated_errors import Outages
+from django_durable.worker.background_loop import LONGEST_PAUSE, SHORTEST_PAUSE, SPREAD, Job, JobThread
+from django_durable.worker.repeated_errors import OutageLog
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
 
 
-class Script(Duty):
+class Script(Job):
     """Does what it is told to, one thing a tick, and rests for ever when it has done all."""
 
     name = "script"
@@ -41,18 +41,18 @@ class Script(Duty):
 
 @pytest.fixture
 def run() -> Iterator[Callable[..., Script]]:
-    services: list[Service] = []
+    job_threads: list[JobThread] = []
 
-    def run(*acts: Callable[[], object], outages: Outages | None = None) -> Script:
+    def run(*acts: Callable[[], object], outages: OutageLog | None = None) -> Script:
         script = Script(*acts)
-        services.append(Service("script", script, using="default", outages=outages, longest_pause=0.05))
-        services[-1].start()
+        job_threads.append(JobThread("script", script, using="default", outages=outages, longest_pause=0.05))
+        job_threads[-1].start()
         assert script.all_done.wait(LONGEST)
         return script
 
     yield run
-    for service in services:
-        assert service.stop(LONGEST)
+    for job_thread in job_threads:
+        assert job_thread.stop(LONGEST)
 
 
 def ask() -> None:
@@ -117,7 +117,7 @@ def test_an_outage_is_logged_again_when_its_cause_changes(run, caplog, code, wor
 
 
 def test_one_outage_is_told_once_for_all_who_notice_it(caplog):
-    outages = Outages()
+    outages = OutageLog()
     first, second = object(), object()
     outages.began(first, "default", OperationalError("away"))
     outages.began(second, "default", OperationalError("away"))
@@ -138,43 +138,43 @@ def test_an_error_of_the_database_that_is_not_its_absence_is_told_as_an_error(ru
 
 
 def test_one_duty_that_fails_holds_up_no_other_on_its_thread():
-    class Broken(Duty):
+    class Broken(Job):
         name = "broken"
 
         def tick(self) -> float:
             raise ValueError
 
     works = Script(ask, ask)
-    service = Service("two", Broken(), works, using="default", longest_pause=0.05)
-    service.start()
+    job_thread = JobThread("two", Broken(), works, using="default", longest_pause=0.05)
+    job_thread.start()
     assert works.all_done.wait(LONGEST)
-    assert service.stop(LONGEST)
+    assert job_thread.stop(LONGEST)
 
 
 def test_a_wake_cuts_a_rest_but_not_the_pause_after_a_failure():
     failures = threading.Semaphore(0)
 
-    class Failing(Duty):
+    class Failing(Job):
         name = "failing"
 
         def tick(self) -> float:
             failures.release()
             raise ValueError
 
-    service = Service("failing", Failing(), using="default", longest_pause=0.2)
-    service.start()
+    job_thread = JobThread("failing", Failing(), using="default", longest_pause=0.2)
+    job_thread.start()
     for _ in range(3):
         assert failures.acquire(timeout=LONGEST)
     for _ in range(1_000):
-        service.wake()
+        job_thread.wake()
     assert not failures.acquire(blocking=False)
-    assert service.stop(LONGEST)
+    assert job_thread.stop(LONGEST)
 
 
 def test_parts_of_many_workers_that_failed_together_try_again_apart():
-    services = [Service("part", Script(), using="default") for _ in range(20)]
+    job_threads = [JobThread("part", Script(), using="default") for _ in range(20)]
     for failures in range(8):
-        pauses = [service._failed(service._turns[0], ValueError("down")) for service in services]
+        pauses = [job_thread._failed(job_thread._timers[0], ValueError("down")) for job_thread in job_threads]
         longest = min(SHORTEST_PAUSE * 2**failures, LONGEST_PAUSE)
         assert all(longest * SPREAD <= pause <= longest for pause in pauses)
         assert max(pauses) - min(pauses) > longest * SPREAD / 4
@@ -193,16 +193,16 @@ def test_a_tick_that_waits_for_an_answer_that_does_not_come_can_be_cut(caplog):
             cursor.execute("SELECT pg_advisory_lock(1)")
 
     script = Script(hang, ask)
-    service = Service("hanging", script, using="default")
-    service.start()
+    job_thread = JobThread("hanging", script, using="default")
+    job_thread.start()
     try:
         assert begins.wait(LONGEST)
-        assert service.stuck_for > 0
+        assert job_thread.stuck_for > 0
         while not script.all_done.wait(0.05):
-            service.sever()
+            job_thread.cut_connection()
         assert [event for event, _ in told(caplog)] == ["outage", "outage_over"]
     finally:
-        assert service.stop(LONGEST)
+        assert job_thread.stop(LONGEST)
         with connections["default"].cursor() as cursor:
             cursor.execute("SELECT pg_advisory_unlock_all()")
         while _sessions() > before:  # the server learns of the cut when it answers
@@ -215,9 +215,9 @@ def test_what_is_left_to_do_is_done_at_the_end_and_an_error_there_holds_up_nothi
             raise ValueError("too late")
 
     clumsy, script = Clumsy(), Script()
-    service = Service("last", clumsy, script, using="default")
-    service.start()
-    assert service.stop(LONGEST)
+    job_thread = JobThread("last", clumsy, script, using="default")
+    job_thread.start()
+    assert job_thread.stop(LONGEST)
     assert script.finished.is_set()
     assert told(caplog) == [("unfinished", "WARNING")]
 
@@ -226,12 +226,12 @@ def test_it_leaves_no_connection_behind(run, transactional_db):
     run(ask)
     before = _sessions()
     script = Script(ask)
-    service = Service("tidy", script, using="default")
-    service.start()
+    job_thread = JobThread("tidy", script, using="default")
+    job_thread.start()
     assert script.all_done.wait(LONGEST)
     own = _sessions() - before
     assert len(own) == 1
-    assert service.stop(LONGEST)
+    assert job_thread.stop(LONGEST)
     until = time.monotonic() + LONGEST
     while own & _sessions():  # the server takes a moment to see that a client left
         assert time.monotonic() < until

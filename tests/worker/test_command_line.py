@@ -18,9 +18,9 @@ from django_durable import logs
 from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Overtaken, Parked
 from django_durable.instrumentation import Span, report
 from django_durable.payloads.recorded_exceptions import describe
-from django_durable.worker.child_processes import Parent, start_again
+from django_durable.worker.child_processes import ProcessSupervisor, start_again
 from django_durable.worker.command_line import add_arguments, child_arguments, heartbeat_of, worker_options
-from django_durable.worker.shutdown import Requests
+from django_durable.worker.shutdown import StopRequests
 
 BASE = {"verbosity": 1, "settings": None, "pythonpath": None}
 
@@ -60,7 +60,9 @@ def test_a_child_is_told_what_its_parent_was():
 
 def test_the_file_of_all_children_is_as_old_as_that_of_the_one_that_hangs(tmp_path):
     file = tmp_path / "beat"
-    parent = Parent([["a"], ["b"]], Requests(), shutdown_timeout=0, burst=False, heartbeat_file=file)
+    parent = ProcessSupervisor(
+        [["a"], ["b"]], StopRequests(), shutdown_timeout=0, burst=False, heartbeat_file=file
+    )
     heartbeat_of(file, 1).touch()
     parent._beat()
     assert not file.exists()

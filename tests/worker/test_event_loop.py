@@ -18,11 +18,11 @@ from django_durable.exceptions import TransactionLeftOpen
 from django_durable.models import WorkflowStatus
 from django_durable.runs.request_context import call_in_defaults
 from django_durable.statuses import Status
-from django_durable.worker.background_loop import Service
+from django_durable.worker.background_loop import JobThread
 from django_durable.worker.blocked_loop import ReportBlockedLoop
 from django_durable.worker.event_loop import AsyncRuns, EventLoop
 from django_durable.worker.lost_runs import StopLostRuns
-from django_durable.worker.result_writer import GroupRecorder
+from django_durable.worker.result_writer import ResultWriter
 from django_durable.workflows.runner import Runner
 from tests.factories import ExecutorFactory
 
@@ -35,10 +35,10 @@ class Worker:
     """The event loop of a worker with the recorder that it needs."""
 
     def __init__(self) -> None:
-        self.recorder = GroupRecorder("default")
-        self.service = Service("recorder", self.recorder, using="default")
-        self.recorder.wake = lambda: self.service.wake(self.recorder)
-        self.service.start()
+        self.recorder = ResultWriter("default")
+        self.job_thread = JobThread("recorder", self.recorder, using="default")
+        self.recorder.wake = lambda: self.job_thread.wake(self.recorder)
+        self.job_thread.start()
         self.ended = threading.Condition()
         self.outcomes = []
         self.loop = EventLoop("default", database_threads=2)
@@ -75,7 +75,7 @@ class Worker:
     def close(self):
         self.runs.close()
         assert self.runs.join(time.monotonic() + LONGEST)
-        assert self.service.stop(LONGEST)
+        assert self.job_thread.stop(LONGEST)
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from django.db import connection
 
 from django_durable.database import notices
 from django_durable.worker import listener as module
-from django_durable.worker.background_loop import Service
+from django_durable.worker.background_loop import JobThread
 from django_durable.worker.listener import Listener
 from tests.testapp.workflows import echo
 
@@ -26,7 +26,9 @@ class Ear:
         self.listener = Listener("default")
         self.notices = threading.Semaphore(0)
         self.listener.on_notice = self.notices.release
-        self.service = Service("listener", self.listener, using="default", interrupt=self.listener.interrupt)
+        self.job_thread = JobThread(
+            "listener", self.listener, using="default", interrupt=self.listener.interrupt
+        )
 
     def hears(self) -> bool:
         return self.notices.acquire(timeout=LONGEST)
@@ -40,10 +42,10 @@ class Ear:
 def ear(monkeypatch: pytest.MonkeyPatch) -> Iterator[Ear]:
     monkeypatch.setattr(notices, "_throttle", notices.Throttle(1_000))
     ear = Ear()
-    ear.service.start()
+    ear.job_thread.start()
     assert ear.hears()  # the connect
     yield ear
-    assert ear.service.stop(LONGEST)
+    assert ear.job_thread.stop(LONGEST)
 
 
 def cut_listeners() -> int:
@@ -73,9 +75,9 @@ def test_an_enqueue_that_is_rolled_back_is_not_heard(ear):
 
 def test_a_probe_of_another_worker_is_no_notice(ear):
     other = Ear()
-    other.service.start()
+    other.job_thread.start()
     assert other.hears()
-    assert other.service.stop(LONGEST)
+    assert other.job_thread.stop(LONGEST)
     assert ear.hears_nothing
 
 
@@ -89,7 +91,7 @@ def test_it_connects_again_when_it_was_cut_and_wakes_whom_it_may_have_missed(ear
 
 
 def test_it_stops_at_once_though_it_waits(ear):
-    assert ear.service.stop(5)
+    assert ear.job_thread.stop(5)
 
 
 def test_where_no_notice_arrives_it_says_so_once_and_leaves_the_connection(monkeypatch, caplog):
@@ -101,7 +103,7 @@ def test_where_no_notice_arrives_it_says_so_once_and_leaves_the_connection(monke
     with caplog.at_level(logging.INFO, "django_durable"):
         assert listener.tick() == module.RETRY_WHEN_DEAF
         assert listener.tick() == module.RETRY_WHEN_DEAF
-    assert not listener.is_hearing
+    assert not listener.is_listening
     assert connection.connection is None
     assert [(record.event, record.levelname) for record in caplog.records] == [("deaf", "WARNING")]
     assert "LISTEN_DATABASE" in caplog.text
@@ -138,7 +140,7 @@ def test_a_connection_that_went_quiet_is_probed_again(monkeypatch):
     monkeypatch.setattr(module, "PROBE_AFTER", 0.0)
     listener = Listener("default")
     listener.tick()
-    assert listener.is_hearing
+    assert listener.is_listening
     probes = []
     monkeypatch.setattr(listener, "_comes_back", lambda send: bool(probes.append(send)) or True)
     listener.tick()

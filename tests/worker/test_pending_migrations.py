@@ -7,7 +7,7 @@ from django.db.migrations.recorder import MigrationRecorder
 
 from django_durable.worker import pending_migrations
 from django_durable.worker.pending_migrations import await_migrations, pending
-from django_durable.worker.shutdown import Requests
+from django_durable.worker.shutdown import StopRequests
 
 pytestmark = pytest.mark.django_db
 MISSING = "sessions.0001_initial"
@@ -33,21 +33,21 @@ def applied():
 
 def test_it_goes_on_once_none_is_missing(applied, caplog):
     assert pending("default") == [MISSING]
-    requests = Requests()
-    requests.bell = Bell(applied)
+    requests = StopRequests()
+    requests.wakeup = Bell(applied)
     await_migrations("default", requests)
-    assert requests.bell.waits == 1
+    assert requests.wakeup.waits == 1
     assert f"missing: {MISSING}" in caplog.text
     assert pending("default") == []
 
 
 def test_it_does_not_wait_for_ever(applied, caplog):
-    await_migrations("default", Requests(), longest=0)
+    await_migrations("default", StopRequests(), longest=0)
     assert "nobody migrated" in caplog.text
 
 
 def test_who_is_asked_to_stop_waits_no_more(applied):
-    requests = Requests()
+    requests = StopRequests()
     requests.stop()
     await_migrations("default", requests)
     assert pending("default") == [MISSING]

@@ -11,16 +11,16 @@ from uuid import UUID
 import pytest
 
 from django_durable.claimed_run import Run
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.statuses import Status
 from django_durable.worker.poller import Poller
-from django_durable.worker.result_writer import GroupRecorder
-from django_durable.worker.run_counts import Tally
-from django_durable.worker.served_queues import QueueSet
-from django_durable.worker.slots import Pool
-from django_durable.worker.when_to_poll import HEARING, HOT, SOON
+from django_durable.worker.result_writer import ResultWriter
+from django_durable.worker.run_counts import RunCounts
+from django_durable.worker.served_queues import ServedQueues
+from django_durable.worker.slots import Slots
+from django_durable.worker.when_to_poll import FOLLOW_UP, LISTENING_INTERVAL, SOON
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
 from tests.testapp.workflows import echo
@@ -35,20 +35,24 @@ class Lease:
     executor: UUID | None = None
 
 
-class StillPool(Pool):
+class StillPool(Slots):
     """Slots that are taken and never run anything, until they are told that it ended."""
 
     def submit(self, run: Run) -> bool:
         if not self._is_open:
             return False
-        self.tally.take(run)
+        self.counts.take(run)
         self._owned[run.fence] = self._busy[run.fence] = run
         return True
 
     def end(self, run: Run) -> None:
         """As the row says it: the run is over, its slot and limits are free."""
         WorkflowStatus.objects.filter(pk=run.id).update(
-            status=Status.SUCCESS, claim_token=None, executor=None, claim_seq=None, completed_at=Clock()
+            status=Status.SUCCESS,
+            claim_token=None,
+            executor=None,
+            claim_seq=None,
+            completed_at=ClockTimestamp(),
         )
         self._busy.pop(run.fence)
         self._end(run.fence, "succeeded")
@@ -64,14 +68,14 @@ class Watch:
     def __init__(self, slots: int, interval: float = 1.0, **queues: object) -> None:
         self.lease = Lease()
         self.lease.executor = ExecutorFactory.create().id
-        self.pool = StillPool(slots, GroupRecorder("default"), Tally(), "default")
-        self.queue_set = QueueSet("default", interval, **queues)
-        self.poller = Poller(self.queue_set, self.pool, self.lease, "default")
+        self.pool = StillPool(slots, ResultWriter("default"), RunCounts(), "default")
+        self.served_queues = ServedQueues("default", interval, **queues)
+        self.poller = Poller(self.served_queues, self.pool, self.lease, "default")
         self.wakes = 0
         self.poller.wake = self._wake
         self.pool.on_slot_free = self.poller.slot_freed
         self.pool.on_end = lambda run, outcome: self.poller.run_ended(run.queue, run.limit_key)
-        self.queue_set.tick()
+        self.served_queues.tick()
 
     def _wake(self) -> None:
         self.wakes += 1
@@ -119,7 +123,7 @@ def test_a_slot_that_frees_wakes_it_and_is_filled_without_asking():
     assert watch.wakes == 1
     watch.tick()
     assert len(watch.taken) == 1
-    assert watch.pool.tally.done["claimed"] == 2
+    assert watch.pool.counts.done["claimed"] == 2
 
 
 def test_a_free_slot_wakes_nobody_who_has_slots_enough():
@@ -186,7 +190,7 @@ def test_an_idle_one_asks_once_an_interval(django_assert_num_queries):
 def test_where_it_hears_of_new_work_it_asks_less_often():
     watch = Watch(slots=1, interval=0.1)
     watch.poller.hears = lambda: True
-    assert watch.rests(HEARING * 0.95, HEARING * 1.05)
+    assert watch.rests(LISTENING_INTERVAL * 0.95, LISTENING_INTERVAL * 1.05)
 
 
 def test_a_queue_has_an_interval_of_its_own():
@@ -194,7 +198,7 @@ def test_a_queue_has_an_interval_of_its_own():
     watch = Watch(slots=1, interval=10.0)
     assert watch.rests(9.5, 10.5)
     Queue.objects.exclude(name="slow").delete()
-    watch.queue_set.tick()
+    watch.served_queues.tick()
     assert 90 < watch.tick() <= 105
 
 
@@ -204,9 +208,9 @@ def test_a_notice_makes_it_ask_for_all_at_once_and_once_more():
     watch.tick()
     watch.poller.notice()
     assert watch.wakes == 1
-    assert 0 <= watch.tick() <= HOT
+    assert 0 <= watch.tick() <= FOLLOW_UP
     ready(1)
-    until = time.monotonic() + HOT
+    until = time.monotonic() + FOLLOW_UP
     while not watch.taken and time.monotonic() < until:
         watch.tick()
     assert watch.taken == ["default"]
@@ -216,7 +220,7 @@ def test_it_cools_down_when_nothing_is_found():
     watch = Watch(slots=1, interval=100.0)
     watch.poller.notice()
     until = time.monotonic() + LONGEST
-    while (rest := watch.tick()) <= HOT:
+    while (rest := watch.tick()) <= FOLLOW_UP:
         assert time.monotonic() < until
     assert rest > 90
 
@@ -258,7 +262,7 @@ def test_a_paused_queue_is_not_asked_for(django_assert_num_queries):
     with django_assert_num_queries(0):
         assert watch.tick() == math.inf
     Queue.objects.unpause()
-    watch.queue_set.tick()
+    watch.served_queues.tick()
     watch.tick()
     assert watch.taken == ["default"]
 
@@ -275,11 +279,11 @@ def test_only_the_named_queues_are_served():
 def test_a_named_queue_without_a_row_is_told_once_and_served_when_it_comes(caplog):
     with caplog.at_level(logging.WARNING, "django_durable"):
         watch = Watch(slots=1, only=("later",))
-        watch.queue_set.tick()
+        watch.served_queues.tick()
     assert [record.event for record in caplog.records] == ["no_such_queue"]
     QueueFactory.create(name="later")
     ready(1, "later")
-    watch.queue_set.tick()
+    watch.served_queues.tick()
     watch.tick()
     assert watch.taken == ["later"]
 
@@ -289,7 +293,7 @@ def test_a_queue_that_is_asked_for_more_seldom_than_leases_end_is_told_once(capl
     QueueFactory.create(name="quick", polling_interval=29.9)
     with caplog.at_level(logging.WARNING, "django_durable"):
         watch = Watch(slots=1, lease=30.0)
-        watch.queue_set.tick()
+        watch.served_queues.tick()
     assert [(record.event, record.queue) for record in caplog.records] == [("seldom", "slow")]
 
 
@@ -297,22 +301,22 @@ def test_a_queue_that_is_gone_is_forgotten_and_one_that_is_back_is_served():
     watch = Watch(slots=1)
     row = Queue.objects.get()
     Queue.objects.all().delete()
-    watch.queue_set.tick()
+    watch.served_queues.tick()
     assert watch.tick() == math.inf
     row.save(force_insert=True)
     ready(1)
-    watch.queue_set.tick()
+    watch.served_queues.tick()
     watch.tick()
     assert watch.taken == ["default"]
 
 
 def test_a_change_of_the_queues_wakes_it():
     watch = Watch(slots=1)
-    watch.queue_set.on_change = watch.poller.wake
-    watch.queue_set.tick()
+    watch.served_queues.on_change = watch.poller.wake
+    watch.served_queues.tick()
     assert watch.wakes == 0
     QueueFactory.create()
-    watch.queue_set.tick()
+    watch.served_queues.tick()
     assert watch.wakes == 1
 
 
@@ -329,7 +333,7 @@ def test_what_ends_here_frees_what_it_took_of_a_limit_at_once():
     assert watch.wakes == 1
     watch.tick()
     assert len(watch.taken) == 1
-    assert watch.pool.tally.done["claimed"] == 2
+    assert watch.pool.counts.done["claimed"] == 2
 
 
 def test_a_worker_limit_that_is_reached_is_known_without_asking():
@@ -341,12 +345,15 @@ def test_a_worker_limit_that_is_reached_is_known_without_asking():
     assert len(watch.taken) == 1
     watch.pool.end(watch.pool.owned[0])
     watch.tick()
-    assert watch.pool.tally.done["claimed"] == 2
+    assert watch.pool.counts.done["claimed"] == 2
 
 
 def test_a_waiting_run_is_claimed_when_it_wakes():
     WorkflowFactory.create(
-        status=Status.WAITING, wake_at=Clock() + timedelta(seconds=0.05), input="", started_at=Clock()
+        status=Status.WAITING,
+        wake_at=ClockTimestamp() + timedelta(seconds=0.05),
+        input="",
+        started_at=ClockTimestamp(),
     )
     watch = Watch(slots=1, interval=100.0)
     until = time.monotonic() + LONGEST
@@ -363,7 +370,10 @@ def test_a_run_that_goes_to_wait_here_wakes_in_time_though_its_queue_is_seldom_a
     watch.tick()
     assert watch.tick() > 90
     WorkflowFactory.create(
-        status=Status.WAITING, wake_at=Clock() + timedelta(seconds=0.05), input="", started_at=Clock()
+        status=Status.WAITING,
+        wake_at=ClockTimestamp() + timedelta(seconds=0.05),
+        input="",
+        started_at=ClockTimestamp(),
     )
     watch.poller.run_waits()
     assert watch.tick() <= 0.05
@@ -433,18 +443,18 @@ def test_a_look_tells_whether_there_was_anything():
     watch = Watch(slots=2)
     number = watch.poller.look()
     watch.tick()
-    assert watch.poller.last_look == (number, True)
+    assert watch.poller.last_full_poll == (number, True)
     number = watch.poller.look()
     watch.tick()
-    assert watch.poller.last_look == (number, False)
+    assert watch.poller.last_full_poll == (number, False)
 
 
 def test_a_look_before_the_queues_were_read_tells_nothing():
     watch = Watch(slots=2)
-    watch.queue_set.is_read = False
+    watch.served_queues.is_read = False
     watch.poller.look()
     watch.tick()
-    assert watch.poller.last_look.number == 0
+    assert watch.poller.last_full_poll.number == 0
 
 
 def test_it_begins_when_it_may():

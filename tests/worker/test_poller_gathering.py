@@ -10,7 +10,7 @@ from django_durable.claimed_run import Completed, Run
 from django_durable.models import WorkflowStatus
 from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.statuses import Status
-from django_durable.worker.write_and_claim import ENOUGH, GATHER, Exchange
+from django_durable.worker.write_and_claim import ENOUGH, GATHER, WriteAndClaim
 from tests.worker.test_poller import Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -24,12 +24,12 @@ class Full(Watch):
         ready(3 * SLOTS)
         super().__init__(slots=SLOTS)
         self.recorder = self.pool._recorder
-        self.exchange = Exchange(self.recorder, self.poller, self.pool)
-        self.exchange.wake = self._wake
+        self.write_and_claim = WriteAndClaim(self.recorder, self.poller, self.pool)
+        self.write_and_claim.wake = self._wake
         assert self.tick() == math.inf
 
     def tick(self) -> float:
-        return self.exchange.tick()
+        return self.write_and_claim.tick()
 
     def end(self, count: int) -> None:
         for run in list(self.pool._busy.values())[:count]:
@@ -113,10 +113,10 @@ def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, monkeypatch):
 
 def test_where_the_line_has_ended_nothing_is_waited_for():
     watch = Watch(slots=SLOTS)
-    exchange = Exchange(watch.pool._recorder, watch.poller, watch.pool)
+    write_and_claim = WriteAndClaim(watch.pool._recorder, watch.poller, watch.pool)
     ready(SLOTS - 1)
-    assert exchange.tick() != GATHER
+    assert write_and_claim.tick() != GATHER
     ready(1)
     watch.poller.notice()
-    exchange.tick()
+    write_and_claim.tick()
     assert len(watch.taken) == SLOTS

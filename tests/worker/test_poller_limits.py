@@ -10,10 +10,10 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, RateStart
 from django_durable.queues.limits import limit_bucket, partition_bucket, queue_bucket
-from django_durable.worker.thread_events import Bell
+from django_durable.worker.thread_events import Wakeup
 from tests.factories import QueueFactory
 from tests.sent import texts
 from tests.worker.test_poller import LONGEST, Watch, ready
@@ -41,7 +41,7 @@ def line(count: int) -> None:
 
 def started(bucket: str, *seconds_ago: float) -> None:
     for ago in seconds_ago:
-        RateStart.objects.create(bucket=bucket, started_at=Clock() - timedelta(seconds=ago))
+        RateStart.objects.create(bucket=bucket, started_at=ClockTimestamp() - timedelta(seconds=ago))
 
 
 @pytest.mark.parametrize("kind", KINDS)
@@ -74,9 +74,9 @@ def test_a_short_window_is_used_whenever_it_opens(kind):
     allow(kind, 2, 0.05)
     line(8)
     watch = Watch(slots=8, interval=100.0)
-    bell, began, rest = Bell(), time.monotonic(), 0.0
+    wakeup, began, rest = Wakeup(), time.monotonic(), 0.0
     while len(watch.taken) < 8 and time.monotonic() < began + LONGEST:
-        bell.wait(min(rest, SECONDS))
+        wakeup.wait(min(rest, SECONDS))
         rest = watch.tick()
     assert len(watch.taken) == 8
     assert 0.15 < time.monotonic() - began < SECONDS
@@ -140,4 +140,4 @@ def test_a_queue_that_waits_for_something_else_is_left_alone():
     watch.tick()
     free = next(run for run in watch.pool.owned if run.queue == "default")
     watch.pool.end(free)
-    assert not watch.poller._queues["other"].is_hungry
+    assert not watch.poller._queues["other"].has_backlog

@@ -7,10 +7,10 @@ from datetime import timedelta
 
 import pytest
 
-from django_durable.database.statements import Clock
+from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.statuses import Status
-from django_durable.worker.when_to_poll import HOT
+from django_durable.worker.when_to_poll import FOLLOW_UP
 from tests.factories import QueueFactory, WorkflowFactory
 from tests.worker.test_poller import LONGEST, Watch, ready
 
@@ -20,9 +20,9 @@ pytestmark = pytest.mark.django_db
 def sleeper(seconds: float = -1.0, queue: str = "default", **options: object) -> WorkflowStatus:
     return WorkflowFactory.create(
         status=Status.WAITING,
-        wake_at=Clock() + timedelta(seconds=seconds),
+        wake_at=ClockTimestamp() + timedelta(seconds=seconds),
         input="",
-        started_at=Clock(),
+        started_at=ClockTimestamp(),
         queue=queue,
         **options,
     )
@@ -30,7 +30,7 @@ def sleeper(seconds: float = -1.0, queue: str = "default", **options: object) ->
 
 def cool(watch: Watch) -> float:
     """Tick until nothing is left of what a notice or a find heated; then how long it rests."""
-    until = time.monotonic() + 10 * HOT
+    until = time.monotonic() + 10 * FOLLOW_UP
     while (rest := watch.tick()) < 1.0 and time.monotonic() < until:
         pass
     return rest
@@ -69,7 +69,7 @@ def test_it_is_taken_as_soon_as_a_run_of_its_queue_ends_here(full):
 
 def test_the_wakes_of_other_queues_are_kept_meanwhile(full):
     QueueFactory.create(name="other")
-    full.queue_set.tick()
+    full.served_queues.tick()
     cool(full)
     sleeper(0.2, "other")
     full.poller.notice()
@@ -86,7 +86,7 @@ def test_one_that_wakes_behind_one_of_a_full_partition_is_taken_when_it_does():
     watch = Watch(slots=5, interval=100.0)
     watch.tick()
     sleeper(partition_key="p")
-    later = sleeper(4 * HOT, partition_key="another")
+    later = sleeper(4 * FOLLOW_UP, partition_key="another")
     watch.poller.notice()
     until = time.monotonic() + 10
     while later.id not in {run.id for run in watch.pool.owned} and time.monotonic() < until:

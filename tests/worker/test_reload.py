@@ -6,9 +6,9 @@ import os
 import sys
 import threading
 
-from django_durable.worker.child_processes import Parent
+from django_durable.worker.child_processes import ProcessSupervisor
 from django_durable.worker.code_changes import CodeChanges
-from django_durable.worker.shutdown import Requests
+from django_durable.worker.shutdown import StopRequests
 from tests.testapp import workflows as known
 
 CHILD = """
@@ -38,9 +38,11 @@ class Changes:
 
 
 def run(tmp_path, code):
-    log, requests = tmp_path / "log", Requests()
+    log, requests = tmp_path / "log", StopRequests()
     command = [sys.executable, "-c", CHILD.format(log=str(log), code=code)]
-    parent = Parent([command], requests, shutdown_timeout=5, burst=False, changes=Changes(log, requests))
+    parent = ProcessSupervisor(
+        [command], requests, shutdown_timeout=5, burst=False, changes=Changes(log, requests)
+    )
     guard = threading.Timer(LONGEST, requests.force)
     guard.start()
     assert parent.run() == 0

@@ -21,8 +21,8 @@ from django_durable.payloads.serializer import decode_error
 from django_durable.runs.save_results import settle_params
 from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.statuses import Status
-from django_durable.worker.background_loop import Service
-from django_durable.worker.result_writer import GroupRecorder
+from django_durable.worker.background_loop import JobThread
+from django_durable.worker.result_writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.faults import ENDS, fault
 from tests.testapp.workflows import echo
@@ -39,7 +39,7 @@ class Desk:
     """A recorder that writes only when it is told to, so that what waits together is known."""
 
     def __init__(self) -> None:
-        self.recorder = GroupRecorder("default")
+        self.recorder = ResultWriter("default")
         self.told: list[tuple[str, bool]] = []
         self.threads = ThreadPoolExecutor(50)
 
@@ -56,7 +56,7 @@ class Desk:
         self.recorder.end(ending, lambda held: self.told.append((run.id, held)))
 
 
-def write(recorder: GroupRecorder, checkpoint: Checkpoint) -> None:
+def write(recorder: ResultWriter, checkpoint: Checkpoint) -> None:
     recorder.hand_over(checkpoint).wait()
 
 
@@ -72,13 +72,13 @@ def desk() -> Iterator[Desk]:
 
 
 @pytest.fixture
-def service() -> Iterator[GroupRecorder]:
-    recorder = GroupRecorder("default")
-    service = Service("recorder", recorder, using="default")
-    recorder.wake = lambda: service.wake(recorder)
-    service.start()
+def job_thread() -> Iterator[ResultWriter]:
+    recorder = ResultWriter("default")
+    job_thread = JobThread("recorder", recorder, using="default")
+    recorder.wake = lambda: job_thread.wake(recorder)
+    job_thread.start()
     yield recorder
-    assert service.stop(LONGEST)
+    assert job_thread.stop(LONGEST)
 
 
 def claimed(count: int) -> list[Run]:
@@ -242,24 +242,24 @@ def test_a_conflict_is_tried_again_at_once(desk, sqlstate):
 
 
 @pytest.mark.parametrize("sqlstate", ["57P01", "53300", "53100", "25006", "58030", "55P03"])
-def test_a_database_that_stores_nothing_just_now_is_waited_for_and_nothing_fails(service, sqlstate):
+def test_a_database_that_stores_nothing_just_now_is_waited_for_and_nothing_fails(job_thread, sqlstate):
     runs = claimed(3)
     ended = threading.Event()
     with fault(sqlstate, times=4, condition=ENDS):
         for run in runs[:2]:
-            service.end(Ending(run.fence, Completed("1")), lambda held: None)
-        service.end(Ending(runs[2].fence, Completed("1")), lambda held: ended.set())
+            job_thread.end(Ending(run.fence, Completed("1")), lambda held: None)
+        job_thread.end(Ending(runs[2].fence, Completed("1")), lambda held: ended.set())
         assert ended.wait(LONGEST)
     assert set(statuses().values()) == {Status.SUCCESS}
 
 
-def test_what_waits_while_the_connection_is_cut_is_written_when_it_is_back(service):
+def test_what_waits_while_the_connection_is_cut_is_written_when_it_is_back(job_thread):
     runs = claimed(40)
     with ThreadPoolExecutor(40) as slots:
 
         def work(run: Run) -> None:
             for step in range(1, 6):
-                write(service, checkpoint(run, step))
+                write(job_thread, checkpoint(run, step))
 
         futures = [slots.submit(work, run) for run in runs]
         for _ in range(5):
@@ -270,13 +270,13 @@ def test_what_waits_while_the_connection_is_cut_is_written_when_it_is_back(servi
 
 
 def test_one_that_is_asked_to_end_writes_what_it_has_first():
-    recorder = GroupRecorder("default")
-    service = Service("recorder", recorder, using="default")
+    recorder = ResultWriter("default")
+    job_thread = JobThread("recorder", recorder, using="default")
     told = []
     for run in claimed(5):
         recorder.end(Ending(run.fence, Completed("1")), told.append)
-    service.start()
-    assert service.stop(LONGEST)
+    job_thread.start()
+    assert job_thread.stop(LONGEST)
     assert told == [True] * 5
 
 

@@ -8,7 +8,7 @@ from django.db import connection
 
 from django_durable.claims.claim_runs import Claimer
 from django_durable.models import Limit, WorkflowStatus
-from django_durable.worker.returned_runs import Returns
+from django_durable.worker.returned_runs import ReturnedRuns
 from tests.factories import ExecutorFactory
 from tests.race import Side
 from tests.testapp.workflows import echo
@@ -40,7 +40,7 @@ def test_other_workers_hear_of_room_under_a_limit(notices, key, workers, expecte
     for _ in range(workers):
         ExecutorFactory.create()
     notices()
-    returns = Returns("default")
+    returns = ReturnedRuns("default")
     returns.room_freed(key)
     returns.tick()
     assert notices() == expected
@@ -52,7 +52,7 @@ def test_the_place_of_a_cancelled_run_whose_row_others_hold_is_freed_later():
     handle = echo.enqueue()
     (run,) = Claimer(ExecutorFactory.create().id, "default").claim("default", 1).runs
     handle.cancel()
-    returns, other = Returns("default"), Side()
+    returns, other = ReturnedRuns("default"), Side()
     try:
         other.begin()
         other.do(WorkflowStatus.objects.select_for_update().get, pk=run.id)

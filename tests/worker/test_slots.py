@@ -21,10 +21,10 @@ from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import Status
-from django_durable.worker.background_loop import Service
-from django_durable.worker.result_writer import GroupRecorder
-from django_durable.worker.run_counts import Tally
-from django_durable.worker.slots import Pool
+from django_durable.worker.background_loop import JobThread
+from django_durable.worker.result_writer import ResultWriter
+from django_durable.worker.run_counts import RunCounts
+from django_durable.worker.slots import Slots
 from tests.factories import ExecutorFactory
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
@@ -38,11 +38,11 @@ class House:
     """A pool with the recorder that it needs."""
 
     def __init__(self, slots: int) -> None:
-        self.recorder = GroupRecorder("default")
-        self.service = Service("recorder", self.recorder, using="default")
-        self.recorder.wake = lambda: self.service.wake(self.recorder)
-        self.service.start()
-        self.pool = Pool(slots, self.recorder, Tally(), "default")
+        self.recorder = ResultWriter("default")
+        self.job_thread = JobThread("recorder", self.recorder, using="default")
+        self.recorder.wake = lambda: self.job_thread.wake(self.recorder)
+        self.job_thread.start()
+        self.pool = Slots(slots, self.recorder, RunCounts(), "default")
         self.ended = threading.Condition()
         self.pool.on_end = self._ended
 
@@ -65,7 +65,7 @@ class House:
     def close(self) -> None:
         self.pool.close()
         assert self.pool.join(time.monotonic() + LONGEST)
-        assert self.service.stop(LONGEST)
+        assert self.job_thread.stop(LONGEST)
 
 
 class Gate:
@@ -117,12 +117,12 @@ def test_slots_are_taken_before_a_body_begins_and_free_when_it_ends(house):
     for run in claim(2):
         house.pool.submit(run)
     assert house.pool.free_slots == 0
-    assert house.pool.tally.in_queue("default") == 2
+    assert house.pool.counts.in_queue("default") == 2
     gate.await_entries(2)
     gate.opened.set()
     house.await_idle()
-    assert house.pool.tally.in_queue("default") == 0
-    assert house.pool.tally.done == {"claimed": 2, "succeeded": 2}
+    assert house.pool.counts.in_queue("default") == 0
+    assert house.pool.counts.done == {"claimed": 2, "succeeded": 2}
 
 
 def snooze() -> None:
@@ -149,7 +149,7 @@ def own() -> None:
 def test_however_a_body_ends_its_slot_is_free_and_takes_the_next(house, body):
     _, second = house.run(body, lambda: "fine")
     assert second == Status.SUCCESS
-    assert house.pool.tally.total == 0
+    assert house.pool.counts.total == 0
     assert house.pool.free_slots == 1
     assert len([thread for thread in threading.enumerate() if thread.name.startswith("durable-slot")]) == 1
 
@@ -348,13 +348,13 @@ def test_after_it_is_closed_nothing_begins_and_what_had_not_begun_is_handed_back
     assert house.pool.owned == [first]
     gate.opened.set()
     house.await_idle()
-    assert house.pool.tally.done == {"claimed": 2, "released": 1, "succeeded": 1}
+    assert house.pool.counts.done == {"claimed": 2, "released": 1, "succeeded": 1}
 
 
 def test_outcomes_that_cannot_be_written_hold_back_further_claims():
     """Else a worker would claim without end while the database takes nothing."""
-    recorder = GroupRecorder("default")
-    pool = Pool(2, recorder, Tally(), "default")
+    recorder = ResultWriter("default")
+    pool = Slots(2, recorder, RunCounts(), "default")
     freed = threading.Semaphore(0)
     pool.on_slot_free = freed.release
     told = []
@@ -394,7 +394,7 @@ class TestNoThreadLeft:
         echo.enqueue_many([((number,), {}) for number in range(4)])
         assert all(house.pool.submit(run) for run in claim(4))
         house.await_idle()
-        assert house.pool.tally.done["succeeded"] == 4
+        assert house.pool.counts.done["succeeded"] == 4
 
     def test_without_any_a_run_is_refused_and_given_back(self, house):
         house, started = house

@@ -12,8 +12,8 @@ import pytest
 from django_durable.exceptions import Superseded
 from django_durable.runs.step_record import Checkpoint
 from django_durable.worker import thread_events
-from django_durable.worker.thread_events import Bell, FileBell, bell_of_this_thread
-from django_durable.worker.unwritten_results import InFlight
+from django_durable.worker.thread_events import FileWakeup, Wakeup, wakeup_of_this_thread
+from django_durable.worker.unwritten_results import UnwrittenCheckpoint
 
 PATIENCE = 10
 
@@ -30,19 +30,19 @@ def threads(cores):
         yield pool
 
 
-def in_flight() -> InFlight:
+def in_flight() -> UnwrittenCheckpoint:
     checkpoint = Checkpoint("w", uuid4(), 1, "step", "1", None, "json")
-    return InFlight(checkpoint, os.getpid())
+    return UnwrittenCheckpoint(checkpoint, os.getpid())
 
 
-def asleep(receipt: InFlight, count: int) -> None:
+def asleep(receipt: UnwrittenCheckpoint, count: int) -> None:
     while len(receipt._then) < count:
         pass
 
 
 def test_the_way_follows_the_cores_that_a_thread_may_run_on(threads, cores):
-    kind = FileBell if len(cores) == 1 else Bell
-    assert isinstance(threads.submit(bell_of_this_thread).result(PATIENCE), kind)
+    kind = FileWakeup if len(cores) == 1 else Wakeup
+    assert isinstance(threads.submit(wakeup_of_this_thread).result(PATIENCE), kind)
 
 
 def test_a_thread_sleeps_until_the_answer(threads):
@@ -72,7 +72,7 @@ def test_all_who_wait_for_one_receipt_are_woken(threads):
 
 def test_a_ring_that_came_too_late_ends_no_later_wait(threads):
     def both() -> None:
-        bell_of_this_thread().ring()  # as where the answer came between the look and the sleep
+        wakeup_of_this_thread().set()  # as where the answer came between the look and the sleep
         second.wait()
 
     second = in_flight()
@@ -86,15 +86,15 @@ def test_a_ring_that_came_too_late_ends_no_later_wait(threads):
 
 
 def test_a_bell_ends_with_its_thread(threads, cores):
-    bell = threads.submit(lambda: weakref.ref(bell_of_this_thread())).result(PATIENCE)
-    assert bell() is not None
+    wakeup = threads.submit(lambda: weakref.ref(wakeup_of_this_thread())).result(PATIENCE)
+    assert wakeup() is not None
     threads.shutdown()
-    assert bell() is None
+    assert wakeup() is None
 
 
 def test_a_bell_that_is_gone_leaves_no_open_file():
-    bell = FileBell()
-    file = bell._file
-    del bell
+    wakeup = FileWakeup()
+    file = wakeup._file
+    del wakeup
     with pytest.raises(OSError, match="Bad file descriptor"):
         os.fstat(file)

@@ -12,13 +12,13 @@ from psycopg.adapt import Transformer
 from psycopg.pq import Format
 
 from django_durable.database.bulk_rows import plain_array, text_array
-from django_durable.worker.unwritten_results import LONGEST, SHORTEST, Aside
+from django_durable.worker.unwritten_results import LONGEST, SHORTEST, LockedWrites
 
 
 class TestAside:
     @pytest.fixture
-    def aside(self) -> Aside[str]:
-        return Aside()
+    def aside(self) -> LockedWrites[str]:
+        return LockedWrites()
 
     def test_what_is_put_there_comes_back_in_order_once_it_is_due(self, aside):
         for write in ("a1", "a2"):

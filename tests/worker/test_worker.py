@@ -18,10 +18,10 @@ from django_durable import workflow
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.statuses import Status
 from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.served_queues import Look
-from django_durable.worker.shutdown import Requests
-from django_durable.worker.when_to_poll import HEARING
-from django_durable.worker.worker import Supervisor
+from django_durable.worker.served_queues import FullPoll
+from django_durable.worker.shutdown import StopRequests
+from django_durable.worker.when_to_poll import LISTENING_INTERVAL
+from django_durable.worker.worker import Worker
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.lifecycle.workers import until
 from tests.races.executions import running
@@ -66,16 +66,18 @@ def test_a_burst_does_what_its_runs_put_in_line():
 
 
 def test_a_burst_goes_on_after_a_run_that_began_and_ended_between_two_glances():
-    supervisor = Supervisor(WorkerOptions(using="default", burst=True), Requests())
-    poller, tally = supervisor.tree.poller, supervisor.tree.tally
+    supervisor = Worker(WorkerOptions(using="default", burst=True), StopRequests())
+    poller, counts = supervisor.threads.poller, supervisor.threads.counts
     run = running()
     assert not supervisor._burst_is_over()
-    tally.take(run)
-    poller.last_look = Look(1, found=False)  # it looked while the run was about to put another in line
-    tally.give_back(run, "succeeded")
+    counts.take(run)
+    poller.last_full_poll = FullPoll(
+        1, found=False
+    )  # it looked while the run was about to put another in line
+    counts.give_back(run, "succeeded")
     assert not supervisor._burst_is_over()
     assert not supervisor._burst_is_over()
-    poller.last_look = Look(2, found=False)
+    poller.last_full_poll = FullPoll(2, found=False)
     assert supervisor._burst_is_over()
 
 
@@ -171,9 +173,9 @@ def test_a_body_that_lasts_longer_than_the_drain_is_given_back():
         assert let_go.wait(LONGEST)
 
     run = long.enqueue()
-    requests = Requests()
+    requests = StopRequests()
     options = WorkerOptions(using="default", slots=1, shutdown_timeout=0.1)
-    supervisor = Supervisor(options, requests)
+    supervisor = Worker(options, requests)
     verdicts: list[Any] = []
     thread = threading.Thread(target=lambda: verdicts.append(supervisor.run()))
     thread.start()
@@ -181,30 +183,30 @@ def test_a_body_that_lasts_longer_than_the_drain_is_given_back():
         assert entered.wait(LONGEST)
         requests.stop()
         thread.join(LONGEST)
-        (verdict,) = verdicts
-        assert (verdict.code, verdict.is_hung) == (0, True)
+        (exit_status,) = verdicts
+        assert (exit_status.code, exit_status.is_hung) == (0, True)
         assert (run.status, run.record.claims) == (Status.ENQUEUED, 0)
         assert not Executor.objects.exists()
     finally:
         let_go.set()
-        assert supervisor.tree.pool.join(time.monotonic() + LONGEST)
+        assert supervisor.threads.pool.join(time.monotonic() + LONGEST)
     assert run.status == Status.ENQUEUED
 
 
 def test_a_part_that_died_is_started_again(caplog):
-    supervisor = Supervisor(WorkerOptions(using="default", slots=1), Requests())
-    tree = supervisor.tree
-    tree.start()
+    supervisor = Worker(WorkerOptions(using="default", slots=1), StopRequests())
+    threads = supervisor.threads
+    threads.start()
     try:
-        service = tree.services["exchange"]
-        service.stop(LONGEST)
-        service._stopping = False  # as if it had ended by itself
+        job_thread = threads.job_threads["poller"]
+        job_thread.stop(LONGEST)
+        job_thread._stopping = False  # as if it had ended by itself
         supervisor._watch()
-        assert service.is_alive
+        assert job_thread.is_alive
         assert "dead_part" in events(caplog)
     finally:
-        tree.stop_claiming()
-        assert tree.finish(time.monotonic() + LONGEST)
+        threads.stop_claiming()
+        assert threads.finish(time.monotonic() + LONGEST)
 
 
 def test_it_says_what_it_starts_with_and_what_it_did(caplog):
@@ -258,16 +260,18 @@ def test_a_deadline_that_counts_from_the_start_is_kept_to_the_second():
         times.append(time.monotonic())
         assert let_go.wait(LONGEST)
 
-    requests = Requests()
-    supervisor = Supervisor(WorkerOptions(using="default", slots=1), requests)
+    requests = StopRequests()
+    supervisor = Worker(WorkerOptions(using="default", slots=1), requests)
     thread = threading.Thread(target=supervisor.run)
     thread.start()
     try:
-        timekeeper = supervisor.tree.timekeeper
-        until(lambda: timekeeper._looks_at - time.monotonic() > HEARING / 2)  # it hears, and is idle
+        maintenance_timer = supervisor.threads.maintenance_timer
+        until(
+            lambda: maintenance_timer._looks_at - time.monotonic() > LISTENING_INTERVAL / 2
+        )  # it hears, and is idle
         run = timed.enqueue()
         until(lambda: run.status == Status.CANCELLED)
-        assert time.monotonic() - times[0] < HEARING / 2
+        assert time.monotonic() - times[0] < LISTENING_INTERVAL / 2
     finally:
         let_go.set()
         requests.stop()
@@ -283,8 +287,8 @@ def test_a_deadline_is_kept_while_the_worker_drains():
         assert let_go.wait(LONGEST)
 
     run = late.enqueue()
-    requests = Requests()
-    supervisor = Supervisor(WorkerOptions(using="default", slots=1), requests)
+    requests = StopRequests()
+    supervisor = Worker(WorkerOptions(using="default", slots=1), requests)
     thread = threading.Thread(target=supervisor.run)
     thread.start()
     try:

@@ -16,17 +16,17 @@ import pytest
 from django.db import DataError, IntegrityError, InternalError, OperationalError
 
 from django_durable.claimed_run import Completed, Deferred, Failed, Waiting
-from django_durable.claims.claim_runs import Claims
+from django_durable.claims.claim_runs import ClaimResult
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
 from django_durable.queues.claim_plan import Planner
-from django_durable.queues.free_capacity import Rooms
+from django_durable.queues.free_capacity import FreeCapacity
 from django_durable.queues.waiting_run import Candidate
 from django_durable.worker import child_processes
 from django_durable.worker.run_counts import word_for
-from django_durable.worker.served_queues import TOGETHER, Asked, ServedQueue
-from django_durable.worker.shutdown import Requests
-from django_durable.worker.thread_events import Bell
-from django_durable.worker.unwritten_results import TRIES, Lane, is_poison
+from django_durable.worker.served_queues import TOGETHER, QueueState, ServedQueue
+from django_durable.worker.shutdown import StopRequests
+from django_durable.worker.thread_events import Wakeup
+from django_durable.worker.unwritten_results import TRIES, WriteQueue, is_unstorable
 from django_durable.worker.when_to_poll import SLOWEST, Cadence
 from django_durable.worker.worker import resident_megabytes
 
@@ -35,23 +35,23 @@ SECONDS = 30
 
 class TestBell:
     def test_rung_before_it_ends_the_next_wait_at_once(self):
-        bell = Bell()
-        bell.ring()
-        bell.ring()
-        assert bell.wait(SECONDS)
-        assert not bell.wait(0)
+        wakeup = Wakeup()
+        wakeup.set()
+        wakeup.set()
+        assert wakeup.wait(SECONDS)
+        assert not wakeup.wait(0)
 
     def test_rung_from_another_thread_it_ends_a_wait(self):
-        bell = Bell()
-        threading.Timer(0.01, bell.ring).start()
-        assert bell.wait()
+        wakeup = Wakeup()
+        threading.Timer(0.01, wakeup.set).start()
+        assert wakeup.wait()
 
     def test_it_can_be_rung_by_a_signal_while_it_is_waited_for(self):
-        bell = Bell()
-        former = signal.signal(signal.SIGUSR1, lambda *_: bell.ring())
+        wakeup = Wakeup()
+        former = signal.signal(signal.SIGUSR1, lambda *_: wakeup.set())
         try:
             threading.Timer(0.01, os.kill, (os.getpid(), signal.SIGUSR1)).start()
-            assert bell.wait(SECONDS)
+            assert wakeup.wait(SECONDS)
         finally:
             signal.signal(signal.SIGUSR1, former)
 
@@ -87,8 +87,8 @@ class TestCadence:
 
 class TestAsked:
     @pytest.fixture
-    def asked(self) -> Asked:
-        return Asked(ServedQueue("q", 10.0, None))
+    def asked(self) -> QueueState:
+        return QueueState(ServedQueue("q", 10.0, None))
 
     def test_it_is_asked_at_once_and_then_when_it_is_due(self, asked):
         assert asked.is_asked(0.0, False, False)
@@ -103,24 +103,24 @@ class TestAsked:
 
     def test_a_full_claim_leaves_it_hungry_and_it_is_asked_for_once_an_interval_only(self, asked):
         asked.was_asked(0.0)
-        asked.was_claimed(Claims([None, None]), 2, 5.0, 1.0)  # type: ignore[list-item]
-        assert asked.is_hungry
+        asked.was_claimed(ClaimResult([None, None]), 2, 5.0, 1.0)  # type: ignore[list-item]
+        assert asked.has_backlog
         assert not asked.is_asked(9.9, True, True)
         assert asked.is_asked(10.0, False, False)
 
     def test_a_run_that_woke_and_was_left_waits_for_an_end_here(self, asked):
-        asked.was_claimed(Claims([], leaves_woken=True), 2, 0.0, 1.0)
+        asked.was_claimed(ClaimResult([], leaves_woken=True), 2, 0.0, 1.0)
         assert asked.is_limited
 
     @pytest.mark.parametrize("line_ended", [True, False])
     def test_a_claim_that_was_stopped_short_of_the_end_met_a_limit(self, asked, line_ended):
-        planner = Planner(Rooms(2, queue=None if line_ended else 0))
+        planner = Planner(FreeCapacity(2, queue=None if line_ended else 0))
         planner.read([Candidate("w", 0, 1)], ended=True)
-        asked.was_claimed(Claims([], planner), 2, 0.0, 1.0)
+        asked.was_claimed(ClaimResult([], planner), 2, 0.0, 1.0)
         assert asked.is_limited is not line_ended
 
     def test_a_limited_one_is_not_part_of_the_quick_questions(self, asked):
-        asked.was_claimed(Claims([], Planner(Rooms(2, queue=0))), 2, 0.0, 1.0)
+        asked.was_claimed(ClaimResult([], Planner(FreeCapacity(2, queue=0))), 2, 0.0, 1.0)
         assert not asked.is_asked(1.0, False, True)
         assert asked.is_asked(1.0, True, False)
 
@@ -161,8 +161,8 @@ class TestLane:
         return Sink()
 
     @pytest.fixture
-    def lane(self, sink: Sink) -> Lane[str]:
-        lane = Lane(sink.write, sink.refuse, len)
+    def lane(self, sink: Sink) -> WriteQueue[str]:
+        lane = WriteQueue(sink.write, sink.refuse, len)
         for item in "abc":
             lane.append(item)
         return lane
@@ -173,7 +173,7 @@ class TestLane:
         assert len(lane) == 1
 
     def test_a_statement_has_its_bound(self, sink):
-        lane = Lane(sink.write, sink.refuse, len)
+        lane = WriteQueue(sink.write, sink.refuse, len)
         for number in range(ROWS_A_STATEMENT + 1):
             lane.append(str(number))
         lane.flush(len(lane))
@@ -181,7 +181,7 @@ class TestLane:
 
     def test_so_has_its_text_but_for_one_that_is_larger_alone(self, sink):
         half = "x" * (CHARACTERS_A_STATEMENT // 2)
-        lane = Lane(sink.write, sink.refuse, len)
+        lane = WriteQueue(sink.write, sink.refuse, len)
         for item in ("a", half, half, "b", half * 3, "c"):
             lane.append(item)
         lane.flush(len(lane))
@@ -241,7 +241,7 @@ def coded(kind: type[Exception], code: str | None) -> Exception:
     ],
 )
 def test_poison_is_what_no_database_could_store(error, poisons):
-    assert is_poison(error) is poisons
+    assert is_unstorable(error) is poisons
 
 
 @pytest.mark.parametrize(
@@ -263,8 +263,8 @@ CODES = [(signal.SIGTERM, 143), (signal.SIGINT, 130), (signal.SIGHUP, 129)]
 
 class TestRequests:
     @pytest.fixture
-    def requests(self) -> Iterator[Requests]:
-        requests = Requests()
+    def requests(self) -> Iterator[StopRequests]:
+        requests = StopRequests()
         requests.install()
         yield requests
         requests.restore()
@@ -272,33 +272,33 @@ class TestRequests:
     @pytest.mark.parametrize(("number", "code"), CODES)
     def test_the_first_asks_to_stop_and_the_second_forces(self, requests, number, code):
         os.kill(os.getpid(), number)
-        assert requests.bell.wait(SECONDS)
+        assert requests.wakeup.wait(SECONDS)
         assert (requests.wants_stop, requests.wants_force, requests.exit_code) == (True, False, 0)
         os.kill(os.getpid(), number)
-        assert requests.bell.wait(SECONDS)
+        assert requests.wakeup.wait(SECONDS)
         assert (requests.wants_force, requests.exit_code) == (True, code)
 
     def test_a_stop_from_inside_is_not_the_first_of_two_signals(self, requests):
         requests.stop()
         os.kill(os.getpid(), signal.SIGTERM)
-        assert requests.bell.wait(SECONDS)
+        assert requests.wakeup.wait(SECONDS)
         assert not requests.wants_force
 
     def test_quit_asks_for_the_stacks_only(self, requests):
         os.kill(os.getpid(), signal.SIGQUIT)
-        assert requests.bell.wait(SECONDS)
+        assert requests.wakeup.wait(SECONDS)
         assert (requests.wants_stacks, requests.wants_stop) == (True, False)
 
     def test_what_was_there_before_is_there_again(self):
         former = signal.getsignal(signal.SIGTERM)
-        requests = Requests()
+        requests = StopRequests()
         requests.install()
         requests.install()
         requests.restore()
         assert signal.getsignal(signal.SIGTERM) == former
 
     def test_outside_the_main_thread_there_are_none(self):
-        requests = Requests()
+        requests = StopRequests()
         former = signal.getsignal(signal.SIGTERM)
         thread = threading.Thread(target=requests.install)
         thread.start()
@@ -308,8 +308,8 @@ class TestRequests:
 
 class TestLeash:
     @pytest.fixture
-    def ends(self) -> Iterator[tuple[Requests, int]]:
-        requests = Requests()
+    def ends(self) -> Iterator[tuple[StopRequests, int]]:
+        requests = StopRequests()
         read, write = os.pipe()
         child_processes.obey(requests, read)
         yield requests, write
@@ -320,16 +320,16 @@ class TestLeash:
     def test_a_word_stops_and_another_forces(self, ends):
         requests, write = ends
         os.write(write, child_processes.STOP)
-        assert requests.bell.wait(SECONDS)
+        assert requests.wakeup.wait(SECONDS)
         assert (requests.wants_stop, requests.wants_force) == (True, False)
         os.write(write, child_processes.FORCE)
-        assert requests.bell.wait(SECONDS)
+        assert requests.wakeup.wait(SECONDS)
         assert requests.wants_force
 
     def test_its_end_stops(self, ends):
         requests, write = ends
         os.close(write)
-        assert requests.bell.wait(SECONDS)
+        assert requests.wakeup.wait(SECONDS)
         assert (requests.wants_stop, requests.wants_force) == (True, False)
 
     def test_one_that_has_ended_hears_nothing(self):

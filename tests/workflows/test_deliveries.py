@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import asyncio
 
-from django_durable.workflows.replay import TURNS, Deliveries
+from django_durable.workflows.replay import TURNS, ResultOrder
 from django_durable.workflows.step_numbers import Numbering
 
 
-async def turns_of(deliveries: Deliveries, calls: int) -> list[int]:
+async def turns_of(deliveries: ResultOrder, calls: int) -> list[int]:
     """In which turn of the loop each of so many calls was given, all of which ended in the same one."""
     given: list[int] = []
     turn = 0
@@ -27,7 +27,7 @@ async def turns_of(deliveries: Deliveries, calls: int) -> list[int]:
 def test_branches_have_time_to_act_on_one_before_the_next_comes():
     numbering = Numbering("branching")
     numbering.body.started()
-    first, second, third = asyncio.run(turns_of(Deliveries({}, numbering), 3))
+    first, second, third = asyncio.run(turns_of(ResultOrder({}, numbering), 3))
     assert first == 0
     assert second - first >= TURNS
     assert third - second >= TURNS
@@ -36,7 +36,7 @@ def test_branches_have_time_to_act_on_one_before_the_next_comes():
 def test_one_that_comes_alone_waits_for_nothing():
     numbering = Numbering("branching")
     numbering.body.started()
-    deliveries = Deliveries({}, numbering)
+    deliveries = ResultOrder({}, numbering)
 
     async def alone_each_time() -> list[list[int]]:
         return [await turns_of(deliveries, 1), await rested(), await turns_of(deliveries, 1)]
@@ -50,4 +50,4 @@ def test_one_that_comes_alone_waits_for_nothing():
 
 
 def test_a_body_without_tasks_waits_for_nothing():
-    assert asyncio.run(turns_of(Deliveries({}, Numbering("plain")), 3)) == [0, 0, 0]
+    assert asyncio.run(turns_of(ResultOrder({}, Numbering("plain")), 3)) == [0, 0, 0]

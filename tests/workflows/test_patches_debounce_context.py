@@ -12,7 +12,7 @@ import pytest
 from django.utils import timezone, translation
 
 from django_durable import control, deprecate_patch, patch, recv, send, step, workflow
-from django_durable.claims.allowed_versions import Identity
+from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.claim_runs import Claimer
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.models import AppVersion, StepOutput, WorkflowStatus
@@ -353,9 +353,9 @@ def test_a_version_that_is_made_the_latest_gets_the_unversioned_runs(settings):
         promoted = now - timedelta(hours=age)
         AppVersion.objects.create(name=name, registered_at=promoted, promoted_at=promoted)
     settings.DURABLE = {"APP_VERSION": "old"}
-    assert not Identity.of(uuid4(), "default").is_newest
+    assert not WorkerIdentity.of(uuid4(), "default").is_newest
     control.set_latest_version("old")
-    assert Identity.of(uuid4(), "default").is_newest
+    assert WorkerIdentity.of(uuid4(), "default").is_newest
     with pytest.raises(AppVersion.DoesNotExist):
         control.set_latest_version("never deployed")
 

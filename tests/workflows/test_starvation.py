@@ -8,7 +8,7 @@ from uuid import uuid4
 import pytest
 
 from django_durable import control, gather, sleep, workflow
-from django_durable.maintenance.due_runs import Waker
+from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Limit
 from django_durable.statuses import Status
 from tests.factories import QueueFactory
@@ -61,7 +61,7 @@ def test_either_way_out_of_it_lets_the_parent_end_without_a_warning(drain, neste
     with caplog.at_level(logging.WARNING, "django_durable.enqueue"):
         run = nested.using(queue=own).enqueue(other)
         for _ in range(3):
-            Waker("default").run_once()
+            WokenRuns("default").run_once()
             drain(own)
             drain(other)
     assert run.result() == "done"
@@ -104,7 +104,7 @@ def test_a_parent_whose_child_finds_a_place_is_not(drain, caplog):
 
     run = parent.using(limit_key="two").enqueue()
     drain()
-    Waker("default").run_once()
+    WokenRuns("default").run_once()
     drain()
     assert run.result() == "done"
     assert "two" not in caplog.text

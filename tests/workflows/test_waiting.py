@@ -23,7 +23,7 @@ from django_durable import (
 )
 from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, OutsideWorkflow, WorkflowNotFound
-from django_durable.maintenance.due_runs import Waker
+from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Message, Queue, StepOutput, WorkflowStatus
 from django_durable.statuses import Status
 
@@ -289,7 +289,7 @@ def test_a_run_of_a_queue_where_waiting_holds_no_slot_gives_its_place_back(drain
     drain()
     assert [first.status, second.status] == [Status.WAITING, Status.WAITING]
     assert first.record.claim_seq is None
-    waker = Waker("default")
+    waker = WokenRuns("default")
     assert not waker.run_once().queues
     woken()
     assert waker.run_once().queues == {"loose": 2}

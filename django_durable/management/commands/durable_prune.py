@@ -13,7 +13,7 @@ from django_durable.maintenance.retention import Pruner
 from django_durable.management.choosing import status_named
 from django_durable.management.command import DurableCommand
 from django_durable.management.moments import length
-from django_durable.management.progress import Progress
+from django_durable.management.progress import ProgressBar
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import FINAL, LABELS, Status
 
@@ -49,7 +49,7 @@ class Command(DurableCommand):
         if options["dry_run"]:
             return
         deleted = 0
-        with Progress(sum(counts.values()), self.stderr) as progress:
+        with ProgressBar(sum(counts.values()), self.stderr) as progress:
             while True:
                 done = pruner.run_once()
                 deleted += sum(done.runs.values())

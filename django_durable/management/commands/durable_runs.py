@@ -10,11 +10,11 @@ from django.utils import timezone
 
 from django_durable import control
 from django_durable.exceptions import TransitionRefused
-from django_durable.management.choosing import Chosen, add_filters, filters
+from django_durable.management.choosing import SelectedRuns, add_filters, filters
 from django_durable.management.command import DurableCommand
 from django_durable.management.moments import ago
 from django_durable.management.one_run import facts, told
-from django_durable.management.progress import Progress
+from django_durable.management.progress import ProgressBar
 from django_durable.management.run_document import read_document, run_document, write_run
 from django_durable.management.table import printable
 from django_durable.models import WorkflowStatus
@@ -91,13 +91,13 @@ class Command(DurableCommand):
 
     def _change(self, using: str, options: dict[str, Any]) -> None:
         verb, done = options["verb"], VERBS[options["verb"]][0]
-        chosen = Chosen(verb, options, using)
+        chosen = SelectedRuns(verb, options, using)
         total = len(chosen.ids) or chosen.rows().count()
         if options["dry_run"]:
             self.stdout.write(f"{chosen.rows().count():,} would be {done}")
             return
         changed = 0
-        with Progress(total, self.stderr) as progress:
+        with ProgressBar(total, self.stderr) as progress:
             for ids in chosen.batches():
                 changed += self._one_batch(verb, ids, options)
                 progress.advance(len(ids))

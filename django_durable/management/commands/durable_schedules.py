@@ -12,7 +12,7 @@ from django_durable import schedules
 from django_durable.database.instants import aware
 from django_durable.management.command import DurableCommand
 from django_durable.management.moments import instant, shown
-from django_durable.management.progress import Progress
+from django_durable.management.progress import ProgressBar
 from django_durable.management.table import printable
 from django_durable.models.schedule import Schedule
 from django_durable.schedule_times import time_zone
@@ -102,7 +102,7 @@ class Command(DurableCommand):
             self.stdout.write(f"{total} times between {shown(start)} and {shown(end)}")
             return
         new = 0
-        with Progress(total, self.stderr) as progress:
+        with ProgressBar(total, self.stderr) as progress:
             for part in backfill_in_parts(row, start, end):
                 new += len(part)
                 progress.advance(min(500, total))

@@ -21,13 +21,13 @@ from django_durable.management.databases import require_postgres
 from django_durable.management.missing_migrations import NOT_MIGRATED, missing_migrations
 from django_durable.text import first_line
 from django_durable.worker import child_processes
-from django_durable.worker.child_processes import Parent, start_again
+from django_durable.worker.child_processes import ProcessSupervisor, start_again
 from django_durable.worker.code_changes import CodeChanges
 from django_durable.worker.command_line import WorkerOptions, add_arguments, child_arguments, worker_options
 from django_durable.worker.connecting import bound_waits, refused_for_good
 from django_durable.worker.missing_psycopg import REMEDY, fault_of_driver
 from django_durable.worker.pending_migrations import await_migrations
-from django_durable.worker.shutdown import Requests, Verdict
+from django_durable.worker.shutdown import ExitStatus, StopRequests
 
 UNSEEN = (
     "A transaction is open here on {!r}, as in a TestCase: workers see nothing of it, so nothing that was "
@@ -45,7 +45,7 @@ class Command(BaseCommand):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.requests = Requests()
+        self.requests = StopRequests()
         self.unchecked = ""  # why, if the system checks were left out
         self._may_reload = False  # not for who calls it from Python
 
@@ -81,11 +81,11 @@ class Command(BaseCommand):
         bound_waits(*_postgres_aliases())
         try:
             is_parent = options["processes"] > 1 or self._reloads(options)
-            verdict = self._parent(options) if is_parent else self._worker(options)
+            exit_status = self._parent(options) if is_parent else self._worker(options)
         finally:
             undo()
             self.requests.restore()
-        _leave(verdict)
+        _leave(exit_status)
 
     def _reloads(self, options: dict[str, Any]) -> bool:
         if options["child"] or options["burst"]:
@@ -93,10 +93,10 @@ class Command(BaseCommand):
         wanted = options["reload"]
         return bool(self._may_reload and django_settings.DEBUG) if wanted is None else bool(wanted)
 
-    def _worker(self, options: dict[str, Any]) -> Verdict:
+    def _worker(self, options: dict[str, Any]) -> ExitStatus:
         # needs the driver, which is there by now
         from django_durable.worker.connection_budget import TooFewConnections, within_budget
-        from django_durable.worker.worker import Supervisor
+        from django_durable.worker.worker import Worker
 
         told = _told(options)
         self._require_databases(told.using, waits=not (options["child"] or options["burst"]))
@@ -111,9 +111,9 @@ class Command(BaseCommand):
             child_processes.obey(self.requests)
         if options["metrics_port"] is not None:
             _serve_metrics(options["metrics_port"])
-        return Supervisor(told, self.requests).run()
+        return Worker(told, self.requests).run()
 
-    def _parent(self, options: dict[str, Any]) -> Verdict:
+    def _parent(self, options: dict[str, Any]) -> ExitStatus:
         using = _told(options).using
         self._require_databases(using, waits=not options["burst"])
         _close_idle_connections()
@@ -123,7 +123,7 @@ class Command(BaseCommand):
         ]
         timeout = options["shutdown_timeout"]
         changes = CodeChanges() if self._reloads(options) else None
-        parent = Parent(
+        parent = ProcessSupervisor(
             commands,
             self.requests,
             shutdown_timeout=timeout,
@@ -131,7 +131,7 @@ class Command(BaseCommand):
             changes=changes,
             heartbeat_file=options["heartbeat_file"],
         )
-        return Verdict(parent.run(), is_hung=False)
+        return ExitStatus(parent.run(), is_hung=False)
 
     def _require_databases(self, using: str, *, waits: bool) -> None:
         """End now where a worker would wait for ever; one that is only away is waited for.
@@ -188,12 +188,12 @@ def _require_driver() -> None:
         raise CommandError(f"{fault}. {REMEDY}")
 
 
-def _leave(verdict: Verdict) -> None:
+def _leave(exit_status: ExitStatus) -> None:
     """Exit by the verdict's code; past threads that would hold up an ordinary exit."""
-    if verdict.is_hung:
+    if exit_status.is_hung:
         logging.shutdown()
         sys.stdout.flush()
         sys.stderr.flush()
-        os._exit(verdict.code)
-    if verdict.code:
-        sys.exit(verdict.code)
+        os._exit(exit_status.code)
+    if exit_status.code:
+        sys.exit(exit_status.code)

@@ -23,7 +23,7 @@ class Migration(migrations.Migration):
                 ("run_id", models.TextField(db_index=True)),
                 ("step", models.TextField()),
                 ("amount", models.IntegerField(default=1)),
-                ("at", models.DateTimeField(db_default=django_durable.database.statements.Clock())),
+                ("at", models.DateTimeField(db_default=django_durable.database.statements.ClockTimestamp())),
             ],
         ),
         migrations.CreateModel(
@@ -39,7 +39,7 @@ class Migration(migrations.Migration):
                 ("step", models.TextField()),
                 ("pid", models.IntegerField()),
                 ("ev", models.TextField()),
-                ("at", models.DateTimeField(db_default=django_durable.database.statements.Clock())),
+                ("at", models.DateTimeField(db_default=django_durable.database.statements.ClockTimestamp())),
             ],
         ),
     ]

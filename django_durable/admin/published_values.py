@@ -24,7 +24,7 @@ LONGEST = 2_000
 
 
 @dataclass(frozen=True, slots=True)
-class ToldValue:
+class PublishedValue:
     """`text` is None where the reader may not see it."""
 
     what: str
@@ -32,13 +32,13 @@ class ToldValue:
     text: str | None
 
 
-class ToldValues:
+class PublishedValues:
     """Reads them for the page of one run."""
 
     def __init__(self, run: Any, using: str, *, with_payloads: bool) -> None:
         self.run, self.using, self.with_payloads = run, using, with_payloads
 
-    def published(self) -> list[ToldValue]:
+    def published(self) -> list[PublishedValue]:
         """Its events, and the end of its streams."""
         events = [
             self._value(_("Event '%(key)s'") % {"key": row.key}, row.updated_at, row, SET_EVENT)
@@ -50,7 +50,7 @@ class ToldValues:
             if not row.closes
         ]
 
-    def unread(self) -> list[ToldValue]:
+    def unread(self) -> list[PublishedValue]:
         """Messages in its mailbox, and arguments of later calls with its id."""
         return [
             self._value(_sent(row.topic), row.sent_at, row, None if _is_dropped(row.topic) else RECV)
@@ -61,12 +61,12 @@ class ToldValues:
         rows = model.objects.using(self.using).filter(workflow_id=self.run.pk, **wanted).order_by(*order)
         return rows.defer(column).annotate(**Payload.columns(column, LONGEST))[:MOST]
 
-    def _value(self, what: str, at: Any, row: Any, step: str | None) -> ToldValue:
+    def _value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
         """`step` is what the run recorded it by; None: it is like its input."""
         column = "payload" if isinstance(row, Message) else "value"
         payload = Payload.of(row, column) if self.with_payloads else None
         kind = "output" if step else "input"
-        return ToldValue(what, moment(at), payload and payload.text(self.run.name, kind, step))
+        return PublishedValue(what, moment(at), payload and payload.text(self.run.name, kind, step))
 
 
 def _is_dropped(topic: str) -> bool:
