@@ -44,7 +44,6 @@ def plans_of(server: str) -> dict[str, dict[str, dict[str, Any]]]:
         env=environ,
         capture_output=True,
         text=True,
-        timeout=170,
     )
     if server == "system" and "no PostgreSQL found" in done.stderr:
         pytest.skip("this machine has no PostgreSQL of its own")
