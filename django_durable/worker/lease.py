@@ -42,12 +42,20 @@ class Heartbeat(Job):
 
     name = "heartbeat"
 
-    def __init__(self, registration: Registration, beat_file: Path | None = None) -> None:
+    def __init__(
+        self,
+        registration: Registration,
+        beat_file: Path | None = None,
+        *,
+        on_change: Callable[[], None] = lambda: None,
+        on_worker_count: Callable[[int], None] = lambda workers: None,
+        is_stuck: Callable[[], bool] = lambda: False,
+    ) -> None:
         self.registration = registration
         self.beat_file = beat_file
-        self.on_change: Callable[[], None] = lambda: None
-        self.on_fleet: Callable[[int], None] = lambda workers: None
-        self.does_nothing: Callable[[], bool] = lambda: False
+        self.on_change = on_change
+        self.on_worker_count = on_worker_count
+        self.is_stuck = is_stuck
         self._id: UUID | None = None
         self._renewals = 0
         self._trusted_until = 0.0
@@ -64,7 +72,7 @@ class Heartbeat(Job):
         if self._id is None or not self.registration.renew(self._id):
             self._become_another(self._id)
         self._trust(began)
-        self.on_fleet(Executor.objects.using(self.registration.using).alive().count())
+        self.on_worker_count(Executor.objects.using(self.registration.using).alive().count())
         return max(0.0, self._interval() - (time.monotonic() - began))
 
     def finish(self) -> None:
@@ -101,7 +109,7 @@ class Heartbeat(Job):
             logger.info("the lease is renewed again", extra=extra)
         if not was_trusted:
             self.on_change()
-        if self.beat_file is not None and not self.does_nothing():
+        if self.beat_file is not None and not self.is_stuck():
             with suppress(OSError):
                 self.beat_file.touch()
 

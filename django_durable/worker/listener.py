@@ -12,10 +12,11 @@ from typing import Any
 from uuid import uuid4
 
 import psycopg
-from django.db import Error, OperationalError, connections
+from django.db import OperationalError, connections
 
 from django_durable import sql
 from django_durable.database import statements
+from django_durable.database.error_codes import hang_up
 from django_durable.database.outages import is_connection_wanted
 from django_durable.worker.background_loop import Job
 
@@ -37,9 +38,9 @@ class Listener(Job):
 
     name = "listener"
 
-    def __init__(self, using: str) -> None:
+    def __init__(self, using: str, on_notice: Callable[[], None] = lambda: None) -> None:
         self.using = using
-        self.on_notice: Callable[[], None] = lambda: None
+        self.on_notice = on_notice
         self.is_listening = False
         self._heard: list[str] = []
         self._interrupt_reader: socket.socket | None = None
@@ -98,11 +99,7 @@ class Listener(Job):
     def _disconnect(self) -> None:
         """Close for good: a pool must not hand a listening connection to others."""
         self.is_listening = False
-        connection = connections[self.using]
-        with suppress(Error, AttributeError):
-            connection.connection.close()
-        with suppress(Error):
-            connection.close()
+        hang_up(self.using)
         self._heard.clear()
         for end in (self._interrupt_writer, self._interrupt_reader):
             if end is not None:

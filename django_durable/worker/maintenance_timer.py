@@ -42,24 +42,32 @@ class MaintenanceTimer(Job):
 
     name = "timekeeper"
 
-    def __init__(self, using: str, *, schedules: bool = True) -> None:
+    def __init__(
+        self,
+        using: str,
+        *,
+        schedules: bool = True,
+        wake: Callable[[], None] = lambda: None,
+        on_work: Callable[[], None] = lambda: None,
+        is_listening: Callable[[], bool] = lambda: False,
+    ) -> None:
         self.using = using
         self.scheduler = Scheduler(using) if schedules else None
         self.delayed_runs = DelayedRuns(using)
         self.deadlines = Deadlines(using)
         self.woken_runs = WokenRuns(using)
-        self.on_work: Callable[[], None] = lambda: None
-        self.wake: Callable[[], None] = lambda: None
-        self.hears: Callable[[], bool] = lambda: False
-        self._patience = Backoff()
-        self._punctuality = Backoff()
+        self.wake = wake
+        self.on_work = on_work
+        self.is_listening = is_listening
+        self._notice_backoff = Backoff()
+        self._due_backoff = Backoff()
         self._is_noticed = False
         self._looks_at = 0.0
 
     def set_worker_count(self, workers: int) -> None:
         """So many look at what is due, this one too."""
-        self._patience.set_worker_count(workers)
-        self._punctuality.set_worker_count(workers)
+        self._notice_backoff.set_worker_count(workers)
+        self._due_backoff.set_worker_count(workers)
 
     def notice(self) -> None:
         """An earlier instant may be there; all workers hear of it at once."""
@@ -75,8 +83,8 @@ class MaintenanceTimer(Job):
         now = time.monotonic()
         rest = self._put_off(now)
         if rest <= 0:
-            self._patience.answer(now)
-            self._punctuality.answer(now)
+            self._notice_backoff.take(now)
+            self._due_backoff.take(now)
             rest = self._look()
             self._looks_at = time.monotonic() + rest
         return rest
@@ -86,31 +94,31 @@ class MaintenanceTimer(Job):
         if not self._is_noticed:
             return 0.0
         self._is_noticed = False
-        self._patience.begin(now)
-        return min(self._patience.ends_at, self._looks_at) - now
+        self._notice_backoff.begin(now)
+        return min(self._notice_backoff.ends_at, self._looks_at) - now
 
     def _look(self) -> float:
         due = self.next_due()
         overdue = [seconds for seconds in due if seconds is not None and seconds <= 0]
         if not overdue:
             return self._until_due(min((seconds for seconds in due if seconds is not None), default=math.inf))
-        self._patience.found()
+        self._notice_backoff.reset()
         done = self._into_line(due)
         if _is_past(due.deadline) or _is_past(due.expiry):
             done += self._end_overdue()
         if done:
-            self._punctuality.found()
-        return 0.0 if done else HELD_ELSEWHERE + self._punctuality.between(0.0, self._punctuality.length)
+            self._due_backoff.reset()
+        return 0.0 if done else HELD_ELSEWHERE + self._due_backoff.between(0.0, self._due_backoff.length)
 
     def _until_due(self, seconds: float) -> float:
         """All know the instant: who came to one in vain, as another was there, comes later to the next."""
-        longest = LISTENING_INTERVAL if self.hears() else LONGEST_REST
+        longest = LISTENING_INTERVAL if self.is_listening() else LONGEST_REST
         if seconds >= longest:
-            self._punctuality.ends_at = math.inf
+            self._due_backoff.ends_at = math.inf
             return longest
         now = time.monotonic()
-        self._punctuality.begin_at(now + seconds)
-        return self._punctuality.ends_at - now
+        self._due_backoff.begin_at(now + seconds)
+        return self._due_backoff.ends_at - now
 
     def next_due(self) -> DueTimes:
         may_fire = NO_SCHEDULES if self.scheduler is None else self.scheduler.may_fire
@@ -150,10 +158,10 @@ class RecoverCrashedWorkers(Job):
 
     name = "recovery"
 
-    def __init__(self, using: str, lease: float) -> None:
+    def __init__(self, using: str, lease: float, on_work: Callable[[], None]) -> None:
         self.interval = lease / HEARTBEATS_PER_LEASE
         self.recovery = Recovery(using, lease, grace=self.interval * (1 - SPREAD))
-        self.on_work: Callable[[], None] = lambda: None
+        self.on_work = on_work
 
     def tick(self) -> float:
         done = self.recovery.run_once()

@@ -26,9 +26,9 @@ class ReturnedRuns(Job):
 
     name = "returns"
 
-    def __init__(self, using: str) -> None:
+    def __init__(self, using: str, wake: Callable[[], None] = lambda: None) -> None:
         self.using = using
-        self.wake: Callable[[], None] = lambda: None
+        self.wake = wake
         self.released = 0
         self._runs: deque[Run] = deque()
         self._begun: set[Fence] = set()

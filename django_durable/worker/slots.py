@@ -21,6 +21,7 @@ from django_durable.runs.step_record import Ending, Recorder
 from django_durable.worker import connection_reset
 from django_durable.worker.async_queues import AsyncQueues, is_async
 from django_durable.worker.event_loop import AsyncRuns, EventLoop
+from django_durable.worker.returned_runs import ReturnedRuns
 from django_durable.worker.run_counts import RunCounts, word_for
 from django_durable.worker.slot_threads import SlotThreads
 from django_durable.workflows.runner import Runner
@@ -36,28 +37,30 @@ class Slots:
 
     def __init__(
         self,
-        slots: int,
+        sync_slots: int,
         recorder: Recorder,
-        counts: RunCounts,
+        returns: ReturnedRuns,
         using: str,
         *,
         async_slots: int = ASYNC_SLOTS,
         most: float = math.inf,
+        on_slot_free: Callable[[], None] = lambda: None,
+        on_end: Callable[[Run, Outcome | None], None] = lambda run, outcome: None,
     ) -> None:
-        self.slots = slots
+        self.sync_slots = sync_slots
         self.async_slots = async_slots
         self.most = most
-        self.counts = counts
-        self.on_slot_free: Callable[[], None] = lambda: None
-        self.on_end: Callable[[Run, Outcome | None], None] = lambda run, outcome: None
-        self.on_superseded: Callable[[Run], None] = lambda run: None
+        self.counts = RunCounts()
+        self.returns = returns
+        self.on_slot_free = on_slot_free
+        self.on_end = on_end
         self._recorder = recorder
         self.event_loop = EventLoop(using)
         self.runner = Runner(recorder, using, self.event_loop.submit)
         self._async_runs = AsyncRuns(async_slots, self.runner, self.event_loop, self._told)
         self._async_owned: set[Fence] = set()
         self._async_queues = AsyncQueues()
-        self._threads = SlotThreads(slots, self._occupy)
+        self._threads = SlotThreads(sync_slots, self._occupy)
         self._busy: dict[Fence, Run] = {}
         self._owned: dict[Fence, Run] = {}
         self._lock = threading.Lock()
@@ -66,7 +69,7 @@ class Slots:
     @property
     def free_slots(self) -> int:
         """For blocking runs: those whose body ended, less the outcomes that wait beyond as many as slots."""
-        return self._at_most(self.slots - len(self._busy) - max(0, self.unwritten - self.slots))
+        return self._at_most(self.sync_slots - len(self._busy) - max(0, self.unwritten - self.sync_slots))
 
     @property
     def free_async_slots(self) -> int:
@@ -84,23 +87,24 @@ class Slots:
         if self._async_owned:
             kinds.append(self.free_async_slots < self.async_slots // enough)
         if self._busy:
-            kinds.append(self.free_slots < self.slots // enough)
+            kinds.append(self.free_slots < self.sync_slots // enough)
         return bool(kinds) and all(kinds)
 
-    def split_by_room(self, runs: list[Run], ahead: int) -> tuple[list[Run], list[Run]]:
-        """Those of a claim that have a slot, and those of a kind that its queue did not have before.
+    def start(self, runs: list[Run], ahead: int = 0) -> None:
+        """Execute the runs of a claim, of which `ahead` sync ones may wait for a slot.
 
-        `ahead`: so many blocking ones may wait for a slot.
+        A run finds no slot if its queue had only runs of the other kind before: it is given back.
         """
         free = {True: self.free_async_slots, False: max(self.free_slots, ahead)}
-        fitting: list[Run] = []
-        without_slot: list[Run] = []
+        refused: list[Run] = []
         for run in runs:
             kind = is_async(run)
             self._async_queues.note(run.queue, kind)
-            (fitting if free[kind] > 0 else without_slot).append(run)
+            if free[kind] <= 0 or not self.submit(run):
+                refused.append(run)
             free[kind] -= 1
-        return fitting, without_slot
+        if refused:
+            self.returns.hand_over(refused)
 
     def _at_most(self, free: int) -> int:
         return free if self.most == math.inf else min(free, int(self.most) - self.counts.done["claimed"])
@@ -151,9 +155,8 @@ class Slots:
             self._threads.close()
         return self._without(unbegun)
 
-    def withdraw(self) -> list[Run]:
-        """Returns the runs that no slot had begun, which are no longer the pool's."""
-        return self._without(self._threads.take_back())
+    def give_back_unbegun(self) -> None:
+        self.returns.hand_over(self._without(self._threads.take_back()))
 
     @property
     def unbegun(self) -> int:
@@ -207,7 +210,7 @@ class Slots:
 
     def _told(self, run: Run, outcome: Outcome, held: bool) -> None:
         if not held and run.fence in self._owned:
-            self.on_superseded(run)
+            self.returns.free_place(run)
         self._end(run.fence, word_for(outcome, held), outcome)
 
     def _end(self, fence: Fence, what_became: str, outcome: Outcome | None = None) -> None:

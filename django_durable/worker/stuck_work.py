@@ -34,29 +34,29 @@ class ReportHeldSlots(Job):
 
     name = "held slots"
 
-    def __init__(self, pool: Slots, using: str) -> None:
+    def __init__(self, slots: Slots, using: str) -> None:
         self.using = using
         self.are_all_held = False
-        self._pool = pool
+        self._slots = slots
         self._since: dict[Fence, float] = {}
         self._reported: set[Fence] = set()
 
     def tick(self) -> float:
-        now, busy = time.monotonic(), self._pool.busy
+        now, busy = time.monotonic(), self._slots.busy
         self._since = {fence: self._since.get(fence, now) for fence in busy}
         long = {fence for fence, since in self._since.items() if since < now}
         held = long - still_owned(long, self.using)
         for fence in held - self._reported:
             self._report(busy[fence], now - self._since[fence], len(held))
         self._reported = held
-        if len(held) >= self._pool.slots and not self.are_all_held:
+        if len(held) >= self._slots.sync_slots and not self.are_all_held:
             logger.error(ALL_HELD, extra={"event": "all_slots_held", "slots": len(held)})
-        self.are_all_held = len(held) >= self._pool.slots
+        self.are_all_held = len(held) >= self._slots.sync_slots
         return LOOK
 
     def _report(self, run: Run, seconds: float, held: int) -> None:
         extra = {"event": "slot_held", "workflow_id": run.id, "workflow": run.name, "held": held}
-        logger.warning(HELD, run.name, run.id, seconds, held, self._pool.slots, extra=extra)
+        logger.warning(HELD, run.name, run.id, seconds, held, self._slots.sync_slots, extra=extra)
 
 
 class ReportUnservedQueues(Job):

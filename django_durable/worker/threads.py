@@ -1,18 +1,19 @@
-"""The parts of one worker process, how they are joined, and in which order they start and stop.
+"""Builds the threads of a worker, and starts and stops them in order.
 
 ::
 
-    heartbeat                     registers first, ends last: the lease holds until the last run is done
-    timekeeper · recovery · pruner
-    queue set · exchange · returns    claims, once the first pass of maintenance is through; what runs write
-    listener
-    pool                          its threads start when they are first needed
+    heartbeat      registers first and ends last, so that the lease holds until the last run is done
+    poller         writes results and claims, once maintenance has made its first pass
+    maintenance    delays, deadlines, schedules, crashed workers, retention
+    listener       waits for notices
+    slots          execute the runs; their threads start when they are first needed
 """
 
 from __future__ import annotations
 
 import math
 import time
+from functools import partial
 
 from django_durable.claimed_run import Deferred, Outcome, Run, Waiting
 from django_durable.conf import Settings
@@ -34,164 +35,168 @@ from django_durable.worker.poller import Poller
 from django_durable.worker.repeated_errors import OutageLog
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.returned_runs import ReturnedRuns
-from django_durable.worker.run_counts import RunCounts
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
 from django_durable.worker.stuck_work import ReportHeldSlots, ReportUnservedQueues
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.write_and_claim import WriteAndClaim
 
-PATIENCE_WITH_MAINTENANCE = 5.0  # seconds until claims begin without it
+WAIT_FOR_MAINTENANCE = 5.0  # seconds until claims begin without it
 PAUSES_PER_LEASE = 6
 
 
 class WorkerThreads:
-    """Built, started and stopped on one thread; `bell` rings when something happened that it may wait for."""
+    """The parts of one worker. It sets `wakeup` when the last run of a worker that stops has ended."""
 
     def __init__(self, options: WorkerOptions, settings: Settings, wakeup: Wakeup) -> None:
         self.options = options
+        self.settings = settings
         self.using = options.using
         self.wakeup = wakeup
-        self.counts = RunCounts()
-        self.outages = OutageLog()
-        self.recorder = ResultWriter(self.using)
-        self.returns = ReturnedRuns(self.using)
-        most = math.inf if options.max_tasks is None else options.max_tasks
-        self.pool = Slots(
-            options.slots, self.recorder, self.counts, self.using, async_slots=options.async_slots, most=most
+        self.listener = Listener(settings.listen_database or self.using, on_notice=self._noticed)
+        self.writer = ResultWriter(self.using, wake=self._wake_poller)
+        self.returns: ReturnedRuns = ReturnedRuns(self.using, wake=lambda: self._wake("poller", self.returns))
+        self.slots = self._slots()
+        self.held_slots = ReportHeldSlots(self.slots, self.using)
+        self.heartbeat = self._heartbeat()
+        self.served_queues = self._served_queues()
+        self.poller = Poller(
+            self.served_queues,
+            self.slots,
+            self.heartbeat,
+            wake=self._wake_poller,
+            on_claimed=self._keep_deadlines,
+            may_begin=self._may_begin,
         )
-        self.heartbeat = Heartbeat(self._registration(settings), options.heartbeat_file)
-        self.served_queues = ServedQueues(
-            self.using, options.poll_interval, options.queues, options.exclude, lease=settings.lease
+        self.write_and_claim: WriteAndClaim = WriteAndClaim(
+            self.writer, self.poller, self.slots, wake=lambda: self._wake("poller", self.write_and_claim)
         )
-        self.poller = Poller(self.served_queues, self.pool, self.heartbeat, self.using)
-        self.write_and_claim = WriteAndClaim(self.recorder, self.poller, self.pool)
-        self.maintenance_timer = MaintenanceTimer(self.using, schedules=options.schedules)
-        self.job_threads = self._job_threads(settings)
+        self.maintenance_timer: MaintenanceTimer = MaintenanceTimer(
+            self.using,
+            schedules=options.schedules,
+            wake=lambda: self._wake("maintenance", self.maintenance_timer),
+            on_work=self.poller.notice,
+            is_listening=lambda: self.listener.is_listening,
+        )
+        self.job_threads = {thread.name: thread for thread in self._job_threads()}
         self._opens_at = 0.0
         self._is_closing = False
-        self._join()
 
     def start(self) -> None:
-        self._opens_at = time.monotonic() + PATIENCE_WITH_MAINTENANCE
-        for job_thread in self.job_threads.values():
-            job_thread.start()
+        self._opens_at = time.monotonic() + WAIT_FOR_MAINTENANCE
+        for thread in self.job_threads.values():
+            thread.start()
 
     def stop_claiming(self) -> None:
-        """Let what runs run on; what no slot has begun is given back."""
+        """Claim no more, and give back the runs that no slot has begun."""
         self._is_closing = True
         self.poller.close()
         if "listener" in self.job_threads:  # but maintenance goes on: it keeps the deadlines of what runs
             self.job_threads["listener"].ask_to_stop()
-        self.returns.hand_over(self.pool.close())
+        self.returns.hand_over(self.slots.close())
 
     @property
     def is_drained(self) -> bool:
-        return self.pool.is_idle and not self.backlog
-
-    @property
-    def backlog(self) -> int:
-        """Writes that are not committed."""
-        return self.recorder.backlog + self.returns.backlog
+        """Whether all runs have ended, and everything is written."""
+        return self.slots.is_idle and not self.writer.backlog and not self.returns.backlog
 
     def finish(self, deadline: float) -> bool:
-        """Give back what still runs and end all parts by a monotonic instant; False if one did not end."""
-        left = self.pool.owned
+        """Give back what still runs and end all threads by a monotonic instant; False if one did not end."""
+        left = self.slots.owned
         if left:
             self.returns.take_away(left)
-            self.pool.disown(left)
-        self.recorder.give_up_at(deadline)
+            self.slots.disown(left)
+        self.writer.give_up_at(deadline)
         self.returns.give_up_at(deadline)
         ended = [
-            self.job_threads[name].stop(max(0.0, deadline - time.monotonic()))
-            for name in ("listener", "maintenance", "poller", "heartbeat")
-            if name in self.job_threads
+            thread.stop(max(0.0, deadline - time.monotonic()))
+            for thread in reversed(self.job_threads.values())
         ]
-        return self.pool.join(deadline if not left else time.monotonic()) and all(ended)
+        return self.slots.join(deadline if not left else time.monotonic()) and all(ended)
 
-    def _registration(self, settings: Settings) -> Registration:
-        return Registration(
+    def _slots(self) -> Slots:
+        return Slots(
+            self.options.slots,
+            self.writer,
+            self.returns,
+            self.using,
+            async_slots=self.options.async_slots,
+            most=math.inf if self.options.max_tasks is None else self.options.max_tasks,
+            on_slot_free=lambda: self.poller.slot_freed(),
+            on_end=self._run_ended,
+        )
+
+    def _heartbeat(self) -> Heartbeat:
+        registration = Registration(
             using=self.using,
-            lease=settings.lease,
+            lease=self.settings.lease,
             name=self.options.worker_id,
-            app_version=settings.app_version,
+            app_version=self.settings.app_version,
             queues=self.options.queues,
             excluded_queues=self.options.exclude,
         )
-
-    def _job_threads(self, settings: Settings) -> dict[str, JobThread]:
-        job_threads = {
-            "heartbeat": self._job_thread(
-                "heartbeat",
-                self.heartbeat,
-                StopLostRuns(self.pool.runner.executions, self.using),
-                ReportBlockedLoop(self.pool.event_loop),
-                longest_pause=min(LONGEST_PAUSE, settings.lease / PAUSES_PER_LEASE),
-            ),
-            "poller": self._job_thread(
-                "poller", self.write_and_claim, self.served_queues, self.returns, longest_pause=1.0
-            ),
-        }
-        if self.options.maintains:
-            job_threads["maintenance"] = self._job_thread(
-                "maintenance", *self._maintenance(settings), gives_way=True
-            )
-        if self.options.listens:
-            self.listener = Listener(settings.listen_database or self.using)
-            self.listener.on_notice = self._noticed
-            job_threads["listener"] = JobThread(
-                "listener",
-                self.listener,
-                using=self.listener.using,
-                outages=self.outages,
-                interrupt=self.listener.interrupt,
-            )
-        return job_threads
-
-    def _job_thread(
-        self, name: str, *jobs: Job, longest_pause: float = LONGEST_PAUSE, gives_way: bool = False
-    ) -> JobThread:
-        return JobThread(
-            name,
-            *jobs,
-            using=self.using,
-            outages=self.outages,
-            longest_pause=longest_pause,
-            gives_way=gives_way,
+        return Heartbeat(
+            registration,
+            self.options.heartbeat_file,
+            on_change=self._wake_poller,
+            on_worker_count=self._set_worker_count,
+            is_stuck=lambda: self.held_slots.are_all_held,
         )
 
-    def _maintenance(self, settings: Settings) -> list[Job]:
-        recovery = RecoverCrashedWorkers(self.using, settings.lease)
-        recovery.on_work = self.poller.notice
-        self.maintenance_timer.on_work = self.poller.notice
-        syncs = [SyncSchedules(self.using)] if self.options.schedules else []
-        held = ReportHeldSlots(self.pool, self.using)
-        self.heartbeat.does_nothing = lambda: held.are_all_held
-        prune = Prune(Pruner(self.using, settings.retention))
-        return [*syncs, self.maintenance_timer, recovery, prune, held, ReportUnservedQueues(self.using)]
+    def _served_queues(self) -> ServedQueues:
+        return ServedQueues(
+            self.using,
+            self.options.poll_interval,
+            self.options.queues,
+            self.options.exclude,
+            lease=self.settings.lease,
+            wake=lambda: self._wake("poller", self.served_queues),
+            on_change=self._wake_poller,
+            is_listening=lambda: self.listener.is_listening,
+        )
 
-    def _join(self) -> None:
-        write_and_claim = self.job_threads["poller"]
-        self.write_and_claim.wake = lambda: write_and_claim.wake(self.write_and_claim)
-        self.returns.wake = lambda: write_and_claim.wake(self.returns)
-        self.poller.on_dispatch = self._keep_deadlines
-        self.poller.may_begin = self._may_begin
-        self.poller.hears = self.served_queues.hears = self.maintenance_timer.hears = self._hears
-        self.poller.give_back = self.returns.hand_over
-        self.maintenance_timer.wake = self._wake_maintenance_timer
-        self.served_queues.on_change = self.poller.wake
-        self.heartbeat.on_change = self.poller.wake
-        self.heartbeat.on_fleet = self._fleet_is
-        self.pool.on_slot_free = self.poller.slot_freed
-        self.pool.on_end = self._run_ended
-        self.pool.on_superseded = self.returns.free_place
+    def _job_threads(self) -> list[JobThread]:
+        thread = partial(JobThread, using=self.using, outages=OutageLog())
+        threads = [
+            thread(
+                "heartbeat",
+                self.heartbeat,
+                StopLostRuns(self.slots.runner.executions, self.using),
+                ReportBlockedLoop(self.slots.event_loop),
+                longest_pause=min(LONGEST_PAUSE, self.settings.lease / PAUSES_PER_LEASE),
+            ),
+            thread("poller", self.write_and_claim, self.served_queues, self.returns, longest_pause=1.0),
+        ]
+        if self.options.maintains:
+            threads.append(thread("maintenance", *self._maintenance_jobs(), gives_way=True))
+        if self.options.listens:
+            listener = self.listener
+            threads.append(thread("listener", listener, using=listener.using, interrupt=listener.interrupt))
+        return threads
+
+    def _maintenance_jobs(self) -> list[Job]:
+        return [
+            *([SyncSchedules(self.using)] if self.options.schedules else []),
+            self.maintenance_timer,
+            RecoverCrashedWorkers(self.using, self.settings.lease, on_work=self.poller.notice),
+            Prune(Pruner(self.using, self.settings.retention)),
+            self.held_slots,
+            ReportUnservedQueues(self.using),
+        ]
+
+    def _wake(self, thread: str, job: Job) -> None:
+        if thread in self.job_threads:
+            self.job_threads[thread].wake(job)
+
+    def _wake_poller(self) -> None:
+        self.write_and_claim.request_tick()
 
     def _may_begin(self) -> bool:
         maintenance = self.job_threads.get("maintenance")
         return maintenance is None or maintenance.rounds > 0 or time.monotonic() > self._opens_at
 
     def _keep_deadlines(self, runs: list[Run]) -> None:
-        """Those that count from the start are set by the claim; without maintenance others keep them."""
+        """Tell maintenance, here or in other workers, of the deadlines that a claim has set."""
         lengths = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
         if lengths and self.options.maintains:
             self.maintenance_timer.expect(min(lengths) / 1_000_000)
@@ -201,19 +206,11 @@ class WorkerThreads:
     def _noticed(self) -> None:
         self.poller.notice()
         self.maintenance_timer.notice()
-        if self.served_queues.is_old:
-            self.job_threads["poller"].wake(self.served_queues)
+        self.served_queues.notice()
 
-    def _hears(self) -> bool:
-        return self.options.listens and self.listener.is_listening
-
-    def _fleet_is(self, workers: int) -> None:
-        self.poller.set_worker_count(workers)
+    def _set_worker_count(self, workers: int) -> None:
+        self.poller.timer.set_worker_count(workers)
         self.maintenance_timer.set_worker_count(workers)
-
-    def _wake_maintenance_timer(self) -> None:
-        if "maintenance" in self.job_threads:
-            self.job_threads["maintenance"].wake(self.maintenance_timer)
 
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
         self.poller.run_ended(run.queue, run.limit_key)
@@ -221,7 +218,7 @@ class WorkerThreads:
             self.returns.room_freed(run.limit_key)
         if outcome is None or isinstance(outcome, Waiting):
             self.poller.run_waits()
-        if isinstance(outcome, Deferred | Waiting):
-            self._wake_maintenance_timer()
-        if self.pool.is_idle and (self._is_closing or self.pool.is_spent):
+        if isinstance(outcome, (Deferred, Waiting)):
+            self.maintenance_timer.wake()
+        if self.slots.is_idle and (self._is_closing or self.slots.is_spent):
             self.wakeup.set()

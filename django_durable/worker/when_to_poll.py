@@ -1,7 +1,7 @@
-"""When a poller asks out of turn: at a notice, once more after one in vain, and quickly while work is found.
+"""Decides when a worker polls between the intervals of its queues.
 
-A notice may stand for more than one enqueue, as an enqueuer sends only so many: the question after one in
-vain is for those.
+It polls at a notice, and when a waiting run wakes. A process sends only so many notices a second, so one may
+stand for several enqueues: a few more polls follow one that found work, and one more follows an empty one.
 """
 
 from __future__ import annotations
@@ -10,71 +10,87 @@ import math
 import random
 from collections.abc import Callable
 
-LISTENING_INTERVAL = 10.0  # seconds between questions that notices leave next to nothing to find for
-SOON = 0.02  # seconds, after which a peer that claims is through
-FOLLOW_UP = 0.25  # seconds of questions after a find, each twice as long after it as the one before
-JITTER = 0.05  # of an interval, so that a fleet does not ask as one
-FEW = 5  # workers, each of which may ask every 20 ms while it finds work
-LONGER = 3  # patiences that the question after one in vain may come later
+LISTENING_INTERVAL = 10.0  # seconds between polls while notices arrive
+SOON = 0.02  # seconds in which another worker finishes a claim
+FOLLOW_UP = 0.25  # seconds of further polls after work was found; the pauses between them double
+JITTER = 0.05  # part of an interval, so that workers do not all poll at the same moment
+FEW = 5  # up to so many workers each poll every 20 ms while they find work
+LONGER = 3  # the poll that follows an empty one may wait so many back-offs longer
+
+LONGEST = 0.25  # seconds of back-off in a small fleet
+PER_WORKER = 0.02  # seconds of back-off, so that the first of a large fleet answers as soon as in a small one
+UTMOST = 1.0
+
+Between = Callable[[float, float], float]  # draws a number between two
 
 
 class PollTimer:
-    """Instants are monotonic; `between` draws a number between two."""
+    """Keeps the times of the next polls, by the monotonic clock."""
 
     def __init__(self, between: Between = random.uniform) -> None:
-        self.patience = Backoff(between)
-        self._again_at = math.inf
-        self._found_at = self._hot_until = self._next_hot = 0.0
-        self._quickly = SOON
+        self.backoff = Backoff(between)
+        self._again_at = self._wake_at = math.inf
+        self._found_at = self._follow_until = self._next_follow_up = 0.0
+        self._shortest_pause = SOON
 
     def set_worker_count(self, workers: int) -> None:
-        """So many ask, this one too: those that are hot ask no more often together than a few do."""
-        self.patience.set_worker_count(workers)
-        self._quickly = SOON * max(1.0, workers / FEW)
+        """Slow down in a large fleet, so that all workers together poll as often as a few would."""
+        self.backoff.set_worker_count(workers)
+        self._shortest_pause = SOON * max(1.0, workers / FEW)
 
     def noticed(self, now: float) -> None:
-        """Something may be ready."""
-        self.patience.begin(now)
+        """Plan a poll for a notice."""
+        self.backoff.begin(now)
 
-    def answers(self, now: float) -> bool:
-        """Whether a notice is answered now, and asked for once more if that was in vain."""
-        latest = FOLLOW_UP + LONGER * self.patience.length
-        if not self.patience.answer(now):
+    def expect_wake(self, instant: float) -> bool:
+        """Plan a poll for a run that wakes then. Returns whether no earlier one was planned."""
+        is_first = instant < self._wake_at
+        if is_first:
+            self._wake_at = instant
+        return is_first
+
+    def take_wake(self, now: float) -> bool:
+        """Return True, once, when a waiting run wakes."""
+        if now < self._wake_at:
             return False
-        self._next_hot = now + self._quickly
-        self._again_at = now + self.patience.between(SOON, latest)
+        self._wake_at = math.inf
         return True
 
-    def asks_again(self, now: float) -> bool:
-        """Whether it is time for one of the questions that follow a find, or an answer in vain."""
+    def take_notice(self, now: float) -> bool:
+        """Return True, once, when the poll for a notice is due; plan one more in case it finds nothing."""
+        latest = FOLLOW_UP + LONGER * self.backoff.length
+        if not self.backoff.take(now):
+            return False
+        self._next_follow_up = now + self._shortest_pause
+        self._again_at = now + self.backoff.between(SOON, latest)
+        return True
+
+    def take_follow_up(self, now: float) -> bool:
+        """Return True, once, when a poll is due that follows found work or an empty poll."""
         if now >= self._again_at:
             self._again_at = math.inf
-        elif now >= self._hot_until or now < self._next_hot:
+        elif now >= self._follow_until or now < self._next_follow_up:
             return False
-        self._next_hot = now + max(self._quickly, now - self._found_at)
+        self._next_follow_up = now + max(self._shortest_pause, now - self._found_at)
         return True
 
     def found(self, now: float) -> None:
-        """There was something, and it was claimed."""
-        self.patience.found()
+        """Note that runs were claimed."""
+        self.backoff.reset()
         self._again_at = math.inf
-        self._found_at, self._hot_until = now, now + FOLLOW_UP
+        self._found_at, self._follow_until = now, now + FOLLOW_UP
 
     def next_at(self, now: float) -> float:
-        """When it asks next, if nothing happens until then."""
-        next_at = min(self.patience.ends_at, self._again_at)
-        return min(next_at, self._next_hot) if now < self._hot_until else next_at
-
-
-LONGEST = 0.25  # seconds
-PER_WORKER = 0.02  # seconds; the most prompt of a big fleet is as prompt as that of a small one
-UTMOST = 1.0
-
-Between = Callable[[float, float], float]
+        """Return the time of the next poll that is planned."""
+        next_at = min(self.backoff.ends_at, self._again_at, self._wake_at)
+        return min(next_at, self._next_follow_up) if now < self._follow_until else next_at
 
 
 class Backoff:
-    """Instants are monotonic; `between` draws a number between two."""
+    """A random delay before a worker reacts to something that all workers learn at once.
+
+    It doubles each time another worker was first, and is zero again once this one finds work.
+    """
 
     def __init__(self, between: Between = random.uniform) -> None:
         self.between = between
@@ -83,53 +99,27 @@ class Backoff:
         self.ends_at = math.inf
 
     def set_worker_count(self, workers: int) -> None:
-        """So many hear each notice, this one too."""
         self.longest = min(max(LONGEST, workers * PER_WORKER), UTMOST)
 
     def begin(self, now: float) -> None:
-        """A notice came; one that waits already stands for it: the least of many draws would be none."""
+        """Begin a delay unless one is running: the shortest of many draws would be no delay."""
         if self.ends_at == math.inf:
-            self.ends_at = now + self.between(0.0, self.length)
+            self.begin_at(now)
 
     def begin_at(self, instant: float) -> None:
-        """Something will be there at an instant that all know; it stands for what waited before."""
+        """Begin a delay at that instant, in place of any earlier one."""
         self.ends_at = instant + self.between(0.0, self.length)
 
-    def answer(self, now: float) -> bool:
-        """Answer the notice that waits, if its time has come; in vain, until something is found."""
+    def take(self, now: float) -> bool:
+        """Return True, once, when the delay is over, and double the next one."""
         if now < self.ends_at:
             return False
         self.ends_at = math.inf
         self.length = min(max(2 * self.length, SOON), self.longest)
         return True
 
-    def found(self) -> None:
-        """An answer led to something."""
+    def reset(self) -> None:
         self.length = 0.0
-
-
-SLOWEST = 120.0  # seconds between two questions, however many conflicts there are
-SLOWER = 2.0
-FASTER = 0.9
-
-
-class Cadence:
-    """`own` is seconds, and may change at any time; the interval in force follows it."""
-
-    def __init__(self, own: float) -> None:
-        self.own = own
-        self._stretch = 1.0
-
-    @property
-    def interval(self) -> float:
-        return min(self.own * self._stretch, max(self.own, SLOWEST))
-
-    def met_conflict(self) -> None:
-        """PostgreSQL refused the claim with 40001: too many ask at once."""
-        self._stretch = self.interval * SLOWER / self.own
-
-    def went_well(self) -> None:
-        self._stretch = max(1.0, self.interval * FASTER / self.own)
 
 
 def jitter() -> float:

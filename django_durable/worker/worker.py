@@ -55,7 +55,7 @@ class Worker:
 
     def _stop(self) -> bool:
         """Whether every part ended."""
-        running, limit = len(self.threads.pool.owned), self.options.shutdown_timeout
+        running, limit = len(self.threads.slots.owned), self.options.shutdown_timeout
         if running:
             message = "stopping: %d workflows have %g s to end; a second signal (Ctrl-C) gives them back now"
             _say("stopping", message, running, limit)
@@ -85,7 +85,7 @@ class Worker:
 
     def _is_over(self) -> bool:
         """Whether this process has done what it was started for."""
-        if self.threads.pool.is_spent:
+        if self.threads.slots.is_spent:
             _say("recycled", "took %d workflows, as many as it may: it ends", self.options.max_tasks)
             return True
         if self.options.max_memory is not None and (used := resident_megabytes()) > self.options.max_memory:
@@ -99,11 +99,11 @@ class Worker:
         A run may begin, put others in line and end between two glances of this thread; hence the count. The
         order of the three readings matters: what the look overtook is counted, what is counted is owned.
         """
-        last, taken = self.threads.poller.last_full_poll, self.threads.counts.done["claimed"]
+        last, taken = self.threads.poller.last_full_poll, self.threads.slots.counts.done["claimed"]
         if not self.threads.is_drained or taken != self._taken:
             self._look, self._taken = None, taken
         elif self._look is None:
-            self._look = self.threads.poller.look()
+            self._look = self.threads.poller.poll_all()
         elif last.number >= self._look:
             self._look = None
             return not last.found
@@ -129,7 +129,7 @@ class Worker:
             logger.warning(message, self.options.poll_interval, lease, extra=_event("seldom"))
 
     def _close(self, seconds: float) -> None:
-        done = dict(self.threads.counts.done)
+        done = dict(self.threads.slots.counts.done)
         given_back = done.pop("released", 0)
         counts = ", ".join(f"{count} {word}" for word, count in done.items()) or "nothing claimed"
         extra = _event("end", seconds=seconds, released=given_back, **done)

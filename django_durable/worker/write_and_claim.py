@@ -29,17 +29,16 @@ class WriteAndClaim(Job):
 
     name = "claims and results"
 
-    def __init__(self, writer: ResultWriter, poller: Poller, pool: Slots) -> None:
+    def __init__(self, writer: ResultWriter, poller: Poller, slots: Slots, wake: Callable[[], None]) -> None:
         self.writer = writer
         self.poller = poller
-        self.pool = pool
-        self.wake: Callable[[], None] = lambda: None
+        self.slots = slots
+        self.wake = wake
         self._throughput = Throughput()
         self._is_gathering = False
         self._is_called = False  # since the last tick began
         self._goes_apart = False  # after an error, so that the next one tells whose it is
         self._ahead_since = math.inf  # when runs were claimed ahead, if any may be left of them
-        writer.wake = poller.wake = self._something_happened
 
     def tick(self) -> float:
         self._is_called = False
@@ -58,19 +57,20 @@ class WriteAndClaim(Job):
         """Whether nobody waits for a write, and the slots have work or there is more for them in line."""
         if self.writer.is_waited_for:
             return False
-        unbegun = self.pool.unbegun
+        unbegun = self.slots.unbegun
         if unbegun:  # as many go on while the others are written
             return self.writer.backlog < min(unbegun, MANY)
-        return self.pool.has_few_slots(ENOUGH) and self.poller.has_backlog
+        return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
-    def _something_happened(self) -> None:
+    def request_tick(self) -> None:
+        """Wake the thread, unless it is woken already or still gathers results."""
         if not (self._is_called or (self._is_gathering and self._may_gather)):
             self._is_called = True
             self.wake()
 
     def _write(self) -> bool:
         """Whether a claim went along, and left more in line."""
-        self._throughput.note(self.pool.unwritten, time.monotonic())
+        self._throughput.note(self.slots.unwritten, time.monotonic())
         ahead = self._ahead
         claim = None if self._goes_apart else self.poller.plain_claim(ahead)
         if claim is None:
@@ -81,7 +81,7 @@ class WriteAndClaim(Job):
         try:
             runs = self.writer.write(claim)
         except BaseException:
-            self.poller.note_lost_answer()
+            self.poller.unanswered.note_lost_answer()
             raise
         self._goes_apart = False
         if runs:
@@ -91,18 +91,18 @@ class WriteAndClaim(Job):
 
     @property
     def _ahead(self) -> int:
-        if self.pool.most != math.inf:
+        if self.slots.most != math.inf:
             return 0
-        return max(0, min(int(self._throughput.per_second * AHEAD), MOST_AHEAD) - self.pool.unbegun)
+        return max(0, min(int(self._throughput.per_second * AHEAD), MOST_AHEAD) - self.slots.unbegun)
 
     def _give_back_stalled(self) -> float:
         """Seconds until there may be something to give back."""
-        if self._ahead_since == math.inf or not self.pool.unbegun:
+        if self._ahead_since == math.inf or not self.slots.unbegun:
             self._ahead_since = math.inf
             return math.inf
         left = max(self._throughput.last_end, self._ahead_since) + STALLED - time.monotonic()
         if left <= 0:
-            self.poller.give_back(self.pool.withdraw())
+            self.slots.give_back_unbegun()
         return max(left, 0.0)
 
 

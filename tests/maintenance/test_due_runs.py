@@ -130,7 +130,7 @@ def test_the_first_notice_makes_the_timekeeper_look_at_once_and_later_ones_wait_
     maintenance_timer.notice()
     assert wakes == [1]
     assert maintenance_timer.tick() == LONGEST_REST  # it looked
-    maintenance_timer._patience.between = lambda low, high: high
+    maintenance_timer._notice_backoff.between = lambda low, high: high
     maintenance_timer.notice()
     with django_assert_num_queries(0):
         assert 0 < maintenance_timer.tick() <= LONGEST
@@ -140,7 +140,7 @@ def test_the_first_notice_makes_the_timekeeper_look_at_once_and_later_ones_wait_
 
 def test_a_timekeeper_that_found_something_due_looks_at_the_next_notice_at_once(db):
     maintenance_timer = MaintenanceTimer("default")
-    maintenance_timer._patience.between = lambda low, high: high
+    maintenance_timer._notice_backoff.between = lambda low, high: high
     for _ in range(5):
         maintenance_timer.notice()
         maintenance_timer.tick()
@@ -161,7 +161,7 @@ class AtItsInstant:
         clock = SimpleNamespace(monotonic=lambda: self.now)
         monkeypatch.setattr("django_durable.worker.maintenance_timer.time", clock)
         self.maintenance_timer = MaintenanceTimer("default")
-        self.maintenance_timer._punctuality.between = lambda low, high: high
+        self.maintenance_timer._due_backoff.between = lambda low, high: high
 
     def comes_late(self) -> float:
         """Rest until what is due in half a second; by how many hundredths of one it comes later than that."""

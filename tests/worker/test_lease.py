@@ -161,7 +161,7 @@ def test_a_file_that_cannot_be_written_stops_no_heartbeat(tmp_path):
 
 def test_each_renewal_tells_how_many_workers_live(heartbeat):
     told = []
-    heartbeat.on_fleet = told.append
+    heartbeat.on_worker_count = told.append
     heartbeat.tick()
     ExecutorFactory.create()
     ExecutorFactory.create(lost=True)

@@ -17,7 +17,7 @@ from django_durable.signals import transition
 from django_durable.statuses import Status
 from django_durable.worker.poller import Poller
 from django_durable.worker.result_writer import ResultWriter
-from django_durable.worker.run_counts import RunCounts
+from django_durable.worker.returned_runs import ReturnedRuns
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
 from django_durable.worker.when_to_poll import FOLLOW_UP, LISTENING_INTERVAL, SOON
@@ -68,11 +68,10 @@ class Watch:
     def __init__(self, slots: int, interval: float = 1.0, **queues: object) -> None:
         self.lease = Lease()
         self.lease.executor = ExecutorFactory.create().id
-        self.pool = StillPool(slots, ResultWriter("default"), RunCounts(), "default")
+        self.pool = StillPool(slots, ResultWriter("default"), ReturnedRuns("default"), "default")
         self.served_queues = ServedQueues("default", interval, **queues)
-        self.poller = Poller(self.served_queues, self.pool, self.lease, "default")
+        self.poller = Poller(self.served_queues, self.pool, self.lease, wake=self._wake)
         self.wakes = 0
-        self.poller.wake = self._wake
         self.pool.on_slot_free = self.poller.slot_freed
         self.pool.on_end = lambda run, outcome: self.poller.run_ended(run.queue, run.limit_key)
         self.served_queues.tick()
@@ -133,6 +132,19 @@ def test_a_free_slot_wakes_nobody_who_has_slots_enough():
     assert watch.wakes == 0
 
 
+def test_a_change_of_queues_right_after_they_were_read_is_read_within_a_second(monkeypatch):
+    monkeypatch.setattr("django_durable.worker.served_queues.INTERVAL", 3600.0)
+    served = ServedQueues("default", 1.0, is_listening=lambda: True)
+    assert served.tick() == LISTENING_INTERVAL
+    QueueFactory.create(name="new")
+    served.notice()
+    assert 3000 < served.tick() <= 3600
+    assert "new" not in served.queues
+    monkeypatch.setattr("django_durable.worker.served_queues.INTERVAL", 0.0)
+    assert served.tick() == LISTENING_INTERVAL
+    assert "new" in served.queues
+
+
 def test_without_a_lease_it_claims_nothing():
     ready(1)
     watch = Watch(slots=1)
@@ -164,7 +176,7 @@ def test_what_a_closed_pool_refuses_is_given_back():
     ready(2)
     watch = Watch(slots=2)
     given_back: list[Run] = []
-    watch.poller.give_back = given_back.extend
+    watch.pool.returns.hand_over = given_back.extend
     watch.pool.close()
     watch.tick()
     assert len(given_back) == 2
@@ -175,7 +187,7 @@ def test_all_queues_are_asked_for_in_the_same_question(django_assert_max_num_que
         QueueFactory.create()
     watch = Watch(slots=1)
     watch.tick()
-    watch.poller.look()
+    watch.poller.poll_all()
     with django_assert_max_num_queries(3):
         watch.tick()
 
@@ -189,7 +201,7 @@ def test_an_idle_one_asks_once_an_interval(django_assert_num_queries):
 
 def test_where_it_hears_of_new_work_it_asks_less_often():
     watch = Watch(slots=1, interval=0.1)
-    watch.poller.hears = lambda: True
+    watch.served_queues.is_listening = lambda: True
     assert watch.rests(LISTENING_INTERVAL * 0.95, LISTENING_INTERVAL * 1.05)
 
 
@@ -385,7 +397,7 @@ def test_a_conflict_makes_it_ask_less_often(caplog):
     with fault("40001", times=1, condition=CLAIMS):
         assert watch.rests(1.9, 2.1)
     assert caplog.records == []
-    watch.poller.look()
+    watch.poller.poll_all()
     watch.tick()
     assert watch.taken == ["default"]
 
@@ -408,7 +420,7 @@ def test_another_error_is_told_as_one_and_its_queue_tried_again(code, caplog):
     watch = Watch(slots=1)
     with fault(code, times=2, condition=CLAIMS), caplog.at_level(logging.INFO, "django_durable"):
         for _ in range(3):
-            watch.poller.look()
+            watch.poller.poll_all()
             watch.tick()
     assert watch.taken == ["default"]
     assert [(record.event, record.levelname) for record in caplog.records] == [
@@ -430,7 +442,7 @@ def test_a_queue_whose_runs_a_receiver_refuses_stops_no_other(caplog):
     try:
         watch = Watch(slots=4)
         watch.tick()
-        watch.poller.look()
+        watch.poller.poll_all()
         watch.tick()
     finally:
         transition.disconnect(refuse)
@@ -441,10 +453,10 @@ def test_a_queue_whose_runs_a_receiver_refuses_stops_no_other(caplog):
 def test_a_look_tells_whether_there_was_anything():
     ready(1)
     watch = Watch(slots=2)
-    number = watch.poller.look()
+    number = watch.poller.poll_all()
     watch.tick()
     assert watch.poller.last_full_poll == (number, True)
-    number = watch.poller.look()
+    number = watch.poller.poll_all()
     watch.tick()
     assert watch.poller.last_full_poll == (number, False)
 
@@ -452,7 +464,7 @@ def test_a_look_tells_whether_there_was_anything():
 def test_a_look_before_the_queues_were_read_tells_nothing():
     watch = Watch(slots=2)
     watch.served_queues.is_read = False
-    watch.poller.look()
+    watch.poller.poll_all()
     watch.tick()
     assert watch.poller.last_full_poll.number == 0
 

@@ -24,8 +24,8 @@ class Full(Watch):
         ready(3 * SLOTS)
         super().__init__(slots=SLOTS)
         self.recorder = self.pool._recorder
-        self.write_and_claim = WriteAndClaim(self.recorder, self.poller, self.pool)
-        self.write_and_claim.wake = self._wake
+        self.write_and_claim = WriteAndClaim(self.recorder, self.poller, self.pool, self._wake)
+        self.recorder.wake = self.poller.wake = self.write_and_claim.request_tick
         assert self.tick() == math.inf
 
     def tick(self) -> float:
@@ -99,7 +99,7 @@ def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, monkeypatch):
         return submit(run)
 
     monkeypatch.setattr(full.pool, "submit", wait_where_slots_are_taken)
-    monkeypatch.setattr(full.poller, "give_back", given_back.extend)
+    monkeypatch.setattr(full.pool.returns, "hand_over", given_back.extend)
     monkeypatch.setattr("django_durable.worker.write_and_claim.STALLED", 30.0)
     ahead(full, monkeypatch)
     unbegun = full.pool.owned[SLOTS:]
@@ -113,7 +113,7 @@ def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, monkeypatch):
 
 def test_where_the_line_has_ended_nothing_is_waited_for():
     watch = Watch(slots=SLOTS)
-    write_and_claim = WriteAndClaim(watch.pool._recorder, watch.poller, watch.pool)
+    write_and_claim = WriteAndClaim(watch.pool._recorder, watch.poller, watch.pool, lambda: None)
     ready(SLOTS - 1)
     assert write_and_claim.tick() != GATHER
     ready(1)

@@ -97,7 +97,7 @@ def test_of_other_limits_no_window_is_asked_for():
     watch = Watch(slots=5, interval=100.0)
     with CaptureQueriesContext(connection) as asked:
         watch.tick()
-        watch.poller.look()
+        watch.poller.poll_all()
         watch.tick()
     assert len(watch.taken) == 1
     assert not [text for text in texts(asked.captured_queries) if "durable_rate_start" in text]
@@ -109,10 +109,10 @@ def test_what_holds_a_queue_back_is_logged_when_it_changes(caplog):
     watch = Watch(slots=5, interval=100.0)
     with caplog.at_level(logging.DEBUG, "django_durable.worker"):
         for _ in range(3):
-            watch.poller.look()
+            watch.poller.poll_all()
             watch.tick()
         Queue.objects.set("default", concurrency=None)
-        watch.poller.look()
+        watch.poller.poll_all()
         watch.tick()
     told = [record.by for record in caplog.records if record.event == "held_back"]
     assert told == ["the limits of the queue", ""]

@@ -17,10 +17,10 @@ def earliest(low: float, high: float) -> float:
 
 def answered(timer: PollTimer, now: float) -> float:
     """The instant at which a notice of now is answered."""
-    timer.asks_again(now)  # what an answer before has left to ask
+    timer.take_follow_up(now)  # what an answer before has left to ask
     timer.noticed(now)
     at = timer.next_at(now)
-    assert timer.answers(at)
+    assert timer.take_notice(at)
     return at
 
 
@@ -52,10 +52,10 @@ def test_the_more_workers_there_are_the_longer_a_notice_may_wait_but_no_longer_t
 def test_notices_that_come_while_one_waits_neither_hasten_nor_delay_it():
     timer = PollTimer(latest)
     answered(timer, 0.0)
-    assert timer.asks_again(1.0)
+    assert timer.take_follow_up(1.0)
     timer.noticed(1.0)
     at = timer.next_at(1.0)
-    timer.patience.between = earliest
+    timer.backoff.between = earliest
     timer.noticed(1.001)
     assert timer.next_at(1.001) == at > 1.001
 
@@ -65,18 +65,18 @@ def test_after_an_answer_in_vain_it_asks_once_more():
     answered(timer, 1.0)
     again = timer.next_at(1.0)
     assert 1.0 + SOON <= again <= 1.0 + FOLLOW_UP
-    assert not timer.asks_again(again - 0.001)
-    assert timer.asks_again(again)
+    assert not timer.take_follow_up(again - 0.001)
+    assert timer.take_follow_up(again)
     assert timer.next_at(again) == float("inf")
 
 
 def test_while_work_is_found_it_asks_quickly_and_cools_down_after_the_last():
     timer = PollTimer(latest)
     timer.found(1.0)
-    assert timer.asks_again(1.0)
-    assert not timer.asks_again(1.0 + SOON / 2)
-    assert timer.asks_again(1.0 + SOON)
-    assert not timer.asks_again(1.0 + FOLLOW_UP)
+    assert timer.take_follow_up(1.0)
+    assert not timer.take_follow_up(1.0 + SOON / 2)
+    assert timer.take_follow_up(1.0 + SOON)
+    assert not timer.take_follow_up(1.0 + FOLLOW_UP)
 
 
 def test_the_more_workers_there_are_the_less_quickly_each_asks_while_work_is_found():
@@ -85,7 +85,7 @@ def test_the_more_workers_there_are_the_less_quickly_each_asks_while_work_is_fou
         timer = PollTimer(latest)
         timer.set_worker_count(workers)
         timer.found(1.0)
-        asked.append(sum(timer.asks_again(1.0 + SOON / 2 * step) for step in range(21)))
+        asked.append(sum(timer.take_follow_up(1.0 + SOON / 2 * step) for step in range(21)))
     assert asked == [5, 5, 2]
 
 
@@ -108,10 +108,10 @@ def questions(timer: PollTimer, start: float, end: float, answers: list[float]) 
     """How often it asks in that time, finding nothing; `answers` gets the instants of those to notices."""
     count, now = 0, start
     while (now := max(timer.next_at(now), start)) < end:
-        if timer.answers(now):
+        if timer.take_notice(now):
             answers.append(now)
             count += 1
-        elif timer.asks_again(now):
+        elif timer.take_follow_up(now):
             count += 1
     return count
 

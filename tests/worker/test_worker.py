@@ -18,7 +18,7 @@ from django_durable import workflow
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.statuses import Status
 from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.served_queues import FullPoll
+from django_durable.worker.poller import FullPoll
 from django_durable.worker.shutdown import StopRequests
 from django_durable.worker.when_to_poll import LISTENING_INTERVAL
 from django_durable.worker.worker import Worker
@@ -67,7 +67,7 @@ def test_a_burst_does_what_its_runs_put_in_line():
 
 def test_a_burst_goes_on_after_a_run_that_began_and_ended_between_two_glances():
     supervisor = Worker(WorkerOptions(using="default", burst=True), StopRequests())
-    poller, counts = supervisor.threads.poller, supervisor.threads.counts
+    poller, counts = supervisor.threads.poller, supervisor.threads.slots.counts
     run = running()
     assert not supervisor._burst_is_over()
     counts.take(run)
@@ -189,7 +189,7 @@ def test_a_body_that_lasts_longer_than_the_drain_is_given_back():
         assert not Executor.objects.exists()
     finally:
         let_go.set()
-        assert supervisor.threads.pool.join(time.monotonic() + LONGEST)
+        assert supervisor.threads.slots.join(time.monotonic() + LONGEST)
     assert run.status == Status.ENQUEUED
 
 

@@ -1,4 +1,4 @@
-"""The parts of a worker that need no database: bells, cadences, lines of writes, what signals ask for."""
+"""The parts of a worker that need no database: wake-ups, intervals, queued writes, what signals ask for."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import sys
 import threading
 from collections.abc import Iterator
 from contextlib import suppress
+from types import SimpleNamespace
 from typing import Any
 
 import psycopg.errors
@@ -22,12 +23,12 @@ from django_durable.queues.claim_plan import Planner
 from django_durable.queues.free_capacity import FreeCapacity
 from django_durable.queues.waiting_run import Candidate
 from django_durable.worker import child_processes
+from django_durable.worker.queue_state import EARLY, SLOWEST, QueueState
 from django_durable.worker.run_counts import word_for
-from django_durable.worker.served_queues import TOGETHER, QueueState, ServedQueue
+from django_durable.worker.served_queues import ServedQueue
 from django_durable.worker.shutdown import StopRequests
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.unwritten_results import TRIES, WriteQueue, is_unstorable
-from django_durable.worker.when_to_poll import SLOWEST, Cadence
 from django_durable.worker.worker import resident_megabytes
 
 SECONDS = 30
@@ -56,82 +57,84 @@ class TestBell:
             signal.signal(signal.SIGUSR1, former)
 
 
-class TestCadence:
+class TestPollInterval:
     def test_a_conflict_doubles_the_interval_and_success_brings_it_back_by_tenths(self):
-        cadence = Cadence(1.0)
-        cadence.met_conflict()
-        cadence.met_conflict()
-        assert cadence.interval == 4.0
-        cadence.went_well()
-        assert cadence.interval == pytest.approx(3.6)
+        state = QueueState(ServedQueue("q", 1.0, None))
+        state.met_conflict()
+        state.met_conflict()
+        assert state.interval == 4.0
+        state.was_empty(0.0, 1.0)
+        assert state.interval == pytest.approx(3.6)
         for _ in range(50):
-            cadence.went_well()
-        assert cadence.interval == 1.0
+            state.was_empty(0.0, 1.0)
+        assert state.interval == 1.0
 
     def test_it_grows_to_its_bound_and_no_further(self):
-        cadence = Cadence(1.0)
+        state = QueueState(ServedQueue("q", 1.0, None))
         for _ in range(100):
-            cadence.met_conflict()
-        assert cadence.interval == SLOWEST
+            state.met_conflict()
+        assert state.interval == SLOWEST
 
     def test_a_queue_whose_own_interval_is_longer_keeps_that(self):
-        cadence = Cadence(1_000.0)
-        cadence.met_conflict()
-        assert cadence.interval == 1_000.0
+        state = QueueState(ServedQueue("q", 1_000.0, None))
+        state.met_conflict()
+        assert state.interval == 1_000.0
 
     def test_it_follows_a_change_of_its_own(self):
-        cadence = Cadence(1.0)
-        cadence.own = 5.0
-        assert cadence.interval == 5.0
+        state = QueueState(ServedQueue("q", 1.0, None))
+        state.follow(ServedQueue("q", 5.0, None), is_listening=False)
+        assert state.interval == 5.0
 
 
-class TestAsked:
+class TestQueueState:
     @pytest.fixture
-    def asked(self) -> QueueState:
+    def state(self, monkeypatch) -> QueueState:
+        monkeypatch.setattr("django_durable.worker.queue_state.time", SimpleNamespace(monotonic=lambda: 0.0))
+        monkeypatch.setattr("django_durable.worker.queue_state.jitter", lambda: 1.0)
         return QueueState(ServedQueue("q", 10.0, None))
 
-    def test_it_is_asked_at_once_and_then_when_it_is_due(self, asked):
-        assert asked.is_asked(0.0, False, False)
-        asked.was_empty(0.0, 1.0)
-        assert not asked.is_asked(9.9, False, False)
-        assert asked.is_asked(10.0, False, False)
+    def test_it_is_asked_at_once_and_then_when_it_is_due(self, state):
+        assert state.needs_poll(0.0, False, False)
+        state.was_empty(0.0, 1.0)
+        assert not state.needs_poll(9.9, False, False)
+        assert state.needs_poll(10.0, False, False)
 
-    def test_it_goes_along_a_little_early(self, asked):
-        asked.was_empty(0.0, 1.0)
-        assert not asked.goes_along(7.9, False, False)
-        assert asked.goes_along(10.0 - 10.0 * TOGETHER, False, False)
+    def test_it_goes_along_a_little_early(self, state):
+        state.was_empty(0.0, 1.0)
+        assert not state.joins_poll(7.9, False, False)
+        assert state.joins_poll(10.0 - 10.0 * EARLY, False, False)
 
-    def test_a_full_claim_leaves_it_hungry_and_it_is_asked_for_once_an_interval_only(self, asked):
-        asked.was_asked(0.0)
-        asked.was_claimed(ClaimResult([None, None]), 2, 5.0, 1.0)  # type: ignore[list-item]
-        assert asked.has_backlog
-        assert not asked.is_asked(9.9, True, True)
-        assert asked.is_asked(10.0, False, False)
+    def test_a_full_claim_leaves_a_backlog_that_is_polled_once_an_interval_only(self, state):
+        state.was_polled(0.0)
+        state.was_claimed(ClaimResult([None, None]), 2)  # type: ignore[list-item]
+        assert state.has_backlog
+        assert not state.needs_poll(9.9, True, True)
+        assert state.needs_poll(10.0, False, False)
 
-    def test_a_run_that_woke_and_was_left_waits_for_an_end_here(self, asked):
-        asked.was_claimed(ClaimResult([], leaves_woken=True), 2, 0.0, 1.0)
-        assert asked.is_limited
+    def test_a_run_that_woke_and_was_left_waits_for_an_end_here(self, state):
+        state.was_claimed(ClaimResult([], leaves_woken=True), 2)
+        assert state.is_limited
 
     @pytest.mark.parametrize("line_ended", [True, False])
-    def test_a_claim_that_was_stopped_short_of_the_end_met_a_limit(self, asked, line_ended):
+    def test_a_claim_that_was_stopped_short_of_the_end_met_a_limit(self, state, line_ended):
         planner = Planner(FreeCapacity(2, queue=None if line_ended else 0))
         planner.read([Candidate("w", 0, 1)], ended=True)
-        asked.was_claimed(ClaimResult([], planner), 2, 0.0, 1.0)
-        assert asked.is_limited is not line_ended
+        state.was_claimed(ClaimResult([], planner), 2)
+        assert state.is_limited is not line_ended
 
-    def test_a_limited_one_is_not_part_of_the_quick_questions(self, asked):
-        asked.was_claimed(ClaimResult([], Planner(FreeCapacity(2, queue=0))), 2, 0.0, 1.0)
-        assert not asked.is_asked(1.0, False, True)
-        assert asked.is_asked(1.0, True, False)
+    def test_a_limited_one_is_not_part_of_the_quick_questions(self, state):
+        state.was_claimed(ClaimResult([], Planner(FreeCapacity(2, queue=0))), 2)
+        assert not state.needs_poll(1.0, False, True)
+        assert state.needs_poll(1.0, True, False)
 
-    def test_a_peer_at_work_is_come_back_to_soon_but_not_sooner(self, asked):
-        asked.met_a_peer(0.0)
-        assert not asked.goes_along(0.01, False, False)
-        assert asked.is_asked(0.02, False, False)
+    def test_a_peer_at_work_is_come_back_to_soon_but_not_sooner(self, state):
+        state.met_a_peer()
+        assert not state.joins_poll(0.01, False, False)
+        assert state.needs_poll(0.02, False, False)
 
-    def test_a_conflict_stretches_its_rest(self, asked):
-        asked.met_conflict(0.0, 1.0)
-        assert asked.due == 20.0
+    def test_a_conflict_stretches_its_rest(self, state):
+        state.met_conflict()
+        assert state.due == 20.0
 
 
 class Sink:

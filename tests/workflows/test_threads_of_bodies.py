@@ -36,7 +36,7 @@ CALLS = {
 
 @pytest.mark.parametrize("call", CALLS)
 def test_a_call_out_of_a_thread_of_the_body_is_refused_before_it_takes_a_number(drain, call):
-    @workflow(name="threads.pool")
+    @workflow(name="threads.slots")
     def body():
         with ThreadPoolExecutor(1) as pool:
             refused = pool.submit(contextvars.copy_context().run, CALLS[call]).exception()
