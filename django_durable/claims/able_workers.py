@@ -1,4 +1,4 @@
-"""Which living workers could take a run: those that serve its queue and have its version."""
+"""Finds the live workers that could claim a run: they serve its queue and have its version."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from django_durable.claims.waiting_reasons import Cause, Reason
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 
-NAMED = 3  # versions
+NAMED = 3  # the most versions that a message names
 
 
 class AbleWorkers:
-    """The workers that are registered at one moment, and those of them that are alive."""
+    """A snapshot of the registered workers, and of which ones hold a valid lease."""
 
     def __init__(self, using: str) -> None:
         workers: list[Any] = list(Executor.objects.using(using).annotate(clock=ClockTimestamp()))
@@ -31,20 +31,20 @@ class AbleWorkers:
         return [worker for worker in self.alive if worker.serves(queue)]
 
     def missing(self, run: WorkflowStatus) -> Reason | None:
-        """Why none of them could take the run; None: one could."""
+        """Return why no live worker could claim the run, or None if one could."""
         if self.able(run):
             return None
         serving = self.serving(run.queue)
         return self._other_versions(run, serving) if serving else self._nobody(run.queue)
 
     def able(self, run: WorkflowStatus) -> list[Executor]:
-        """Those that could take the run, had they a free slot."""
+        """Return the live workers that could claim the run if they had a free slot."""
         return [
             worker for worker in self.serving(run.queue) if self._identity(worker).may_start(run.app_version)
         ]
 
     def have(self, version: str, queue: str) -> bool:
-        """Whether one of them serves the queue and goes on with runs of this version."""
+        """Return whether a live worker serves the queue and accepts runs of this version."""
         return any(self._identity(worker).may_start(version) for worker in self.serving(queue))
 
     def _identity(self, worker: Executor) -> WorkerIdentity:

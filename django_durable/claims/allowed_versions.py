@@ -1,4 +1,4 @@
-"""Which runs a worker may take: those of its own release, in its own name."""
+"""Identifies a worker in its claims, and decides which application versions it may run."""
 
 from __future__ import annotations
 
@@ -12,7 +12,11 @@ from django_durable.models import AppVersion
 
 @dataclass(frozen=True, slots=True)
 class WorkerIdentity:
-    """`version` None takes any row; else rows of that version, and unversioned ones if it is the newest."""
+    """The executor id and application version under which a worker claims runs.
+
+    A worker without a version claims any run. Any other claims runs of its own version, and also unversioned
+    runs if its version is the newest.
+    """
 
     executor: UUID
     version: str | None = None
@@ -30,13 +34,13 @@ class WorkerIdentity:
 
     @property
     def ready(self) -> dict[str, Any]:
-        """What the statements need to tell which rows this process may start."""
+        """The SQL parameters that select the runs which this worker may start."""
         return {"version": self.version, "newest": self.is_newest}
 
     def may_start(self, app_version: str | None) -> bool:
-        """What `ready` says in statements, of a run with this version."""
+        """Return whether this worker may start a run of this version, as SQL decides with `ready`."""
         return self.version is None or app_version == self.version or (app_version is None and self.is_newest)
 
     def new_claim(self) -> dict[str, Any]:
-        """What a claim writes into its rows; each claim has a token of its own."""
+        """Return the SQL parameters of a new claim, with a new token."""
         return {"executor": self.executor, "token": uuid4(), **self.ready}

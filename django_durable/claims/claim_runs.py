@@ -1,21 +1,19 @@
-"""Claims runs for a worker: asks which queues have work, then takes runs of one queue at a time.
+"""Claims runs for a worker: polls for queues with work, then claims from one queue at a time.
 
-Locks are taken late and in one order, and none of them waits, so no two claims can deadlock, nor a claim with
-a user who edits limits. Where claims lately got into each other's way they wait for their peers before all
-this, holding nothing (see `meeting_peers`).
+A claim takes its locks late and waits for none, so it cannot deadlock with another claim (a *peer*) or with a
+user who edits limits. It always locks in this order:
 
-1. the queue's row, if it has a budget of its own; a peer holds it: this claim ends, to be tried again soon
-2. the limit rows of the keys that the plan takes; a key that a peer holds waits for the next claim
-3. the planned rows; one that another transaction holds keeps its place and is left to it
+* the queue's row, if it has a limit over all workers; if a peer holds it, the claim ends and is retried soon
+* the limit rows of the planned keys; a key that a peer holds is left to the next claim
+* the planned rows; a row that another transaction holds keeps its place and is left to that transaction
 
-Counts that a lock guards are taken in a statement after the lock, at READ COMMITTED, so they see every claim
-that held the lock before. Where nothing reorders or holds back the line nothing is planned (see
-`unlimited_queue`).
+What a lock protects is counted in a later statement, at READ COMMITTED, so the count sees every claim that
+held the lock before. A queue without limits or fairness needs no plan (see `unlimited_queue`).
 
-Claims that read and plan at the same time plan the same rows, and all but one of them have worked in vain:
-with ten claimers of limited keys four claims of five. Where a claim met a peer, the next ones wait for their
-peers before they read, in the order in which they came. Nothing depends on it: no limit and no row is safe
-because of that wait, and a claim that waited too long goes on without it.
+Concurrent claims plan the same rows, so all but one waste their work: four in five, with ten workers on
+limited keys. After such contention, the next claims wait for their peers in order of arrival, before they
+read or lock anything (see `meeting_peers`). No limit or row depends on this wait, and a claim whose wait
+times out continues without it.
 """
 
 from __future__ import annotations
@@ -59,12 +57,15 @@ from django_durable.queues.limits_reached import StoppedBy
 from django_durable.queues.waiting_run import group_of
 
 REFUSED_FOR = "5 seconds"
-FEW = 20  # runs; the time of a claim of more is that of so many of them, or it would count as a slow read
+FEW = 20  # runs; a larger claim's time is scaled down to this many, so it does not count as a slow read
 
 
 @dataclass(slots=True, kw_only=True)
 class ClaimTransaction:
-    """`positions` None: it reads from the head of the line; `patience` None: it waits for no peers."""
+    """One attempt to claim runs from a queue.
+
+    Without `positions` it reads from the front of the queue. Without `patience` it does not wait for peers.
+    """
 
     queue: str
     identity: WorkerIdentity
@@ -74,7 +75,7 @@ class ClaimTransaction:
     patience: float | None
 
     def take(self, slots: int) -> ClaimResult:
-        """Take up to so many runs; what it took is committed when this returns."""
+        """Claim up to `slots` runs, and commit before returning."""
         is_alone = not self.memory.may_have_woken(self.queue) and commits_by_itself(self.memory.using)
         runs = self._take_unplanned(slots) if is_alone else []
         if runs:
@@ -88,7 +89,7 @@ class ClaimTransaction:
         return claims
 
     def _put_off(self, refused: Sequence[Run]) -> None:
-        """As if these had not been claimed, but for a while: or each claim would take them again."""
+        """Undo the claim of refused runs and delay them, or every claim would take them again."""
         uncount_starts([run.fence for run in refused], self.memory.using)
         for run in refused:
             params = {"id": run.id, "token": run.token, "delay": REFUSED_FOR, "keeps_place": True}
@@ -96,7 +97,7 @@ class ClaimTransaction:
             statements.fetch("update_retry_later", params | counts, self.memory.using)
 
     def _take_woken_first(self, slots: int, *, tries_unplanned: bool) -> ClaimResult:
-        """They have begun, and keep their place in the limits."""
+        """Claim woken runs before queued ones: they have started and still count toward the limits."""
         if not self.memory.may_have_woken(self.queue):
             return self._take(slots, tries_unplanned=tries_unplanned)
         runs = WorkflowStatus.objects.db_manager(self.memory.using)
@@ -104,7 +105,7 @@ class ClaimTransaction:
         if len(woken) == slots:
             return ClaimResult(woken)
         if woken:
-            self.patience = None  # who waits for peers holds nothing
+            self.patience = None  # a claim that holds locks must not wait for peers
             self.memory.forget_woken(self.queue)
         claims = self._take(slots - len(woken), tries_unplanned=True)
         leaves_woken = self.memory.woken is not None and not woken
@@ -118,7 +119,7 @@ class ClaimTransaction:
         return ClaimResult(runs) if runs else self._take_in_windows(slots, known)
 
     def _take_unplanned(self, slots: int) -> list[Run]:
-        """Empty where the line, as far as is known, has to be planned, and where there is nothing in it."""
+        """Claim in one statement; return no runs if the queue is empty or may need a plan."""
         known = self.memory.limits.get(self.queue)
         if known is None or not known.is_plain or self.queue in self.memory.keyed:
             return []
@@ -132,7 +133,7 @@ class ClaimTransaction:
         first = [] if known.paused else reader.asks_first(slots)
         opening = self._open(known, first)
         limits = opening.limits
-        if limits is None:  # held, or gone: the next claim, which reads it again, learns that
+        if limits is None:  # the queue is locked or deleted; the next claim reads it again to find out
             self.memory.limits.pop(self.queue, None)
             return ClaimResult([], peer_at_work=known.has_fleet_budget, met_peers=known.has_fleet_budget)
         self.memory.limits[self.queue] = limits
@@ -176,7 +177,7 @@ __all__ = ["ClaimResult", "Claimer"]
 
 
 class Claimer:
-    """Claims on behalf of one executor, each time in a transaction of its own."""
+    """Claims runs for one executor, each claim in its own transaction."""
 
     def __init__(self, executor_id: UUID, using: str) -> None:
         self._identity = WorkerIdentity.of(executor_id, using)
@@ -193,18 +194,18 @@ class Claimer:
 
     @identity.setter
     def identity(self, identity: WorkerIdentity) -> None:
-        """Positions passed over what could not be started; where other rows can, they begin from nothing."""
+        """Set the identity; drop the cursors if runs that they skipped may now be allowed to start."""
         if identity.ready != self._identity.ready:
             self.cursors.forget()
         self._identity = identity
 
     @property
     def wakes(self) -> dict[str, float]:
-        """In how many seconds the next run of a queue wakes, as the last look found."""
+        """The seconds until the next run of each queue wakes, as of the last poll."""
         return self.memory.wakes
 
     def claim(self, queue: str, slots: int) -> ClaimResult:
-        """Take up to `slots` runs; raises InsideTransaction's kin (RuntimeError) inside an outer atomic()."""
+        """Claim up to `slots` runs; raise RuntimeError inside an outer atomic()."""
         with instrument("claim", queue=queue, slots=slots) as facts:
             claims = self._claim_among_peers(queue, slots) if slots > 0 else ClaimResult([])
             facts["claimed"] = len(claims.runs)
@@ -212,9 +213,9 @@ class Claimer:
         return claims
 
     def plain_claim(self, queue: str, slots: int) -> PlainClaim | None:
-        """A claim of up to `slots` runs that may share a transaction with other writes.
+        """Prepare a claim of up to `slots` runs that can share a transaction with other writes.
 
-        None where the line may have to be planned: then `claim` takes them.
+        Returns None if the queue may need a plan; use `claim` then.
         """
         known = self.memory.limits.get(queue)
         is_plain = known is not None and known.is_plain and queue not in self.memory.keyed
@@ -231,18 +232,21 @@ class Claimer:
         return from_cursor(queue, reader, slots, mine, self.cursors)
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
-        """Those of the queues that have a row this process may start; `wakes` says when the next wake."""
+        """Poll for the queues that have a run which this worker may start, and update `wakes`."""
         answer = question.ask(queues, self.identity.ready, self.cursors, self.using)
         self.memory.limits.update(answer.in_line)
         woken = self.memory.note_wakes(queues, answer.wakes)
         found = woken | answer.in_line.keys() | answer.behind_positions
         with_work = [queue for queue in queues if queue in found]
         if any(self.memory.counts(queue) for queue in with_work):
-            self.numbers.look()  # when it is due: rather now than within a claim
+            self.numbers.look()  # if a refresh is due, do it now instead of during a claim
         return with_work
 
     def seconds_to_room(self, queue: str, stopped: StoppedBy, ago: float) -> float | None:
-        """Until a rate that stopped its claim, begun so many seconds ago, has room; None: no rate did."""
+        """Return the seconds until the rate limit that stopped a claim allows a start.
+
+        The claim began `ago` seconds ago. Returns None if no rate limit stopped it.
+        """
         limits = self.memory.limits.get(queue, QueueLimits())
         return seconds_to_room(queue, limits, stopped, ago, self.using)
 
@@ -272,7 +276,7 @@ class Claimer:
         )
         started = time.monotonic()
         claims = attempt.take(slots)
-        if attempt.patience is None:  # else the time is that of the wait
+        if attempt.patience is None:  # otherwise the time includes the wait for peers
             note = self.cursors.note_cold if positions is None else self.cursors.note_warm
             note(queue, (time.monotonic() - started) / max(1.0, len(claims.runs) / FEW))
         if positions is not None:
@@ -282,7 +286,7 @@ class Claimer:
         return claims
 
     def _behind_positions(self, queue: str) -> CursorReader | None:
-        """The reader of the line where positions are kept for it; None: it is read from its head."""
+        """Return a reader that starts at the queue's cursors, or None to read from the front."""
         if not self.cursors.engages(queue):
             return None
         limits = self.memory.of(queue)

@@ -1,25 +1,24 @@
 """Remembers the oldest claim that still runs, so that counting skips all runs that ended before it.
 
-A claim draws a number for each run it marks, from a sequence that only rises. The run keeps it exactly while
-it is in flight, also while it waits and holds its slot; one that comes back to the line loses it, and draws a
-new one with its next claim. No statement changes the queue or the limit key of a run in flight.
+A claim draws a number for each run from an increasing sequence. The run keeps the number exactly while it is
+in flight, which includes waiting while it holds its slot. A run that returns to the queue loses its number,
+and its next claim draws a new one. No statement changes the queue or the limit key of a run in flight.
 
-For each bucket that is counted, a queue or a limit key, its *oldest*: no run of the bucket with a number
-below it is in flight, and none will be. Why that is so:
+Each counted *bucket* (a queue or a limit key) has an *oldest* number: no run of the bucket with a lower
+number is in flight, or ever will be. Proof:
 
-* A look reads the last number drawn, L, and after that who holds the lock that each draw takes on the
-  sequence, and that is let go only once the drawing transaction ended and others see what it wrote. When none
-  of these transactions is left, the claims up to L are *over*: committed, and seen by each statement that
-  begins from then on, or rolled back.
+* A poll reads the last number drawn, L, and then which transactions hold the lock that a draw takes on the
+  sequence. A transaction releases this lock only when it has ended and its writes are visible. When all of
+  them have ended, the claims up to L are *over*: rolled back, or visible to every later statement.
 * A count that begins after that sees every run in flight with a number up to L. Let m be the lowest number it
-  found. Below the lesser of m and L + 1 nothing is in flight; what was and left does not come back with its
-  old number, and what is drawn later is above L. So nothing will be. That is the bucket's next oldest.
-* It is enough to begin the count at the bucket's oldest of before, by the same.
+  finds. No run below min(m, L + 1) is in flight. None will be, because a run never gets its old number back
+  and later numbers are above L. So this is the bucket's next oldest number.
+* By the same argument, the count can begin at the bucket's previous oldest number.
 
-No lock of a bucket is part of the argument, and it does not matter which limits a claim knew of: a limit may
-be made, changed, deleted and made again, and a fair queue is counted without holding its row. A claim that is
-rolled back has counted no less than one that is committed. What would break it are numbers that fall: the
-next look notices a sequence that was set back, and nothing is remembered from one connection to the next.
+The proof needs no lock on a bucket, and does not depend on which limits a claim knew. So a limit may be
+created, changed, deleted and created again, and a fair queue is counted without locking its row. The count of
+a claim is valid even if the claim rolls back. Only decreasing numbers would break the proof, so the next poll
+detects a sequence that was set back, and a new connection starts with nothing remembered.
 """
 
 from __future__ import annotations
@@ -32,11 +31,11 @@ from django.db import connections
 
 from django_durable.database import statements
 
-EVERY = 1.0  # seconds: as much of a graveyard is walked as grows meanwhile
+EVERY = 1.0  # seconds between polls; a count reads only the dead rows that accumulate in this time
 
 
 class ClaimNumbers:
-    """One claimer's; nothing here outlives its connection."""
+    """Polls the claim sequence to keep one claimer's `OldestInFlight` current; resets on a reconnect."""
 
     def __init__(self, using: str) -> None:
         self.using = using
@@ -45,7 +44,10 @@ class ClaimNumbers:
         self._connection: object = None
 
     def look(self) -> OldestInFlight:
-        """Where the counts of the next claim begin; inside an atomic(), which may undo an end, at nothing."""
+        """Return the numbers at which the next claim starts counting, after a poll if one is due.
+
+        Inside atomic() the counts start at zero, because a rollback could undo the end of a run.
+        """
         if connections[self.using].in_atomic_block:
             return OldestInFlight()
         self._forget_other_connection()
@@ -55,7 +57,7 @@ class ClaimNumbers:
         return self._oldest
 
     def _ask(self) -> None:
-        """In this order, as the top of this module says."""
+        """Read the last number drawn, then the open claims; the module's proof needs this order."""
         ((last,),) = statements.fetch("select_last_claim_number", {}, self.using) or [(None,)]
         if last is None:
             self._oldest = OldestInFlight()
@@ -77,18 +79,18 @@ MOST_BUCKETS = 20_000
 
 
 class OldestInFlight:
-    """What one process knows of the buckets of one database."""
+    """The lowest claim number that may be in flight in each bucket, as known to one process."""
 
     __slots__ = ("_last", "_of", "_over", "_under_way")
 
     def __init__(self) -> None:
         self._of: dict[str, int] = {}
         self._over = 0
-        self._last = 0  # is over once none of these is under way
+        self._last = 0  # claims up to this number are over when all of `_under_way` have ended
         self._under_way: AbstractSet[str] = frozenset()
 
     def look(self, last: int, under_way: AbstractSet[str]) -> None:
-        """Take note of the last number drawn, and of the drawing transactions that were open after that."""
+        """Record the last number drawn, and the claim transactions still open after it was read."""
         if last < self._last:
             self._of, self._over, self._last, self._under_way = {}, 0, 0, frozenset()
         if self._under_way.isdisjoint(under_way):
@@ -97,16 +99,16 @@ class OldestInFlight:
             self._over = last
 
     def of(self, bucket: str) -> int:
-        """Where to begin to count it."""
+        """Return the claim number at which a count of this bucket can start."""
         return self._of.get(bucket, FROM_NOTHING)
 
     @property
     def buckets(self) -> Iterable[str]:
-        """Those it knows something of."""
+        """The buckets whose oldest number is known."""
         return self._of.keys()
 
     def note(self, bucket: str, first: int | None) -> None:
-        """Take note of the lowest number that a count from there on found, made after the last look."""
+        """Record the lowest number found by a count that began at `of(bucket)` after the last poll."""
         if bucket not in self._of and len(self._of) >= MOST_BUCKETS:
             self._of.clear()
         behind = self._over + 1

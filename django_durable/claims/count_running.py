@@ -1,7 +1,7 @@
-"""Counts what runs now under each limit that a claim meets, once before it locks anything.
+"""Counts the usage of each limit that a claim meets, a first time before it locks anything.
 
-Counting one after the other, as windows bring them, is quick where few are full. Where many are, a claim that
-met some of them asks for all, and then neither reads their rows nor walks their groups.
+Counting limits as their rows are read is fast if few are full. A claim that meets many full limits fetches
+the list of all of them, and then skips their rows and groups.
 """
 
 from __future__ import annotations
@@ -29,12 +29,12 @@ from django_durable.queues.limits import (
     rooms,
 )
 
-MANY = 20  # met so far that are full: there are likely more
-MOST_LIMITS = 2000  # looked at, about a microsecond each
+MANY = 20  # after this many full keys or partitions, there are likely more
+MOST_LIMITS = 2000  # the most limits that are checked; each takes about a microsecond
 
 
 def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
-    """The limit keys without room, of all queues."""
+    """Return the limit keys that have no capacity left, over all queues."""
     known = _likely_first(limited_keys(oldest.buckets))
     asked = {
         "most": MOST_LIMITS,
@@ -52,28 +52,28 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
 
 
 def _likely_first(keys: list[str]) -> list[str]:
-    """Of more keys than are looked at, those first by name; one that is left out is counted from nothing."""
+    """Return at most MOST_LIMITS keys, the first by name; the others are counted from zero."""
     return keys if len(keys) <= MOST_LIMITS else sorted(keys)[:MOST_LIMITS]
 
 
 def full_partitions(limits: QueueLimits, counted: dict[str, Any], using: str) -> list[str | None]:
-    """The partitions of a queue that have in flight what they may, in the fleet or in this worker."""
+    """Return the queue's partitions that are at their concurrency limit, overall or on this worker."""
     asked = {"of_fleet": limits.partition_concurrency, "of_worker": limits.partition_worker_concurrency}
     ((joined,),) = statements.fetch("select_full_partitions", {**counted, **asked}, using)
     return [] if joined is None else [name or None for name in joined.split(SEPARATOR)]
 
 
-MANY_KEYS = 100  # met at once: it pays to learn first which of them are limited, where few are
+MANY_KEYS = 100  # with more new keys at once, it pays to check first whether only a few have a limit
 NO_ROOM = KeyRoom(0, False)
 
 
 def counted_from(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str, Any]:
-    """What a statement is asked with that counts the queue, from its oldest run in flight on."""
+    """Return the SQL parameters for counting a queue from its oldest run in flight."""
     return {"queue": queue, "executor": executor, "oldest": oldest.of(queue_bucket(queue))}
 
 
 class UsageCounter:
-    """The counts of one claim; `read` adds what a window meets, `lock` repeats keys behind their locks."""
+    """Counts limit usage for one claim: `read` counts new keys, `lock` recounts them under lock."""
 
     def __init__(
         self,
@@ -87,7 +87,7 @@ class UsageCounter:
         in_flight: Sequence[tuple[Any, ...]] | None = None,
         elsewhere: UrgentElsewhere | None = None,
     ) -> None:
-        """`in_flight`: the answer of the statement that counts it here, if it was asked already."""
+        """Count the queue's usage; `in_flight` is the result of the count query, if it already ran."""
         self.elsewhere = elsewhere or UrgentElsewhere()
         self.queue = queue
         self.limits = limits
@@ -99,7 +99,7 @@ class UsageCounter:
         self._met: set[str] = set()
         self._knows_full_keys = False
         self._knows_full_partitions = False
-        self._by_partition: dict[str | None, Use] | None = None  # all of them, where groups are counted
+        self._by_partition: dict[str | None, Use] | None = None  # all partitions; only for fair queues
         self._count_queue(in_flight)
 
     @property
@@ -114,17 +114,17 @@ class UsageCounter:
         return statements.fetch(statement, {**self._counted, **more}, self.using)
 
     def read(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> bool:
-        """Count the keys and partitions not met before; whether there were any limited."""
+        """Count the keys and partitions not seen before; return whether any has a limit."""
         new = {key for key in keys if key is not None} - self._met
         counted = self.limits.any_keys and self._meet(new)
         return self._count_partitions(set(partitions)) or counted
 
     def lock(self, keys: Mapping[str, int]) -> tuple[set[str], bool]:
-        """Hold the limit rows of keys that no peer holds, and count those again behind the locks.
+        """Lock the limit rows of the keys that no peer holds, and recount these keys under the locks.
 
-        Room that runs of other queues with a higher priority wait for is left to them, for a moment; `keys`
-        come with the rank of the first run here. Gives the keys held, and whether one of them has less room
-        than was thought.
+        `keys` maps each key to the rank of its first run in this queue. Capacity is briefly reserved for runs
+        of higher priority in other queues. Returns the locked keys, and whether any has less capacity than
+        before.
         """
         ranks = {"ranks": list(keys.values()), "below": max(keys.values()), "queue": self.queue}
         asked: list[statements.Statement] = [
@@ -145,7 +145,7 @@ class UsageCounter:
         return held, any(now[key].room < before[key].room for key in now)
 
     def learn_full(self) -> bool:
-        """Before more is read: where many that were met are full, learn of all that are; whether it did."""
+        """Fetch all full keys or partitions if many were seen; return whether the usage changed."""
         learned = not self._knows_full_keys and self._met_many_full_keys and self._learn_full_keys()
         return self._learn_full_partitions() or learned
 
@@ -154,7 +154,7 @@ class UsageCounter:
         return sum(self._is_full(key) for key in self._met) >= MANY
 
     def recount_groups(self) -> None:
-        """Count what is in flight again: peers claimed rows that were in line, and load their groups."""
+        """Recount the runs in flight after peers claimed rows, which adds to the load of groups."""
         self.usage.busy = {}
         self._count_queue()
         before = self.usage.partitions
@@ -162,7 +162,7 @@ class UsageCounter:
         self._count_partitions(set(before))
 
     def shut(self, keys: Iterable[str]) -> None:
-        """Treat keys as without room: a peer holds their limit rows."""
+        """Treat the keys as full, because a peer has locked their limit rows."""
         for key in keys:
             self.usage.keys[key] = NO_ROOM
 
@@ -179,7 +179,7 @@ class UsageCounter:
         self.usage.queue = Use(fleet, here, starts)
 
     def _count_groups(self, in_flight: Sequence[tuple[Any, ...]]) -> tuple[int, int]:
-        """Count by group and by partition, and in all."""
+        """Record the counts by group and partition; return the totals of all workers and this one."""
         self._by_partition = {}
         busy = self.usage.busy
         for partition, group, fleet, here, _ in in_flight:
@@ -200,7 +200,7 @@ class UsageCounter:
         return key in self.usage.keys and self.usage.keys[key].room <= 0
 
     def _learn_full_keys(self) -> bool:
-        """Once a claim."""
+        """Fetch all full limit keys, at most once per claim; return whether it found any."""
         if self._knows_full_keys:
             return False
         self._knows_full_keys = True
@@ -224,12 +224,12 @@ class UsageCounter:
         return bool(found)
 
     def _asked(self, keys: Iterable[str]) -> dict[str, str]:
-        """The keys, and where to begin to count each, joined as the statement takes them."""
+        """Return the keys and the number at which each count starts, as joined SQL parameters."""
         from_each = [str(self.oldest.of(limit_bucket(key))) for key in keys]
         return {"keys": SEPARATOR.join(keys), "oldest": SEPARATOR.join(from_each)}
 
     def _rooms(self, counted: Iterable[tuple[Any, ...]]) -> dict[str, KeyRoom]:
-        """What the statement answered; where a limit counts starts alone, it did not look for runs."""
+        """Return the capacity of each counted key; note its oldest run unless it limits only a rate."""
         found = {}
         for key, room, counts_starts, counts_runs, first in counted:
             found[key] = KeyRoom(room, counts_starts)
@@ -249,7 +249,7 @@ class UsageCounter:
         return True
 
     def _learn_full_partitions(self) -> bool:
-        """Once a claim; where groups are counted, all are known."""
+        """Fetch all full partitions, at most once per claim; a fair queue already knows them."""
         if self._knows_full_partitions or self._by_partition is not None or not self.limits.counts_in_flight:
             return False
         met = self.usage.partitions.values()
@@ -269,7 +269,7 @@ class UsageCounter:
         if self._by_partition is not None or not self.limits.counts_in_flight:
             return self._by_partition or {}
         if self._knows_full_partitions and self._has_one_place_each:
-            return {}  # all that run anything are full
+            return {}  # every partition with a run in flight is already known to be full
         counted = self._ask("select_running_by_partition", partitions=[name or "" for name in partitions])
         return {partition: Use(fleet, here) for partition, fleet, here in counted}
 

@@ -1,4 +1,4 @@
-"""Which limits keep a waiting run from starting: counted and judged as a claim does, then said with names."""
+"""Explains which limits keep a queued run from starting, with the same counts and rules as a claim."""
 
 from __future__ import annotations
 
@@ -20,27 +20,27 @@ from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.queues.limits_reached import StoppedBy
 from django_durable.statuses import Status
 
-MOST_HOLDERS = 5  # that are named
-MOST_EXAMINED = 200  # holders of one limit, when it is asked whether they block each other
+MOST_HOLDERS = 5  # the most runs that a reason names as holding a limit
+MOST_EXAMINED = 200  # a limit with more holders is not checked for whether they block each other
 MANY_SLOTS = 100
 NOBODY = UUID(int=0)
 NOTHING_STOPPED = StoppedBy(line_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
 
 
 class Bucket(NamedTuple):
-    """One limit: its name in a sentence, how many may run, and which."""
+    """One concurrency limit: its name in messages, its maximum, and the runs that it covers."""
 
     name: str
     most: int
-    runs: QuerySet[Any]  # that count toward it once they run
-    names: dict[str, Any]  # of the queue or the limit key, for a link
+    runs: QuerySet[Any]  # these count toward the limit while they are in flight
+    names: dict[str, Any]  # the name of the queue or the limit key, for a link
 
 
 class FullLimits:
-    """The limits of one queue, and of the keys that its runs carry."""
+    """Finds the full limits of one queue, its partitions and the limit keys of its runs."""
 
     def __init__(self, queue: Queue, runs: Sequence[Any], using: str) -> None:
-        """Count for all these runs at once, as a worker would that runs nothing yet."""
+        """Count the limits of all these runs at once, as an idle worker would."""
         self.queue = queue
         self.using = using
         self.limits = queue.as_limits
@@ -52,7 +52,7 @@ class FullLimits:
         self._told: dict[tuple[str, str | None], list[Reason]] = {}
 
     def of(self, run: Any) -> Iterator[Reason]:
-        """Each limit that has no room for this run."""
+        """Yield a reason for each limit that has no capacity for this run."""
         if self.rooms.queue is not None and self.rooms.queue <= 0:
             yield from self._once("queue", None, lambda: self._of_queue(run.clock))
         partition, key = run.partition_key, run.limit_key
@@ -62,13 +62,13 @@ class FullLimits:
             yield from self._once("key", key, lambda: self._of_key(key, run.clock))
 
     def _once(self, kind: str, name: str | None, find: Callable[[], Iterator[Reason]]) -> list[Reason]:
-        """Runs that share a limit share what is said of it."""
+        """Return the reasons for one limit, cached for all runs that share it."""
         if (kind, name) not in self._told:
             self._told[kind, name] = list(find())
         return self._told[kind, name]
 
     def of_workers(self, run: Any, workers: Sequence[Executor]) -> Reason | None:
-        """Whether each worker that could take it runs as many of the queue as one worker may."""
+        """Return a reason if each of the workers is at the per-worker limit of queue or partition."""
         most, of_partition = self.limits.worker_concurrency, self.limits.partition_worker_concurrency
         if most is None and of_partition is None:
             return None
@@ -199,7 +199,7 @@ def _longest(runs: QuerySet[Any]) -> tuple[str, ...]:
 
 
 def _blocks_itself(bucket: Bucket) -> bool:
-    """Whether all that hold a limit wait for runs that hold it too, or that cannot start without a place."""
+    """Return whether all holders of a limit wait only for runs that hold it too, or need it to start."""
     running = bucket.runs.filter(claim_seq__isnull=False)
     holders = list(running.values("pk", "status", "wake_at", "wait_topic")[: MOST_EXAMINED + 1])
     if not 0 < len(holders) <= MOST_EXAMINED:
@@ -219,7 +219,7 @@ def _blocks_itself(bucket: Bucket) -> bool:
 
 
 def _awaited(holder: dict[str, Any]) -> Q | None:
-    """The runs whose end alone lets this one go on; None: something else may."""
+    """Return a filter for the runs that the holder waits for, or None if it can go on without them."""
     if holder["status"] != Status.WAITING or holder["wake_at"] is not None:
         return None
     kind, _space, workflow_id = (holder["wait_topic"] or "").partition(" ")

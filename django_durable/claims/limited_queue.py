@@ -22,10 +22,10 @@ Rows = list[tuple[Any, ...]]
 
 @dataclass(frozen=True, slots=True)
 class FirstRead:
-    """What the first answers say; `limits` None: a peer holds the queue's row, or there is no such queue.
+    """The results of the first round trip of a claim.
 
-    `in_flight` holds rows by group where turns are fair, else one row of sums; `first` are the answers to
-    what the reader of the line asked ahead.
+    `limits` is None if a peer has locked the queue's row or the queue does not exist. `in_flight` has rows by
+    group for a fair queue, else one row of totals. `first` has the results of the reader's first statements.
     """
 
     limits: QueueLimits | None
@@ -42,10 +42,11 @@ def open_queue(
     *,
     patience: float | None = None,
 ) -> FirstRead:
-    """Ask what the limits, as they were last known, make worth asking, and then what the reader asks `first`.
+    """Read the queue's limits and counts, then run the reader's `first` statements, in one round trip.
 
-    `counted`: what the statements that count the queue are asked with.
-    With `patience`, in seconds, wait for peers first; raises OperationalError 55P03 if that takes longer.
+    The `known` limits decide what to lock and count; `counted` has the SQL parameters of the count. With
+    `patience`, it first waits up to that many seconds for peers, and raises OperationalError 55P03 on
+    timeout.
     """
     counts = (
         "select_running_by_group"
@@ -73,11 +74,12 @@ def open_queue(
 
 @dataclass(frozen=True, slots=True)
 class ClaimResult:
-    """What one claim took, in rank order.
+    """The runs that one claim took, in rank order, and the contention that it met.
 
-    `peer_at_work`: others hold limits that it needed, `held_keys` among them, or are to use their room first;
-    `met_peers`: others hold limits or rows that it wanted.
-    `leaves_woken`: a run that woke is due, and this worker may not take it now, or a peer just did.
+    * `peer_at_work`: peers have locked limits that it needed, such as `held_keys`, or get their capacity
+      first.
+    * `met_peers`: peers have locked limits or rows that it wanted.
+    * `leaves_woken`: a woken run is due, but this worker may not claim it now, or a peer just did.
     """
 
     runs: list[Run]
@@ -89,14 +91,14 @@ class ClaimResult:
 
     @property
     def stopped_by(self) -> StoppedBy | None:
-        """What kept it from taking more, worked out when asked for; None: nothing had to be planned."""
+        """The limits that stopped the claim, computed on access; None if the claim had no plan."""
         return None if self.planner is None else self.planner.stopped_by
 
 
 class QueueReader(Protocol):
-    """How a claim reads the line: from its head, or behind what is remembered of it.
+    """Reads queued runs for a claim, from the front of the queue or from cursors.
 
-    What it `asks_first` may be asked along with the queue's limits: then it is told the answers.
+    The statements of `asks_first` may be sent with the query for the limits; `take_first` gets their results.
     """
 
     def asks_first(self, slots: int) -> list[statements.Statement]: ...
@@ -107,7 +109,7 @@ class QueueReader(Protocol):
 
 
 class WindowedClaim:
-    """One claim of a queue where limits or turns decide what comes next."""
+    """One claim from a queue in which limits or fairness decide which runs are next."""
 
     def __init__(
         self,
@@ -118,9 +120,10 @@ class WindowedClaim:
         yields: bool = False,
         served: Iterable[str] = (),
     ) -> None:
-        """`yields`: end where peers hold every limit of the plan, instead of looking for work behind them.
+        """Set up the planner; `served` lists the groups that had their turn in earlier claims.
 
-        `served`: the groups that earlier claims gave their turn.
+        With `yields`, the claim ends if peers have locked every limit of the plan, instead of reading
+        further.
         """
         self.yields = yields
         self.reader = reader
@@ -136,7 +139,7 @@ class WindowedClaim:
         self.rows_elsewhere = False
 
     def look(self) -> Planner:
-        """Settle a plan, and neither lock nor take what is in it."""
+        """Compute the final plan without locking or claiming its runs."""
         if self._has_room:
             self._settle()
         return self.planner
@@ -160,7 +163,7 @@ class WindowedClaim:
         return rooms.slots > 0 and (rooms.queue is None or rooms.queue > 0)
 
     def _mark_plan(self) -> list[Run]:
-        """Mark the settled plan, all of it or nothing in one statement; what that misses changes the plan."""
+        """Claim all planned runs or none in one statement; plan again if some are unavailable."""
         self._settle()
         while ids := [row.id for row in self.planner.plan]:
             if self._lock_limits():
@@ -188,7 +191,7 @@ class WindowedClaim:
         self.planner.read(*window)
 
     def _walk(self) -> bool:
-        """Go on with the directory, between windows; whether it is complete now."""
+        """Continue listing the queue's groups between windows; return whether the list is complete."""
         directory = self.reader.walk(self.planner, len(self.meter.usage.busy))
         if directory is None or not directory.complete:
             return False
@@ -204,12 +207,12 @@ class WindowedClaim:
             self.planner.read_group(seek.group, rows, len(rows) < seek.limit)
 
     def _count(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> None:
-        """Count what has not been met before, ahead of the rows that bring it."""
+        """Count new keys and partitions; call this before the planner gets their rows."""
         if self.meter.read(keys, partitions):
             self.planner.recount(self.meter.rooms)
 
     def _lock_rows(self) -> None:
-        """Hold the plan's rows, and learn which are held elsewhere and which are gone."""
+        """Lock the planned rows, and tell the planner which are locked elsewhere or gone."""
         asked = self.planner.to_lock
         got = self._ids("lock_planned_runs", asked)
         self.planner.taken(got)
@@ -230,7 +233,7 @@ class WindowedClaim:
             self.planner.recount(self.meter.rooms, self.meter.usage.busy)
 
     def _lock_limits(self) -> bool:
-        """Hold the limit rows of the plan's keys, count behind them; False where that may change the plan."""
+        """Lock and recount the limits of the planned keys; return False if the plan may change."""
         limited = self.meter.usage.keys
         wanted: dict[str, int] = {}
         for row in self.planner.plan:

@@ -1,4 +1,4 @@
-"""Says which open transaction keeps workflows from starting, because it has changed their limit."""
+"""Warns about an open transaction that keeps runs from starting because it has changed their limit."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ TABLES = {"queue": "durable_queue", "limit key": "durable_limit"}
 
 
 class LongLocks:
-    """What the claims of one worker found locked, by queue, and since when."""
+    """Tracks which limits the claims of one worker found locked, by queue, and since when."""
 
     def __init__(self, using: str) -> None:
         self.using = using
         self._since: dict[str, dict[Held, float]] = {}
 
     def note(self, queue: str, claims: ClaimResult) -> None:
-        """Take note of one claim; warns once of each limit that stays locked."""
+        """Record the locks that a claim met, and warn once about each limit that stays locked."""
         held: Set[Held] = {("limit key", key) for key in claims.held_keys}
         if claims.peer_at_work and claims.planner is None:
             held = {("queue", queue)}
@@ -36,7 +36,7 @@ class LongLocks:
         self._since[queue] = since = {each: known.get(each, now) for each in held}
         long = [each for each in held if now - since[each] > LONG]
         if long:
-            since.update(dict.fromkeys(long, float("inf")))  # said: not again before it was free
+            since.update(dict.fromkeys(long, float("inf")))  # do not warn again until it is unlocked
             for each in long:
                 self._warn(each)
 
@@ -52,7 +52,7 @@ class LongLocks:
         )
 
     def _holder(self, table: str) -> str:
-        """Which one that is; empty where the server does not tell this role."""
+        """Describe the transaction that holds the lock; return "" if this role cannot see it."""
         found = statements.fetch("select_long_locks", {"table": table, "seconds": LONG}, self.using)
         for pid, application, state, seconds in found:
             return f" (server process {pid}, application {application!r}, {state}, open for {seconds:.0f} s)"

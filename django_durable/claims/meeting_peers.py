@@ -1,15 +1,15 @@
-"""Remembers where claims of several workers got into each other's way: the next ones wait for their peers."""
+"""Tracks contention between the claims of several workers, so that later claims wait for their peers."""
 
 from __future__ import annotations
 
 import time
 
-WAITS_FOR = 1.0  # seconds after a meeting; then one claim tries again without waiting
-PATIENCE = 0.5  # seconds; a peer that takes longer hangs, or there are more than the server can serve
+WAITS_FOR = 1.0  # seconds after contention; then one claim tries again without waiting
+PATIENCE = 0.5  # seconds; a longer wait means that a peer hangs or the server is overloaded
 
 
 class Contention:
-    """What one claimer knows of its peers, by queue."""
+    """Remembers the queues in which one claimer recently competed with other claims."""
 
     def __init__(self) -> None:
         self._waits_until: dict[str, float] = {}

@@ -1,7 +1,7 @@
-"""Finds the runs that joined a queue since the last look.
+"""Finds the runs that joined a queue since the last poll (the *tail*).
 
-The tail compares the transaction that enqueued a row with the snapshot of the last look, so a late commit and
-a row of any priority is found at the next look. One tail serves all queues of a process.
+The query compares the transaction that enqueued a row with the snapshot of the last poll. So the next poll
+finds a row of any priority, even if it was committed late. One query serves all queues of a process.
 """
 
 from __future__ import annotations
@@ -13,13 +13,13 @@ from django_durable.database import statements
 from django_durable.queues.cursor_positions import Arrival
 
 Answers = Sequence[list[tuple[Any, ...]]]
-FEW = 1000  # arrivals that a look expects; so few are read in index order whatever the statistics say
+FEW = 1000  # arrivals that a poll expects; so few are read in index order whatever the statistics say
 EVERY = 2**31 - 1
-NOBODY = (0,)  # an empty list of transactions would prove the predicate of any partial index
+NOBODY = (0,)  # a dummy id: with an empty list, PostgreSQL could choose any partial index
 
 
 class Snapshot(NamedTuple):
-    """Which transactions were over at a moment: those below `xmax` that are not in `running`."""
+    """A PostgreSQL snapshot: the transactions below `xmax` have ended, except those in `running`."""
 
     xmax: int
     running: tuple[int, ...]
@@ -31,34 +31,36 @@ class Snapshot(NamedTuple):
 
 
 class NewArrivals:
-    """One moment for all queues: a queue that comes later is read, by its full pass, after that moment."""
+    """Polls for new rows since one snapshot, which all queues share.
+
+    A queue that is added later misses nothing, because its full pass runs after that snapshot.
+    """
 
     def __init__(self, using: str) -> None:
         self.using = using
         self._queues: set[str] = set()
         self._seen: Snapshot | None = None
-        self._since = ""  # since when the server had lost nothing that was over
+        self._since = ""  # the server has lost no committed transaction since then
 
     def start(self, queue: str) -> None:
-        """Follow the queue from this moment, before its full pass."""
+        """Start tracking the queue; call this before its full pass."""
         if not self._queues:
             ((text, self._since),) = statements.fetch("select_snapshot", {}, self.using)
             self._seen = Snapshot.parse(text)
         self._queues.add(queue)
 
     def stop(self, queue: str) -> None:
-        """Follow the queue no longer."""
         self._queues.discard(queue)
 
     def asked(self) -> list[statements.Statement]:
-        """The statement that tells what became visible since the last look."""
+        """Return the statement that finds the rows which became visible since the last poll."""
         return self._asked(FEW)
 
     def take(self, answers: Answers) -> list[Arrival] | None:
-        """What that is, at least; moves the moment on where that is sound.
+        """Return at least all new rows, given the results of `asked`, and advance the snapshot.
 
-        None: nothing before it holds. A server that crashed, behind a pooler, may have lost claims that were
-        over: then rows are back.
+        Returns None if the cursors are no longer valid: a server that crashed behind a pooler may have lost
+        committed claims, which puts their rows back in the queue.
         """
         rows = answers[0]
         if sum(row[6] or 0 for row in rows) >= FEW:

@@ -1,4 +1,4 @@
-"""Why a run that is not in line does not go on: a time, a message, another run, a lost worker."""
+"""Explains what a run that is not queued waits for: a time, a message, another run or a lost worker."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import recorded_exceptions
 
 NO_CODE = ("UnknownWorkflow", "UnknownSerialization")
-MISSED_HEARTBEATS = 2  # until a worker is called silent
-MOST_RUNS = 5  # that are named
-MOST_SPACES = 20  # in the id of a run
+MISSED_HEARTBEATS = 2  # after this many, a worker is reported as silent
+MOST_RUNS = 5  # the most awaited runs that a reason names
+MOST_SPACES = 20  # bounds the spaces that are tried when a run id is parsed from a topic
 
 
 def later(run: Any) -> Reason:
-    """Why a delayed run is not in line yet."""
+    """Explain why a delayed run is not queued yet."""
     if run.seq is not None and run.error and recorded_exceptions.summary(run.error).type.endswith(NO_CODE):
         text = _("No worker that tried it has the code of workflow '%(name)s'.") % {"name": run.name}
         todo = _("start a worker that has the code, or cancel the run.")
@@ -36,7 +36,7 @@ def later(run: Any) -> Reason:
 
 
 def what_comes(run: Any, using: str) -> Reason:
-    """What ends the wait of a run that left its worker."""
+    """Explain what a suspended run waits for."""
     if run.wake_at is not None and run.wake_at <= run.clock:
         text = _("What it waited for is there: it goes on when a worker has a free slot.")
         return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
@@ -52,7 +52,7 @@ def what_comes(run: Any, using: str) -> Reason:
 
 
 def silent_worker(run: Any, workers: AbleWorkers) -> Reason | None:
-    """Whether the worker that runs it has not been heard of for a while."""
+    """Return a reason if the run's worker is gone or has missed its heartbeats, else None."""
     worker = workers.registered.get(run.executor_id)
     patience = MISSED_HEARTBEATS * settings().heartbeat_interval
     if worker is None:
@@ -71,7 +71,7 @@ def silent_worker(run: Any, workers: AbleWorkers) -> Reason | None:
 
 
 def _event(rest: str, run: Any, using: str) -> Reason:
-    """The topic is the id of the run that sets the event, and the key; either may have spaces."""
+    """Explain a wait for an event; `rest` is the publisher's run id and the key, which may have spaces."""
     words = rest.split(" ")
     ids = [" ".join(words[:count]) for count in range(1, min(len(words), MOST_SPACES))]
     found = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("pk", flat=True).first()

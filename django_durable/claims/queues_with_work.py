@@ -1,4 +1,4 @@
-"""Asks in one round trip which of all queues have work."""
+"""Polls all queues for work in one round trip."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ from django_durable.claims.urgent_elsewhere import UrgentElsewhere
 from django_durable.database import statements
 from django_durable.queues.limits import QueueLimits
 
-MOST_GROUPS = 1000  # a round of more is cut: what is remembered is read with each claim
+MOST_GROUPS = 1000  # a round ends at this many groups, because each claim reads all that are remembered
 
 
 class ServedGroups:
-    """The groups of a fair queue that had a turn since all of them had one."""
+    """The groups of a fair queue that have had their turn in the current round."""
 
     def __init__(self) -> None:
         self.groups: set[str] = set()
 
     def note(self, turns: Iterable[str]) -> None:
-        """Take note of the groups that were given turns, in this order; a second turn begins a round."""
+        """Record the groups that got turns, in order; a group's second turn starts a new round."""
         groups = self.groups.copy()
         for group in turns:
             if group in groups or len(groups) >= MOST_GROUPS:
@@ -31,7 +31,7 @@ class ServedGroups:
 
 
 class QueueHints:
-    """Hints, no more: each claim reads anew, in its own transaction, whatever its safety rests on."""
+    """Cached hints about queues; each claim rereads what its safety depends on in its own transaction."""
 
     def __init__(self, using: str) -> None:
         self.using = using
@@ -40,15 +40,15 @@ class QueueHints:
         self.served: dict[str, ServedGroups] = {}
         self.yielded: set[str] = set()  # queues left to peers by the last claim
         self.keyed: set[str] = set()  # queues whose last claim met limited keys
-        self.woken: set[str] | None = None  # None: nobody looked for woken runs, so each claim tries
-        self.wakes: dict[str, float] = {}  # seconds until the next run of a queue wakes, from the last look
+        self.woken: set[str] | None = None  # None before the first poll: each claim then tries woken runs
+        self.wakes: dict[str, float] = {}  # seconds until each queue's next run wakes, as of the last poll
 
     def of(self, queue: str) -> QueueLimits | None:
-        """The limits as they were last known, else as they are; None: there is no such queue."""
+        """Return the queue's limits from the cache or the database; None if there is no such queue."""
         return self.limits.get(queue) or self._read(queue)
 
     def counts(self, queue: str) -> bool:
-        """Whether a claim of the queue counts what is in flight, as far as is known."""
+        """Return whether the cached limits require a claim to count the runs in flight."""
         return queue in self.limits and self.limits[queue].counts
 
     def is_paused(self, queue: str) -> bool:
@@ -66,7 +66,7 @@ class QueueHints:
             self.woken.discard(queue)
 
     def note_wakes(self, queues: Sequence[str], wakes: Mapping[str, tuple[float, float | None]]) -> set[str]:
-        """Returns the queues that have a woken run which is due."""
+        """Record the wake times of a poll; return the queues that have a woken run which is due."""
         due = {queue for queue, (seconds, _) in wakes.items() if seconds <= 0}
         to_come = {queue: later if queue in due else seconds for queue, (seconds, later) in wakes.items()}
         self.wakes = {queue: seconds for queue, seconds in to_come.items() if seconds is not None}
@@ -82,11 +82,11 @@ class QueueHints:
 
 
 class PollResult(NamedTuple):
-    """By queue.
+    """The result of one poll, by queue.
 
-    `wakes`: seconds until the first waiting run wakes, 0 or less where it is due, and until the next one that
-    is not. `in_line`: the limits of those that were asked for their line and have one; `behind_positions`:
-    those whose positions say that they may have rows, or are not known yet.
+    * `wakes`: seconds until the first waiting run wakes (0 or less if due), and until the first not yet due.
+    * `in_line`: the limits of the queues that were read from the front and have queued runs.
+    * `behind_positions`: the queues whose cursors show that they may have runs, or are not built yet.
     """
 
     wakes: Mapping[str, tuple[float, float | None]]
@@ -95,7 +95,7 @@ class PollResult(NamedTuple):
 
 
 def ask(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using: str) -> PollResult:
-    """Positions, where they are kept, answer for a line: the tail of all is read instead."""
+    """Poll the queues for work; for queues that use cursors, read only the new arrivals."""
     warm = {queue for queue in queues if cursors.engages(queue)}
     cold = [queue for queue in queues if queue not in warm]
     tail = cursors.asked() if warm else []

@@ -14,15 +14,15 @@ from django_durable.models import Limit
 from django_durable.queues.limits import SEPARATOR, QueueLimits, limit_bucket, partition_bucket, queue_bucket
 from django_durable.queues.limits_reached import StoppedBy
 
-MOST = 100  # partitions, and keys, in line order; the further ones are come back to with the queue's interval
+MOST = 100  # partitions and keys checked, in queue order; the rest are retried after the queue's interval
 
 
 def seconds_to_room(
     queue: str, limits: QueueLimits, stopped: StoppedBy, ago: float, using: str
 ) -> float | None:
-    """Until the first start is possible again of what stopped a claim; None: it was no rate.
+    """Return the seconds until a rate limit that stopped a claim allows a start; None if none stopped it.
 
-    `ago`: the seconds since that claim began; what has opened since gives 0 or less.
+    The claim began `ago` seconds ago. The result is 0 or less if capacity has become free since then.
     """
     rates = _rates(queue, limits, stopped)
     keys = stopped.limit_keys[:MOST]
@@ -51,7 +51,11 @@ def _rates(queue: str, limits: QueueLimits, stopped: StoppedBy) -> list[tuple[st
 
 
 def take_start(key: str, using: str) -> float | None:
-    """Count a start under a limit key: 0. Or the seconds until it has room; None: it counts no starts."""
+    """Count one start against the rate limit of a key, and return 0.
+
+    If the limit is full, return the seconds until it allows a start. If the key has no rate limit, return
+    None.
+    """
     with read_committed(using), transaction.atomic(using=using):
         limits = Limit.objects.using(using).select_for_update(no_key=True)
         if limits.filter(pk=key, max_starts__isnull=False).first() is None:
@@ -64,7 +68,7 @@ def take_start(key: str, using: str) -> float | None:
 
 
 def uncount_starts(fences: Sequence[Fence], using: str) -> None:
-    """Take back what claims of these runs counted: in the transaction that puts them back, before that."""
+    """Delete the starts counted for these claims; call it first in the transaction that undoes them."""
     if fences:
         params = {
             "ids": [fence.workflow_id for fence in fences],

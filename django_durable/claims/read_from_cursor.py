@@ -1,9 +1,9 @@
-"""Reads waiting runs from the remembered cursor on, and moves the cursor after the claim has committed.
+"""Reads waiting runs from the remembered cursors on, and moves the cursors after the claim has committed.
 
-In default order the first cursors in line give the next rows, window by window, and groups left out cost
-nothing: their cursors are passed over in memory. So a claim costs what it takes and the groups it meets, not
-the groups there are. In fair order a group further back may come first, so all of them are weighed: at once
-where they are few, else after windows that cost as much.
+In default order, the first cursors give the next rows, window by window. Excluded groups cost nothing,
+because their cursors are skipped in memory. So the cost depends on the runs claimed and the groups met, not
+on the total number of groups. In fair order, a group further back may come first, so all groups are compared:
+at once if there are few, else after windows that cost as much as the comparison.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ from django_durable.queues.claim_plan import Planner, Seek, window_size
 from django_durable.queues.cursor_positions import WHOLE_LINE, Cursor, QueueCursors
 from django_durable.queues.waiting_run import END, HEAD, Candidate, Place, limit_key_of, partition_of
 
-FEW_PLACES = 1200  # about a millisecond to weigh
-GROWTH = 4  # of the cursors asked, from window to window
-DEPTH = 16  # windows this much larger ask for more rows of a group: so many of one are held by peers
-HELD = 2  # times the slots are looked at: as many may be held by peers
-PLACES_A_CURSOR = 2  # so many are weighed in the time that the rows behind one cursor take to read
+FEW_PLACES = 1200  # comparing this many cursors takes about a millisecond
+GROWTH = 4  # each window reads from this many times more cursors
+DEPTH = 16  # a window that has grown this much reads more rows per group, since peers hold so many
+HELD = 2  # rows read per slot, because peers may have locked half of them
+PLACES_A_CURSOR = 2  # comparing this many cursors takes as long as reading the rows after one
 
 _place = attrgetter("rank", "line")
 
@@ -31,7 +31,7 @@ Rows = list[tuple[Any, ...]]
 
 
 class PrefetchedRows(NamedTuple):
-    """The first cursors, asked for before the claim has a planner; the place before which they tell all."""
+    """The rows after the first cursors, fetched before planning; the cursors cover all up to `reached`."""
 
     cursors: list[Cursor]
     reached: Place
@@ -39,7 +39,7 @@ class PrefetchedRows(NamedTuple):
 
 
 class CursorReader:
-    """Feeds one planner from the positions of one queue; the counterpart of `read_from_front.LineReader`."""
+    """Reads rows for one planner from the cursors of one queue; the counterpart of `FrontReader`."""
 
     def __init__(self, queue: str, ready: dict[str, Any], using: str, positions: QueueCursors) -> None:
         self.using = using
@@ -51,7 +51,7 @@ class CursorReader:
         self._ahead: PrefetchedRows | None = None
 
     def asks_first(self, slots: int) -> list[statements.Statement]:
-        """The rows behind the first cursors, where not all of them are weighed before."""
+        """Return the query for the rows after the first cursors, unless all groups are compared first."""
         if self._weighs_all:
             return []
         size = window_size(slots)
@@ -66,10 +66,10 @@ class CursorReader:
             self._ahead = self._ahead._replace(rows=answers[0])
 
     def head_cursor(self, slots: int) -> Cursor | None:
-        """That behind which the first rows stand; None where one statement cannot take the first.
+        """Return the cursor before the first rows, or None if one statement cannot claim them.
 
-        Rows of one rank alone: peers may hold all that are looked at, and what stands behind these goes
-        before the rows of the next rank.
+        The queue must have a single rank: peers may have locked all rows that are read, and the rows after
+        these come before those of the next rank.
         """
         if self.positions.by_group:
             return None
@@ -77,7 +77,7 @@ class CursorReader:
         return cursors[0] if len(cursors) == 1 else None
 
     def saw(self, cursor: Cursor, rows: list[Candidate]) -> None:
-        """Note what was read behind it elsewhere, all that is there and in line order, for `rise`."""
+        """Record for `rise` the rows that other code read after a cursor, in order and without gaps."""
         self._seen[cursor] = rows
 
     def next_window(self, planner: Planner) -> Window:
@@ -106,7 +106,7 @@ class CursorReader:
         return [(seek, found[seek][: seek.limit]) for seek in wanted]
 
     def walk(self, planner: Planner, busy: int) -> GroupHeads | None:
-        """The positions name every group, without a walk; in default order windows do better."""
+        """List all groups from the cursors, without a query; return None while windows are cheaper."""
         return GroupHeads(self.positions.places(), complete=True) if self._weighs_all else None
 
     @property
@@ -116,13 +116,13 @@ class CursorReader:
         return len(self.positions) <= FEW_PLACES + PLACES_A_CURSOR * self._asked
 
     def rise(self, taken: Iterable[str]) -> None:
-        """Note what the claim saw and took; to be called once it is committed."""
+        """Advance the cursors past the claimed runs; call this after the claim has committed."""
         gone = frozenset(taken)
         for cursor, seen in self._seen.items():
             self.positions.rise(cursor, seen, gone)
 
     def _leaves_out(self, planner: Planner) -> Callable[[str], bool]:
-        """Whether all rows of a group are left out; a line kept whole says nothing of its groups."""
+        """Return a test for whether a whole group is excluded; always false without per-group cursors."""
         if not self.positions.by_group:
             return lambda group: False
         excluded = planner.exclusions
@@ -141,7 +141,7 @@ class CursorReader:
         return self._take(cursors, keys, statements.fetch(*self._question(cursors, keys), self.using))
 
     def _take(self, cursors: Sequence[Cursor], keys: list[str], told: Rows) -> dict[Cursor, list[Candidate]]:
-        """The rows behind each cursor, in line order."""
+        """Sort the fetched rows by cursor, keeping queue order, and record them for `rise`."""
         self._asked += len(cursors)
         rows: dict[Cursor, list[Candidate]] = {cursor: [] for cursor in cursors}
         for position, *row in told:
@@ -150,7 +150,7 @@ class CursorReader:
         return rows
 
     def _keys(self, cursors: Sequence[Cursor], planner: Planner) -> list[str]:
-        """The keys to leave out, which only rows of partitions and of a line kept whole can differ in."""
+        """Return the limit keys to exclude; only cursors of a partition or a whole queue mix keys."""
         if self.positions.by_group and all(partition_of(cursor.group) is None for cursor in cursors):
             return []
         return planner.exclusions.keys
@@ -171,12 +171,12 @@ class CursorReader:
 
 
 def _sizes(window: int, windows: int) -> tuple[int, int]:
-    """How many cursors to ask next, and for how many rows: a plan takes few of one group."""
+    """Return how many cursors the next window reads, and how many rows; a plan takes few per group."""
     first = window >> windows >> 2
     return first * GROWTH**windows, max(first, window // DEPTH)
 
 
 def _shows_all(group: str, keys: list[str]) -> bool:
-    """Whether a read that leaves out these limit keys passes over no row of the group unseen."""
+    """Return whether a read that excludes these limit keys still sees every row of the group."""
     key = limit_key_of(group)
     return not keys or (key is not None and key not in keys)

@@ -1,8 +1,8 @@
 """Reads waiting runs from the front of a queue, window by window, without locking them.
 
-Each window looks at a bounded stretch of the line and each step of the walk at a bounded number of groups,
-and both bounds grow alike: whichever comes to an end first, the other has cost no more than a few times as
-much. So a claim costs what the smaller of the two does, the rows it has to pass over or the groups there are.
+A claim alternates between windows, which scan a bounded number of rows, and a walk, which lists a bounded
+number of groups per step. Both bounds grow at the same rate. So a claim costs at most a few times as much as
+the cheaper of the two: skipping rows or listing all groups.
 """
 
 from __future__ import annotations
@@ -20,14 +20,17 @@ from django_durable.queues.waiting_run import HEAD, Candidate, Place, limit_key_
 
 WINDOWS_BEFORE_DIRECTORY = 1
 STRETCH = 4000
-ROWS_A_GROUP = 8  # to pass over before a walk of groups: where many are full, there are many to walk
+ROWS_A_GROUP = 8  # rows to scan per full group before a walk, because many full groups make the walk long
 GROUPS_A_STEP = 256
 MOST_GROUPS_AT_FIRST = 1000
 GROWTH = 4
 
 
 class Window(NamedTuple):
-    """Rows in line order; `ended` if none is behind them, `reached` where more than they were passed over."""
+    """A batch of rows in queue order.
+
+    `ended` means that no row follows. `reached` is where the scan stopped, if it went past the last row.
+    """
 
     rows: list[Candidate]
     ended: bool
@@ -35,14 +38,14 @@ class Window(NamedTuple):
 
 
 class GroupHeads(NamedTuple):
-    """A part of the walk: the place of each group's first row; `complete` if no group is left."""
+    """The place of the first row of each group found so far; `complete` if all groups are found."""
 
     places: Mapping[str, Place]
     complete: bool
 
 
 class FrontReader:
-    """Feeds one planner from one queue."""
+    """Reads rows for one planner from the front of one queue."""
 
     def __init__(self, queue: str, ready: dict[str, Any], using: str) -> None:
         self._first: Window | None = None
@@ -55,7 +58,7 @@ class FrontReader:
         self._walk_ended = False
 
     def asks_first(self, slots: int) -> list[statements.Statement]:
-        """The first window."""
+        """Return the query for the first window."""
         self._size_of_first = window_size(slots)
         rank, line = HEAD
         return [
@@ -67,7 +70,7 @@ class FrontReader:
         self._first = Window(rows, ended=len(rows) < self._size_of_first)
 
     def next_window(self, planner: Planner) -> Window:
-        """The rows behind the planner's cursor, those left out that cannot be claimed from."""
+        """Read the rows after the planner's cursor, except those that the planner excludes."""
         self._windows += 1
         if self._first is not None and self._windows == 1:
             return self._first
@@ -87,7 +90,7 @@ class FrontReader:
         return Window(rows, ended=reached is None, reached=reached)
 
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
-        """The next rows of the groups that can still win."""
+        """Read the next rows of the groups that can still change the plan."""
         seeks = planner.next_groups
         asked = {**self.params, "keys": _keys(planner, seeks), **_columns(seeks)}
         rows = statements.fetch("select_waiting_of_groups", asked, self.using)
@@ -98,10 +101,10 @@ class FrontReader:
         return [(seek, found.get(seek.group, [])) for seek in seeks]
 
     def walk(self, planner: Planner, busy: int) -> GroupHeads | None:
-        """Go on with the directory, once windows did not settle the plan: all groups known by now.
+        """List more groups after windows did not settle the plan, and return all found so far.
 
-        Not those that have no room at all.
-        `busy`: how many groups have runs in flight; about as many are likely to be in line.
+        Groups without any capacity are skipped. `busy` is the number of groups with runs in flight; about as
+        many are likely to have queued runs.
         """
         if self._walk_ended or self._windows < WINDOWS_BEFORE_DIRECTORY:
             return None
@@ -121,13 +124,13 @@ class FrontReader:
 
 
 def _keys(planner: Planner, seeks: Sequence[Seek]) -> str:
-    """The keys to leave out, joined as the statements take them; only partitions hold rows of other keys."""
+    """Return the limit keys to exclude as a joined SQL parameter; only partitions mix keys."""
     has_partition = any(partition_of(seek.group) is not None for seek in seeks)
     return SEPARATOR.join(planner.exclusions.keys) if has_partition else ""
 
 
 def left_out(planner: Planner) -> dict[str, Any]:
-    """The planner's exclusions as the statement takes them; '' stands for the null partition and key."""
+    """Return the planner's exclusions as SQL parameters; '' stands for the null partition and key."""
     excluded = planner.exclusions
     partitions = [name or "" for name in excluded.partitions]
     key_groups = []
@@ -139,7 +142,7 @@ def left_out(planner: Planner) -> dict[str, Any]:
             key_groups.append(limit_key_of(group) or "")
     return {
         "keys": SEPARATOR.join(excluded.keys),
-        "partitions": text_array(partitions),  # the driver takes milliseconds for thousands of them
+        "partitions": text_array(partitions),  # the driver takes milliseconds for a list of thousands
         "key_groups": text_array(key_groups),
     }
 

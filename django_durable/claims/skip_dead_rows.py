@@ -1,8 +1,8 @@
 """Decides when a claim may start at a remembered cursor, and when it has to read the queue from the front.
 
-While any transaction holds the xmin horizon, claimed rows stay in the indexes of the line, and a claim that
-reads from the head walks them all. Positions let it not walk. They are kept for a queue once reading it cost
-more than a few milliseconds some times in a row (CURSORS "auto"), or always, or never.
+While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
+front reads them all. Cursors skip them. With CURSORS "auto", a queue gets cursors after several reads in a
+row took more than a few milliseconds. The setting can also force or forbid cursors.
 """
 
 from __future__ import annotations
@@ -20,17 +20,17 @@ from django_durable.instrumentation import instrument
 from django_durable.queues.cursor_positions import WHOLE_LINE, Arrival, QueueCursors
 from django_durable.queues.limits import QueueLimits
 
-COSTLY = 0.003  # seconds of reading from which on positions pay for their upkeep
-MOST_PLACES = 20_000  # groups and ranks of one queue; beyond, one full pass costs a third of a second
-SLOW_READS = 3  # in a row: one alone may be the machine's
-REFUSAL = 60.0  # seconds after which positions may be tried again where they did not pay
-LOOK_SERVES = 0.02  # seconds: the question which queues have work, and the first claim after it
-JITTER = 0.25  # downwards only: the interval stays a bound, and a fleet does not read in step
-PASSES_SPARED = 30  # by the tail, which leaves a full pass nothing to find but what was edited by hand
+COSTLY = 0.003  # seconds; cursors are worth their upkeep when a read takes longer
+MOST_PLACES = 20_000  # cursors per queue; with more, one full pass takes a third of a second
+SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
+REFUSAL = 60.0  # seconds of back-off before cursors are tried again where they did not help
+LOOK_SERVES = 0.02  # seconds for which the first claim after a poll can reuse its result
+JITTER = 0.25  # keeps workers from reading in step; only shortens the interval, so that it stays a bound
+PASSES_SPARED = 30  # multiplies the interval of full passes: polls find all rows but those edited by hand
 
 
 class Cursors:
-    """One claimer's; nothing here outlives its connection."""
+    """Keeps the cursors of all queues for one claimer, and drops them on a reconnect."""
 
     def __init__(self, using: str) -> None:
         self.using = using
@@ -39,33 +39,33 @@ class Cursors:
         self._due: dict[str, float] = {}
         self._engagement = CursorChoice()
         self._connection: object = None
-        self._looked: dict[str, float] = {}  # when, for queues whose next claim may do with that look
+        self._looked: dict[str, float] = {}  # time of the last poll, for queues whose next claim may reuse it
 
     def engages(self, queue: str) -> bool:
-        """Whether to read this queue behind positions; no tail sees what a caller's own transaction wrote."""
+        """Return whether to read the queue from cursors; never in atomic(), whose writes polls miss."""
         return not connections[self.using].in_atomic_block and self._engagement.includes(queue)
 
     def knows(self, queue: str) -> bool:
         return queue in self._positions
 
     def note_cold(self, queue: str, seconds: float, what: str = "claim") -> None:
-        """Note what a read from the head cost: that of a claim, or the question which queues have work."""
+        """Record how long a claim or a poll took to read from the front."""
         self._engagement.note_cold(queue, seconds, what)
 
     def note_warm(self, queue: str, seconds: float) -> None:
-        """Note what a read behind positions cost."""
+        """Record how long a claim from cursors took, and drop them if they do not help."""
         if self._engagement.note_warm(queue, seconds):
             self.forget(queue)
 
     def asked(self) -> list[statements.Statement]:
-        """What a look asks: the tail, once for all queues; nothing where no position is kept."""
+        """Return the query for the new arrivals of all queues, or nothing if no queue has cursors."""
         self._forget_other_connection()
         return self.tail.asked() if self._positions else []
 
     def look(self, answers: Answers) -> set[str]:
-        """Take in what was answered to `asked`; names those that may have rows or are due for a full pass.
+        """Apply the results of `asked`; return the queues that may have rows or need a full pass.
 
-        The first claim of each that begins at once does with this look: what arrives meanwhile is not for it.
+        A queue's first claim reuses this poll if it starts at once, and leaves later arrivals to the next.
         """
         if self._positions:
             arrivals = self.tail.take(answers)
@@ -77,9 +77,9 @@ class Cursors:
         return {queue for queue, known in self._positions.items() if len(known) or self._is_due(queue)}
 
     def positions(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
-        """Where to read the queue from, after a full pass if one is due; None: from the head.
+        """Return the queue's cursors, after a full pass if one is due; None to read from the front.
 
-        While a queue is paused, no place in it.
+        A paused queue gets an empty set of cursors.
         """
         self._look_unless_just_done(queue)
         by_group = limits.any_keys or not limits.is_plain
@@ -93,13 +93,13 @@ class Cursors:
         return known
 
     def positions_at_hand(self, queue: str) -> QueueCursors | None:
-        """Those of a line kept as a whole, if they hold without another question."""
+        """Return the queue's cursors if they are not per group and need no full pass, else None."""
         self._forget_other_connection()
         known = self._positions.get(queue)
         return None if known is None or known.by_group or self._is_due(queue) else known
 
     def forget(self, queue: str | None = None) -> None:
-        """Let the next claim of this queue, or of all, begin with a full pass."""
+        """Drop the cursors of this queue, or of all, so that the next claim begins with a full pass."""
         for name in [queue] if queue is not None else list(self._positions):
             self._positions.pop(name, None)
             self.tail.stop(name)
@@ -112,14 +112,14 @@ class Cursors:
             self._looked.pop(queue, None)
 
     def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
-        """From nothing, as they were lost or are due; what this could find is said with the positions."""
+        """Rebuild the cursors by reading the whole queue; `cursor_positions` says what this can find."""
         self.tail.start(queue)
         try:
             with instrument("claim.full_pass", queue=queue) as facts:
                 found = self._walk_places(queue) if by_group else self._walk_ranks(queue)
                 facts["places"] = len(found)
         except BaseException:
-            self.forget(queue)  # or the tail would go on, on whatever connection, from the moment noted above
+            self.forget(queue)  # or polls would keep using the snapshot above, even on a new connection
             raise
         if len(found) > MOST_PLACES:
             self._engagement.refuse(queue)
@@ -130,7 +130,10 @@ class Cursors:
         return self._positions[queue]
 
     def _interval(self) -> float:
-        """A row passed over for its version may fit later, without a new stamp: the next pass finds it."""
+        """Return the seconds until the next full pass.
+
+        It is shorter with APP_VERSION: a row skipped for its version may fit later, and no poll reports that.
+        """
         spared = PASSES_SPARED if settings().app_version is None else 1
         return settings().full_discovery_interval * spared * (1 - random.random() * JITTER)
 
@@ -167,12 +170,13 @@ class Cursors:
 
 
 class CursorChoice:
-    """Which queues are worth positions: those that are slow to read from the head, and faster behind them."""
+    """Decides which queues use cursors: those that are slow to read from the front, and faster with them."""
 
     def __init__(self) -> None:
-        self._slow: dict[tuple[str, str], list[float]] = {}  # the costs of slow reads of a kind in a row
-        self._last: dict[str, dict[str, float]] = {}  # what each kind cost last, from the head
-        self._cold: dict[str, float] = {}  # what all kinds cost together, when positions were engaged
+        # Times of consecutive slow reads, by queue and kind.
+        self._slow: dict[tuple[str, str], list[float]] = {}
+        self._last: dict[str, dict[str, float]] = {}  # the last time of each kind of read from the front
+        self._cold: dict[str, float] = {}  # the sum of these times when cursors were turned on
         self._worse: dict[str, int] = {}
         self._refused_until: dict[str, float] = {}
 
@@ -194,7 +198,7 @@ class CursorChoice:
             self._cold[queue] = sum(self._last[queue].values())
 
     def note_warm(self, queue: str, seconds: float) -> bool:
-        """True where a claim behind positions costs more than claim and question from the head did."""
+        """Record a claim's time; return True if cursors stay slower than a poll and claim without them."""
         if settings().cursors != "auto" or seconds <= self._cold.get(queue, seconds):
             self._worse.pop(queue, None)
             return False

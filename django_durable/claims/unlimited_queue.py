@@ -1,7 +1,7 @@
 """Claims the first runs of a queue without limits, in one statement.
 
-Such a claim needs no plan: the first rows that are free are the ones to take. What makes it right the
-statement sees for itself: where limits changed a moment ago it takes nothing, and the claim is planned.
+Such a claim needs no plan: it takes the first unlocked rows. The statement checks its own preconditions. If
+the limits have just changed, it takes nothing, and the claim falls back to a plan.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ _rank = attrgetter("rank", "seq")
 
 
 class PlainClaim(NamedTuple):
-    """A claim that may share its transaction with other writes; `take` is told the answers once committed."""
+    """A claim that can share a transaction with other writes; call `take` with the results after commit."""
 
     queue: str
     slots: int
@@ -37,19 +37,19 @@ class PlainClaim(NamedTuple):
 
 
 def commits_by_itself(using: str) -> bool:
-    """Whether a statement sent now is a transaction of its own that nobody else takes part in."""
+    """Return whether a statement sent now is its own transaction, with no signal receiver taking part."""
     connection = connections[using]
     is_open = connection.in_atomic_block or not connection.get_autocommit()
     return not is_open and statements.sends_together(using) and not hears_of_claims()
 
 
 def take_head(queue: str, slots: int, mine: Mapping[str, Any], using: str) -> list[Run]:
-    """Take the first free rows of the line; empty also where they have to be planned."""
+    """Claim the first unlocked runs of the queue; return none if the claim needs a plan."""
     return in_rank_order(WorkflowStatus.objects.db_manager(using).claim_head(queue, slots, mine))
 
 
 def take_behind(reader: CursorReader, slots: int, mine: Mapping[str, Any]) -> list[Run]:
-    """Take the first free rows behind positions; the reader learns what was seen. Empty as above."""
+    """Claim the first unlocked runs after the cursor, and update the reader; none if a plan is needed."""
     cursor = reader.head_cursor(slots)
     if cursor is None:
         return []
@@ -59,7 +59,7 @@ def take_behind(reader: CursorReader, slots: int, mine: Mapping[str, Any]) -> li
 
 
 def from_front(queue: str, slots: int, mine: Mapping[str, Any]) -> PlainClaim:
-    """The same as `take_head`, to go along with other writes."""
+    """Prepare a claim from the front of the queue, to be sent with other writes."""
     asked = ("update_claimed_from_front", {"queue": queue, "slots": slots, **mine})
     return PlainClaim(queue, slots, [asked], lambda answers: in_rank_order([Run(*row) for row in answers[0]]))
 
@@ -67,7 +67,7 @@ def from_front(queue: str, slots: int, mine: Mapping[str, Any]) -> PlainClaim:
 def from_cursor(
     queue: str, reader: CursorReader, slots: int, mine: Mapping[str, Any], cursors: Cursors
 ) -> PlainClaim | None:
-    """The same as `take_behind`. What joined the queue since the last look is for the next claim."""
+    """Prepare a claim from the cursor, to be sent with other writes; new arrivals go to the next claim."""
     cursor = reader.head_cursor(slots)
     if cursor is None:
         return None
@@ -75,7 +75,7 @@ def from_cursor(
     def take(answers: Sequence[Rows]) -> list[Run]:
         runs = _taken_behind(cursor, reader, answers[-1])
         reader.rise(run.id for run in runs)
-        cursors.look(answers[:-1])  # last: what it brings may stand before the place that was reached
+        cursors.look(answers[:-1])  # last, because new arrivals may stand before the advanced cursor
         return runs
 
     return PlainClaim(queue, slots, [*cursors.asked(), _behind(cursor, reader, slots, mine)], take)

@@ -1,23 +1,23 @@
-"""Leaves room of a shared limit to runs of other queues that have a higher priority."""
+"""Reserves capacity of a shared limit for runs of higher priority in other queues."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Iterable, Mapping
 
-LONGEST = 0.5  # seconds; then nobody serves that queue, or has a free slot
-AGAIN = 10.0  # seconds until room is left again where nobody came
+LONGEST = 0.5  # seconds to reserve; after that, assume that the other queue has no worker with a free slot
+AGAIN = 10.0  # seconds of back-off before reserving again after a reservation went unused
 
 
 class UrgentElsewhere:
-    """What one claimer knows of the limit keys that others wait for."""
+    """Tracks, for one claimer, since when runs of other queues have waited for each limit key."""
 
     def __init__(self) -> None:
         self._since: dict[str, float] = {}
-        self.has_reserved = False  # by the last answer
+        self.has_reserved = False  # whether the last call of `reserved` reserved anything
 
     def reserved(self, keys: Iterable[str], urgent: Mapping[str, int]) -> dict[str, int]:
-        """How many places of each key to leave; `urgent` counts the runs that wait for them elsewhere."""
+        """Return how much capacity of each key to reserve; `urgent` counts the runs waiting elsewhere."""
         now = time.monotonic()
         for key in keys:
             if key not in urgent or now - self._since.get(key, now) > AGAIN:

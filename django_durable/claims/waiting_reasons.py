@@ -38,11 +38,11 @@ class Cause(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Reason:
-    """One cause why a run does not run, in a sentence and in parts.
+    """One reason why a run is not running, as a sentence and as separate fields.
 
-    `todo` says what somebody has to do; if it is empty the cause ends by itself, at `until` where that is
-    known. `holders` are the ids of runs that hold the limit, the longest first; `runs` those it waits for,
-    and `because` says why the first of them does not go on.
+    `todo` says what a person has to do. If it is empty, the wait ends by itself, at `until` if that is known.
+    `holders` are the ids of the runs that hold the limit, oldest first. `runs` are the ids of the runs that
+    this one waits for, and `because` says why the first of them is waiting.
     """
 
     cause: Cause
@@ -61,12 +61,12 @@ class Reason:
 
     @property
     def needs_you(self) -> bool:
-        """Whether it ends only if somebody acts."""
+        """Whether the wait ends only if a person acts."""
         return bool(self.todo)
 
     @property
     def ending(self) -> str:
-        """How it ends: what to do, at which time, or by itself."""
+        """A sentence that says how the wait ends: by an action, at a time, or by itself."""
         if self.todo:
             return _("Needs you: %(todo)s") % {"todo": self.todo}
         time = {"time": "" if self.until is None else in_full(self.until)}
@@ -76,7 +76,7 @@ class Reason:
         return _("Ends at %(time)s.") % time if self.until else _("Ends by itself.")
 
     def because_of(self, run: str, because: tuple[Reason, ...]) -> Reason:
-        """The same wait, and why this one of the runs that it waits for does not go on."""
+        """Return a copy that lists the awaited `run` first, with the reasons why that run waits."""
         return replace(self, runs=(run, *(other for other in self.runs if other != run)), because=because)
 
     def __str__(self) -> str:

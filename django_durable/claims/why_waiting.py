@@ -1,4 +1,4 @@
-"""Tells why a run or a queue does not start: asked of the code that claims, never guessed from a status."""
+"""Explains why a run or a queue is waiting, using the claim code instead of guessing from a status."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ from django_durable.queues.limits import QueueLimits
 from django_durable.queues.limits_reached import StoppedBy
 from django_durable.statuses import FINAL, Status
 
-NOBODY = WorkerIdentity(UUID(int=0))  # nothing runs there, and it may start any version
+NOBODY = WorkerIdentity(UUID(int=0))  # an imaginary idle worker that may start any version
 SLOTS = 100
-MOST_AHEAD = 10_000  # that are counted
-MOST_LEFT = 10_000  # rows that are looked at
-DEEPEST = 5  # runs that wait for runs that wait …
+MOST_AHEAD = 10_000  # the most runs that are counted ahead of a run
+MOST_LEFT = 10_000  # the most rows that `left_behind` reads
+DEEPEST = 5  # how far to follow a chain of runs that wait for other runs
 NOT_READ = ("input", "output", "attributes", "headers")
 
 
@@ -45,7 +45,7 @@ class Preview(NamedTuple):
 
 
 def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
-    """Why a run does not run now, what needs somebody first; empty: it runs, or has ended."""
+    """Return why a run is waiting, reasons that need a person first; empty if it runs or has ended."""
     run = _readable(WorkflowStatus.objects.using(using).filter(pk=workflow_id)).first()
     if run is None:
         raise WorkflowNotFound(workflow_id)
@@ -53,14 +53,14 @@ def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
 
 
 def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
-    """The same of the first run in the line of a queue; empty: nothing is in line."""
+    """Return why the first queued run of a queue is waiting; empty if no run is queued."""
     line = WorkflowStatus.objects.using(using).filter(queue=queue, line__isnull=False)
     first = _readable(line.order_by("rank", "line")).first()
     return () if first is None else WhyWaiting([first], using).of(first)
 
 
 def preview(queue: str, using: str) -> Preview | None:
-    """Plan as a claim at this moment would; None: nothing is in line, or the queue is paused or not there."""
+    """Plan a claim without taking any run; return None if the queue is empty, paused or missing."""
     found = statements.fetch("select_queues_with_work", {"queues": [queue], **NOBODY.ready}, using)
     if not found or (limits := QueueLimits(*found[0][1:])).paused:
         return None
@@ -70,13 +70,13 @@ def preview(queue: str, using: str) -> Preview | None:
 
 
 class WhyWaiting:
-    """Explains some runs at one moment; what they share is read once.
+    """Explains why several runs are waiting, and reads the data that they share only once.
 
-    Each has an attribute `clock`, the time of the database when it was read.
+    Each run needs an attribute `clock`: the database time at which it was read.
     """
 
     def __init__(self, runs: Sequence[Any], using: str, *, in_brief: bool = False, depth: int = 0) -> None:
-        """`in_brief`: for a list; places in line are not looked up, nor why others do not go on."""
+        """With `in_brief`, for lists, skip places in the queue and the reasons of awaited runs."""
         self.runs = [run for run in runs if run.status not in FINAL]
         self.using = using
         self.in_brief = in_brief
@@ -84,7 +84,7 @@ class WhyWaiting:
         self._limits: dict[str, FullLimits] = {}
 
     def of(self, run: Any) -> tuple[Reason, ...]:
-        """Its reasons, those first that end only if somebody acts."""
+        """Return why the run is waiting, with the reasons that need a person first."""
         found = list(self._reasons(run)) if run.status not in FINAL else []
         return tuple(sorted(found, key=lambda reason: not reason.needs_you))
 
@@ -113,7 +113,7 @@ class WhyWaiting:
             yield self._awaits(run)
 
     def _obstacles(self, run: Any) -> Iterator[Reason]:
-        """What nobody but a person ends: no queue, its pause, no worker for it."""
+        """Yield the reasons that need a person: a missing or paused queue, or no suitable worker."""
         queue = self.queues.get(run.queue)
         if queue is None:
             text = _("There is no queue '%(queue)s'.") % {"queue": run.queue}
@@ -146,7 +146,7 @@ class WhyWaiting:
         return found if of_workers is None else [*found, of_workers]
 
     def _place(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
-        """How many are ahead; of one that the next claim would take, that it is next."""
+        """Yield how many runs are ahead of this one, or that the next claim would take it."""
         planned = None if is_held else preview(run.queue, self.using)
         if planned is not None and run.pk in planned.starts:
             yield self._next(run)
@@ -185,7 +185,7 @@ class WhyWaiting:
 
 
 def left_behind(queue: str, using: str) -> Counter[str]:
-    """How many runs of each version wait and keep a place in the limits, while no worker has that version."""
+    """Count by version the suspended runs that hold limit capacity and whose version no worker has."""
     waiting = WorkflowStatus.objects.using(using).filter(
         queue=queue, status=Status.WAITING, claim_seq__isnull=False, app_version__isnull=False
     )
