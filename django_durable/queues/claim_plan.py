@@ -5,7 +5,7 @@
         if planner.next_groups:                                    # after a complete directory
             for seek in planner.next_groups:
                 planner.read_group(seek.group, *rows_of(seek, planner.exclusions.keys))
-        else:                                                      # windows; a directory in turn with them
+        else:                                                      # windows alternate with the directory
             rows, ended = window(planner.cursor, planner.exclusions, planner.window)
             planner.recount(rooms_with_the_keys_of(rows))          # before the rows are read in
             planner.read(rows, ended)
@@ -14,10 +14,10 @@
             planner.taken(got), planner.held(held), planner.gone(gone)
     mark(planner.plan)
 
-The plan is exactly what ranking the whole line would take (`settling` says why), given the rooms, the busy
-groups and the rows found held or gone. It respects every room at any moment, also before it is settled.
-Where rows have two keys (partition and limit key), a row found held or gone can push out a row already
-locked: lock and mark in two statements, and mark `plan` only.
+The plan is exactly what a ranking of the whole queue would take (`plan_is_final` proves it), given the free
+capacity, the busy groups and the rows found held or gone. It respects every limit, even before it is settled.
+If rows have two keys (partition and limit key), a row found held or gone can push an already locked row out
+of the plan. So lock and mark in two statements, and mark only `plan`.
 """
 
 from __future__ import annotations
@@ -33,18 +33,18 @@ from django_durable.queues.priority_and_fairness import TURN, RankedLine, Rankin
 from django_durable.queues.unread_rows import Exclusions, ReadProgress
 from django_durable.queues.waiting_run import END, LIMIT_KEY, PARTITION, Candidate, Place
 
-# The last pass leaves out only what has no room at all, so that it needs no further one.
+# The last pass excludes only what has no capacity at all, so it never needs another pass.
 MAX_PASSES = 5
 FIRST_WINDOW = 4
 
 
 def window_size(slots: int, windows: int = 0) -> int:
-    """How many rows a window has, after so many: each is twice as large as the one before."""
+    """Return the number of rows to read after `windows` earlier windows; it doubles each time."""
     return max(slots, 1) * FIRST_WINDOW << windows
 
 
 class Seek(NamedTuple):
-    """Read up to `limit` rows of the group behind `after`."""
+    """A request to read up to `limit` rows of a group, starting after the place `after`."""
 
     group: str
     after: Place
@@ -74,7 +74,7 @@ class Planner:
         busy: Mapping[str, int] | None = None,
         served: Iterable[str] = (),
     ) -> None:
-        """`busy`: runs in flight by group; `served`: the groups that earlier claims gave their turn."""
+        """`busy` counts runs in flight by group; `served` lists groups with a turn in earlier claims."""
         self._line = RankedLine(rooms, busy or {}, fair, served)
         self._reading = ReadProgress()
         self._reading.recount(self._line.shut)
@@ -89,9 +89,9 @@ class Planner:
         self._settled = False
 
     def read(self, rows: Sequence[Candidate], ended: bool, reached: Place | None = None) -> None:
-        """Take in a window: rows in line order behind `cursor`; `ended` if no row is behind them.
+        """Add a window of rows, read in queue order after `cursor`; `ended` means that no row follows.
 
-        `reached` is the place up to which the line was looked at, if that is behind the last of the rows.
+        `reached` is where the scan stopped, if it went past the last row.
         """
         self._windows += 1
         if self._is_answer():
@@ -99,23 +99,23 @@ class Planner:
         self._take_in(rows)
 
     def read_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
-        """Take in the answer to a seek; `ended` if it came short of its limit."""
+        """Add the rows read for a `Seek`; `ended` means that there were fewer than its limit."""
         if self._is_answer():
             self._reading.advance_group(group, rows, ended)
         self._take_in(rows)
 
     def directory(self, places: Mapping[str, Place], complete: bool) -> None:
-        """Take in a part of the walk over the groups.
+        """Add groups to the *directory*, the list of all groups that have queued rows.
 
-        `places` names groups that have a row in line, read or not, left out or not, and for each the place
-        of its first row, or a later one before which none is unread. `complete` says that now every group is
-        named that is not one of `shut_groups`; from then on `next_groups` takes the place of windows.
+        `places` maps each group, even one already read or excluded, to the place of its first row, or to a
+        later place with no unread row before it. `complete` means that every group outside `shut_groups` is
+        now listed; from then on `next_groups` replaces windows.
         """
         self._reading.note_directory(places, complete)
         self._ranking = None
 
     def recount(self, rooms: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
-        """Take over numbers counted anew: keys met since, or all of them again behind their locks."""
+        """Replace the counts, after new keys were met or keys were recounted under their locks."""
         line = self._line
         line.recount(rooms or line.rooms, line.busy if busy is None else busy)
         self._reading.recount(line.shut)
@@ -132,7 +132,7 @@ class Planner:
         self._ranking = None
 
     def gone(self, ids: Iterable[str]) -> None:
-        """Note rows as no longer in line: they are out of everything, also when read again."""
+        """Remove rows that have left the queue, and ignore them if they are read again."""
         self._line.add(self._new)
         self._new.clear()
         self._line.remove(ids)
@@ -140,12 +140,12 @@ class Planner:
 
     @property
     def plan(self) -> list[Candidate]:
-        """The rows to take of what was read, in order; final once settled."""
+        """The rows to claim among those read so far, in order; final once `settled` is true."""
         return self._ranked().plan
 
     @property
     def to_lock(self) -> list[str]:
-        """The ids of the plan not yet noted as taken, in order."""
+        """The ids of the planned rows that this claim has not locked yet, in order."""
         return [row.id for row in self.plan if row.id not in self._taken]
 
     @property
@@ -171,26 +171,26 @@ class Planner:
 
     @property
     def passes(self) -> int:
-        """How many times the line was read from some place on; above MAX_PASSES only through a recount."""
+        """The number of passes over the queue so far; only a recount can take it above MAX_PASSES."""
         self._ranked()
         return self._reading.passes
 
     @property
     def exclusions(self) -> Exclusions:
-        """What to leave out of the next window; of a seek, only the keys, and then the rest is empty."""
+        """The keys, partitions and groups to exclude from the next window; for a `Seek`, only keys."""
         self._ranked()
         return self._reading.exclusions
 
     @property
     def shut_groups(self) -> list[str]:
-        """The groups that have no room from the start: a directory may leave them out."""
+        """The groups that have no capacity from the start; a directory may omit them."""
         shut = self._line.shut
         named = [PARTITION + name for name in shut.partitions if name is not None]
         return [LIMIT_KEY + key for key in shut.keys] + named
 
     @property
     def next_groups(self) -> list[Seek]:
-        """The groups whose next rows can still win, the most promising first; empty before the directory."""
+        """The reads of groups that can still change the plan, best first; empty without a directory."""
         self._ranked()
         self._asked_in = self._reading.passes
         unread = self._reading.unread or {}
@@ -206,7 +206,7 @@ class Planner:
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_answer(self) -> bool:
-        """Rows asked for in an earlier pass do not answer where reading has started again."""
+        """Return whether the rows were requested in this pass; older ones must not move the cursor."""
         return self._asked_in == self._reading.passes
 
     def _take_in(self, rows: Sequence[Candidate]) -> None:
@@ -253,7 +253,7 @@ class Planner:
         return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:
-        """Twice its share of the slots, and no row whose turn would come too late."""
+        """Return how many rows of a group to read: twice its share of slots, none too late for a turn."""
         slots = max(self._line.rooms.slots, 1)
         share = min(slots, -(-2 * slots // groups))
         ranking = self._ranked()

@@ -1,29 +1,29 @@
-"""The positions in a queue that a worker remembers, so that it need not read claimed rows again.
+"""The cursors that a worker keeps for a queue, so that it need not read claimed rows again.
 
-For each group and rank that may have rows in line, a *cursor*: no live row of that group and rank stands at
-or before it, except such as the next tail brings. A plain queue is kept as one group.
+Each group and rank that may have queued rows has a *cursor*. No live row of that group and rank stands at or
+before it, except new arrivals that the next poll returns. A plain queue is kept as one group.
 
-Why no row can be stranded. Let S be the snapshot of the last tail, and R any live row, of group g and rank
-r.
+No row can be missed. Let S be the snapshot of the last poll, and R any live row.
 
-* R is not visible in S: the next tail returns it, and folds its place into the cursors.
-* R is visible in S: a tail or a full pass has returned it, so at that time a cursor before R was noted. A
-  cursor rises only to just before the first row that was *seen* live and not taken, else to the last row
-  seen; reads take no locks, so a row that a peer has claimed but not committed is seen, and the cursor
-  stays before it: the peer's rollback needs no healing. A group and rank is forgotten only when a read came
-  to its end and all it saw was taken.
+* If R is not visible in S, the next poll returns it and moves its cursor back before it.
+* If R is visible in S, a poll or a full pass has returned it and set a cursor before it. A cursor advances
+  only to just before the first row that was *seen* live and not claimed, or else to the last row seen. Reads
+  take no locks, so they see a row that a peer has claimed but not committed. The cursor stays before that
+  row, so the peer's rollback needs no repair. A cursor is dropped only when a read reached the end of its
+  group and rank, and all rows seen were claimed.
 
-Every entry into the line stamps a new transaction id, so a row that comes back at its old place is not
-visible in S and is brought by the tail, whatever its place.
+A row gets a new transaction id each time it enters the queue. So a row that returns to its old place is not
+visible in S, and the next poll returns it.
 
-What a full pass could still find. Started from the cursors it finds what a claim behind the cursors finds,
-and what stands before a cursor, or in a group and rank without one, can by the above only be a row that the
-next tail brings. So while the tail is exact and was read without a gap, on one connection, a full pass
-finds nothing: it is needed where there are no cursors (at the start, after a reconnect, after a restart of
-the server that a pooler hides, after a pause, for a new queue), where those that there are say too little
-(a line kept as one group, once groups matter), and to heal what breaks these rules from outside: rows
-restored or edited by hand, and rows that were passed over for their version until this process became the
-newest.
+Hence a row before a cursor, or in a group and rank without one, is always a row that the next poll returns.
+While polls are exact and follow each other without a gap on one connection, a full pass finds nothing new. It
+is needed only
+
+* if there are no cursors: at the start, for a new queue, and after a reconnect, a pause, or a server restart
+  that a pooler hides;
+* if a queue was kept as one group, and groups now matter;
+* to find rows that break these rules: rows restored or edited by hand, and rows skipped for their version
+  until the version of this process became the newest.
 """
 
 from __future__ import annotations
@@ -35,11 +35,11 @@ from typing import NamedTuple
 from django_durable.queues.waiting_run import END, Candidate, Place
 
 WHOLE_LINE = ""
-FEWEST = 2  # rows asked behind a cursor: one alone ends what is known of the line at itself
+FEWEST = 2  # rows to read after a cursor; a single row would say nothing about the queue beyond it
 
 
 class Arrival(NamedTuple):
-    """The first of some rows of one group and rank that became visible."""
+    """The place of the first newly visible row of one group and rank."""
 
     queue: str
     group: str
@@ -48,7 +48,7 @@ class Arrival(NamedTuple):
 
 
 class Cursor(NamedTuple):
-    """Read the rows of this group and rank behind this line, at most so many."""
+    """A request to read up to `limit` rows of one group and rank, starting after `line`."""
 
     group: str
     rank: int
@@ -57,9 +57,9 @@ class Cursor(NamedTuple):
 
 
 class QueueCursors:
-    """The cursors of one queue, as a full pass found them and tails and claims moved them since.
+    """The cursors of one queue: a full pass builds them, and polls and claims move them.
 
-    `by_group` False keeps the line as a whole: enough where neither turns nor limits can pass over a row.
+    Without `by_group` the queue is one group, which is enough if neither fairness nor limits can skip a row.
     """
 
     __slots__ = ("_cursors", "_in_order", "by_group", "fair")
@@ -79,16 +79,16 @@ class QueueCursors:
         return len(self._in_order)
 
     def fold(self, arrivals: Iterable[Arrival]) -> None:
-        """Let the cursors fall to just before what arrived."""
+        """Move the cursors back to just before the new rows."""
         for _, group, rank, line in arrivals:
             self._fall(group if self.by_group else WHOLE_LINE, rank, line - 1)
 
     def places(self) -> dict[str, Place]:
-        """For every group that may have rows, a place before which none is unread."""
+        """Return, for each group that may have rows, a place with no unread row before it."""
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
     def cursors_of(self, group: str, after: Place, limit: int) -> list[Cursor]:
-        """The reads that together give the rows of a group behind a place, one for each of its ranks."""
+        """Return the cursors for reading a group's rows after a place, one for each rank."""
         own_rank, line = after
         return [
             Cursor(group, rank, max(cursor, line) if rank == own_rank else cursor, limit)
@@ -99,10 +99,10 @@ class QueueCursors:
     def next_cursors(
         self, after: Place, most: int, size: int, leaves_out: Callable[[str], bool]
     ) -> tuple[list[Cursor], Place]:
-        """The reads that together give the rows behind a place up to another, and that other place.
+        """Return the cursors for reading the rows after a place, and the place up to which they reach.
 
-        The first `most` cursors behind the place are asked, and all before it; the first of them for `size`
-        rows, the further ones for fewer and fewer: they stand behind the rows of the first.
+        These are all cursors before `after` and the first `most` beyond it. The first reads `size` rows.
+        Later ones read fewer and fewer, because their rows stand further back.
         """
         cursors: list[Cursor] = []
         rank, line = after
@@ -120,10 +120,10 @@ class QueueCursors:
         return cursors, END
 
     def rise(self, cursor: Cursor, seen: Sequence[Candidate], taken: frozenset[str]) -> None:
-        """Note what a committed claim saw behind a cursor it started from, and which of it was taken."""
+        """Advance a cursor, given the rows that a committed claim saw after it and the ids it took."""
         ranks = self._cursors.get(cursor.group)
         if ranks is None or ranks.get(cursor.rank) != cursor.line:
-            return  # an arrival let it fall meanwhile, or an earlier read of this claim raised it
+            return  # a new arrival moved it back, or an earlier read of this claim advanced it
         left = next((row for row in seen if row.id not in taken), None)
         if left is not None:
             self._set(cursor.group, cursor.rank, left.line - 1)

@@ -10,12 +10,12 @@ from typing import Any, NamedTuple
 
 from django_durable.queues.waiting_run import LIMIT_KEY, limit_key_of, partition_of
 
-# A turn no ranking reaches, and a room no ranking fills.
+# Stands for infinity: a turn that no ranking reaches, or a capacity that no ranking fills.
 NEVER = sys.maxsize
 
 
 class FullAtStart(NamedTuple):
-    """The keys and partitions without any room at the start: their rows cannot be ranked at all."""
+    """The keys and partitions that are full when a claim starts; their rows are not ranked."""
 
     keys: Mapping[str, int]
     partitions: Mapping[str | None, int]
@@ -39,10 +39,11 @@ class FullAtStart(NamedTuple):
 
 
 class CapacityLeft:
-    """Rooms as they fill, turn by turn.
+    """Tracks the capacity left under each limit while a ranking gives out turns.
 
-    `closed` and the `closed_…` mappings keep the turn from which on a bucket had no room: 0 is from the
-    start, absent (or NEVER) is not yet. The `filled_…` lists name those that had some.
+    `closed` and the `closed_…` mappings hold the turn at which a limit became full: 0 if it was full from the
+    start, absent or NEVER if it is not full yet. The `filled_…` lists name the limits that this ranking
+    filled.
     """
 
     __slots__ = (
@@ -78,12 +79,12 @@ class CapacityLeft:
         self.filled_partitions: list[str | None] = []
 
     def closing(self, partition: str | None, key: str | None) -> int:
-        """Tell the turn from which on a row of this partition and key had no room somewhere."""
+        """Return the first turn at which any limit on a row of this partition and key was full."""
         first = min(self.closed, self.closed_keys.get(key, NEVER))
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first
 
     def closing_of(self, group: str) -> int:
-        """The same of what all rows of a group share; asked for every group there is."""
+        """Return the first turn at which a limit on the whole group was full; called for every group."""
         if group[:2] == LIMIT_KEY and not self.is_partitioned:
             closes = self.closed_keys.get(group[2:], NEVER)
             return closes if closes < self.closed else self.closed
@@ -101,7 +102,7 @@ class CapacityLeft:
         return self.is_partitioned and self.partition_closing(partition) != NEVER
 
     def spend(self, partition: str | None, key: str | None, held: bool) -> None:
-        """Give one turn. A held row uses the fleet's rooms only: its holder runs it elsewhere."""
+        """Use capacity for one turn. A row held by a peer runs elsewhere, so it uses no worker limit."""
         self.turn += 1
         self.queue -= 1
         if not held:
@@ -139,7 +140,7 @@ _NOTHING: Mapping[Any, int] = MappingProxyType({})
 
 
 class PartitionRoom(NamedTuple):
-    """What a partition may still start: in the whole fleet, and on this worker. None is no limit."""
+    """How many more runs a partition may start, on all workers and on this one; None means no limit."""
 
     fleet: int | None = None
     worker: int | None = None
@@ -151,13 +152,13 @@ class PartitionRoom(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class FreeCapacity:
-    """Every room a claim has at its start; each is a limit less what is in use, and below 1 is none.
+    """The capacity that a claim starts with: each limit minus its usage, where less than 1 means full.
 
-    `slots` is this worker's: the smaller of its free slots and what worker_concurrency still allows.
-    `queue` is the fleet's: the smaller of its concurrency and rate rooms; None without such limits.
-    `keys` holds the limit keys that have a `Limit` row; a key that is not there is unlimited.
-    `partition` is None on a queue without partition limits, else the room of every partition
-    (the null partition is one) that `partitions` does not name: one with nothing in use.
+    * `slots`: the smaller of this worker's free slots and what worker_concurrency still allows.
+    * `queue`: the smaller of what the queue's concurrency and rate limits allow; None without such limits.
+    * `keys`: the capacity of each limit key that has a `Limit` row; other keys are unlimited.
+    * `partition`: the capacity of an idle partition, used for any that `partitions` does not list, including
+      the null partition; None if the queue has no partition limits.
     """
 
     slots: int

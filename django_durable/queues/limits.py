@@ -1,4 +1,4 @@
-"""The limits of queues, partitions and keys, and which of them fit together."""
+"""Defines the limits of queues, partitions and keys, and checks that they are consistent."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ SEPARATOR = "\x1f"  # refused in identifiers, so joined names cannot be mistaken
 
 
 class QueueLimits(NamedTuple):
-    """What a queue's row says; None is no limit."""
+    """The limits and flags in a queue's row; None means no limit."""
 
     concurrency: int | None = None
     worker_concurrency: int | None = None
@@ -26,11 +26,11 @@ class QueueLimits(NamedTuple):
     partition_rate_period: timedelta | None = None
     fair: bool = False
     paused: bool = False
-    any_keys: bool = True  # whether there is a limit of any key at all, over all queues
+    any_keys: bool = True  # whether any limit key, in any queue, has a limit
 
     @property
     def has_fleet_budget(self) -> bool:
-        """Whether a limit of the queue's own must be counted over all workers, behind a lock on its row."""
+        """Whether the queue has a limit over all workers, which is counted under a lock on its row."""
         fleet = (self.concurrency, self.rate_limit, self.partition_concurrency, self.partition_rate_limit)
         return any(limit is not None for limit in fleet)
 
@@ -41,7 +41,7 @@ class QueueLimits(NamedTuple):
 
     @property
     def is_plain(self) -> bool:
-        """Whether nothing of the queue's own reorders or holds back its line."""
+        """Whether the queue is not fair and has no limits of its own."""
         return not (self.fair or self.has_fleet_budget or self.limits_partitions or self.worker_concurrency)
 
     @property
@@ -58,11 +58,11 @@ class QueueLimits(NamedTuple):
 
     @property
     def counts(self) -> bool:
-        """Whether a claim counts what is in flight: of the queue, or of a key that it may meet."""
+        """Whether a claim must count runs in flight, for the queue or for a limit key."""
         return self.counts_in_flight or self.any_keys
 
     def opens_like(self, other: QueueLimits) -> bool:
-        """Whether a claim begins the same way under both: with the same lock and the same counts."""
+        """Return whether a claim begins with the same lock and counts under both sets of limits."""
         mine, its = (
             (limits.has_fleet_budget, limits.fair, limits.counts_in_flight) for limits in (self, other)
         )
@@ -77,7 +77,7 @@ class KeyRoom(NamedTuple):
 
 
 class Use(NamedTuple):
-    """What is in use of a queue or a partition: runs in flight, those of this worker, recent starts."""
+    """The usage of a queue or partition: runs in flight overall and on this worker, and recent starts."""
 
     fleet: int = 0
     here: int = 0
@@ -85,7 +85,7 @@ class Use(NamedTuple):
 
 
 NOTHING = Use()
-USED_UP = Use(NEVER, NEVER)  # of whatever limit
+USED_UP = Use(NEVER, NEVER)  # a usage that fills any concurrency limit
 SHUT = PartitionRoom(0, 0)
 
 
@@ -117,7 +117,7 @@ def rooms(limits: QueueLimits, usage: Usage, slots: int) -> FreeCapacity:
 
 
 def partition_room(limits: QueueLimits, use: Use) -> PartitionRoom:
-    """What one partition may still start."""
+    """Return how many more runs a partition with this usage may start."""
     return PartitionRoom(
         fleet=_least(
             _room(limits.partition_concurrency, use.fleet), _room(limits.partition_rate_limit, use.starts)
@@ -148,7 +148,7 @@ def limit_bucket(key: str) -> str:
 
 
 def limited_keys(buckets: Iterable[str]) -> list[str]:
-    """The limit keys of those buckets that are named after one."""
+    """Return the limit keys in these bucket names, ignoring the buckets of queues and partitions."""
     start = limit_bucket("")
     return [bucket.removeprefix(start) for bucket in buckets if bucket.startswith(start)]
 
@@ -156,7 +156,7 @@ def limited_keys(buckets: Iterable[str]) -> list[str]:
 def start_buckets(
     queue: str, limits: QueueLimits, usage: Usage, started: Iterable[tuple[str | None, str | None]]
 ) -> list[str]:
-    """The buckets that starts of (partition, limit key) are counted in."""
+    """Return the rate buckets in which to count each started (partition, limit key) pair."""
     buckets = []
     for partition, key in started:
         if limits.rate_limit is not None:
@@ -170,7 +170,7 @@ def start_buckets(
 
 MICROSECOND = timedelta(microseconds=1)
 Faults = dict[str, str]
-WITHIN = (  # the limit of a part, and the limit of the whole that it cannot be above
+WITHIN = (  # pairs of limits: the first must not exceed the second
     ("worker_concurrency", "concurrency"),
     ("partition_concurrency", "concurrency"),
     ("partition_worker_concurrency", "concurrency"),
@@ -180,7 +180,7 @@ WITHIN = (  # the limit of a part, and the limit of the whole that it cannot be 
 
 
 class Rate(NamedTuple):
-    """So many starts within each sliding period."""
+    """A rate limit: at most `limit` starts in any sliding `period`."""
 
     limit: int
     period: timedelta
@@ -189,12 +189,12 @@ class Rate(NamedTuple):
         return f"{self.limit} in {in_words(self.period)}"
 
     def is_above(self, other: Rate) -> bool:
-        """Compared in whole numbers, so that equal rates of unlike periods are equal."""
+        """Return whether this rate is higher; integers keep equal rates with different periods equal."""
         return self.limit * (other.period // MICROSECOND) > other.limit * (self.period // MICROSECOND)
 
 
 def faults_of_queue(limits: QueueLimits) -> Faults:
-    """One fault a column at most; none: the limits can be met together."""
+    """Validate a queue's limits; return at most one error message per field."""
     exceeding: Faults = {}
     for part, whole in WITHIN:
         if fault := _exceeds(part, getattr(limits, part), whole, getattr(limits, whole)):
@@ -213,7 +213,7 @@ def faults_of_queue(limits: QueueLimits) -> Faults:
 
 
 def faults_of_limit(max_running: int | None, max_starts: int | None, window: timedelta | None) -> Faults:
-    """The same of the limit of a key; it has to limit something."""
+    """Validate the limit of a key, which must limit something; return error messages by field."""
     if max_running is None and max_starts is None and window is None:
         return {"max_running": "Give max running, or max starts with a window, or both."}
     if (max_starts is None) != (window is None):
@@ -224,7 +224,7 @@ def faults_of_limit(max_running: int | None, max_starts: int | None, window: tim
 
 
 def fault_of_period(period: timedelta) -> str | None:
-    """What is wrong with the sliding window of a rate: PostgreSQL has to count back from now by it."""
+    """Return why a rate's period is invalid, or None; PostgreSQL must be able to subtract it from now."""
     if period <= timedelta(0):
         return "must be longer than nothing"
     return None if period <= LONGEST else f"must be at most {LONGEST.days} days long"

@@ -1,4 +1,4 @@
-"""Which limits kept a claim from taking more runs, also in words."""
+"""Finds and describes the limits that kept a claim from taking more runs."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ from typing import NamedTuple
 from django_durable.queues.priority_and_fairness import Ranking
 from django_durable.queues.waiting_run import Candidate, limit_key_of, partition_of
 
-NAMED = 5  # of a kind, in words; the others are counted
+NAMED = 5  # a message names this many partitions or keys, and counts the rest
 
 _by_place = attrgetter("rank", "line")
 
 
 class StoppedBy(NamedTuple):
-    """Every limit the plan ran into; one that took all there was, with room to spare, has `line_ended` only.
+    """The limits that stopped a plan; only `line_ended` is set if it took every run with capacity to spare.
 
-    Partitions and limit keys are those that rows which were read are waiting for, in line order.
+    `partitions` and `limit_keys` list the full ones that known rows are waiting for, in queue order.
     """
 
     line_ended: bool
@@ -28,7 +28,7 @@ class StoppedBy(NamedTuple):
 
     @property
     def in_words(self) -> str:
-        """What held rows back, for people; empty: nothing did."""
+        """A readable list of the limits that held runs back; empty if none did."""
         if self.line_ended:
             return ""
         words = ["the slots of the worker"] if self.slots else []
@@ -49,7 +49,7 @@ def _named(kind: str, names: Sequence[str | None]) -> list[str]:
 def stopped_by(
     ranking: Ranking, rows: Iterable[Candidate | None], unread: Iterable[str], ended: bool
 ) -> StoppedBy:
-    """Say it of a ranking, the rows it was made of, the groups that have unread ones, and the line's end."""
+    """Return the limits that stopped a ranking of `rows`; `unread` lists the groups with unread rows."""
     taken = {row.id for row in ranking.rows}
     waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_place)
     buckets = [(row.partition, row.limit_key) for row in waiting]

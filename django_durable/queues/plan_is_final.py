@@ -1,62 +1,61 @@
 """Decides whether a run that was not read yet could still change the plan.
 
-Turns grow. A ranking gives one turn after another; write each as (rank, load of its group before it, line
-of its row). While it goes on rooms only shrink: a row without room stays without, and a rank is left for
-good once no row of it has room. Of two turns at one rank, whoever takes the second had room at the first
-and was not chosen, or follows its own group's first with more load. So each turn is greater than the
-one before it, as triples compare.
+Turns increase. Write each turn of a ranking as (rank, load of its group before the turn, line of its row).
+Capacity only shrinks during a ranking: a row without capacity never regains it, and a rank is finished once
+none of its rows has any. Of two turns at one rank, the second row either had capacity at the first turn and
+lost, or follows a row of its own group with more load. So each triple is greater than the one before.
 
-One more row. Put an unread row u of group g at a place (rank, line). Until the first turn u takes, nothing
-differs. It takes turn i if it has room then and (rank, load of g then, line) < turn i. A group's rows get
-their turns at one rank in line order, so let `load` be what g has in flight and its turns at this rank
-before `line` (Ranking.load). Up to the last of those, turns are smaller than (rank, load, line); from then
-until g's next own turn, which is greater, g's load is `load`. Hence the first turn u can take is the first
-one greater than (rank, load, line): a bisection (Ranking.turn_at). For a row further behind that turn is no
-earlier, its load and its place being no smaller: to ask for the place behind which a row must stand is to
-ask for all of them.
+One more row. Add an unread row u of group g at the place (rank, line). Nothing changes until u takes a turn.
+It takes turn i if it has capacity then and (rank, load of g then, line) < turn i. At one rank, a group's rows
+get their turns in queue order, so let `load` count g's runs in flight and its turns at this rank before
+`line` (Ranking.load). Up to the last of these turns, all turns are smaller than (rank, load, line). From then
+until g's next turn, which is greater, g's load is `load`. So the first turn that u can take is the first one
+greater than (rank, load, line), which a bisection finds (Ranking.turn_at). A row further back has no smaller
+load or place, and so no earlier turn: one test at a place covers all rows after it.
 
-Room. u has room at turn i if every bucket of it closes later. Slots and the queue's room are buckets of all
-rows; if they stay open the plan is not full, and the turn after the last is there to be taken too. So the
-whole test is
+Capacity. A bucket *closes* at the turn that fills it. u has capacity at turn i if all its buckets close
+later. The slots and the queue's capacity are buckets of every row. If they stay open, the plan is not full,
+and u can also take the turn after the last. So the whole test is
 
     turn_at(load, place) < closing(buckets of u)
 
-If no unread row passes, the plan is final: the first turn in which ranking the whole line would differ
-would go to an unread row, and that row passes. What the test says in plain cases: in default order every
-load is 0, and a full plan is settled. In fair order with a full plan, a row behind all rows read, at the
-rank of the last turn, can win only if its load is below that of the last turn; a group nobody has met may
-have load 0, so without a directory such a plan is settled only if the last turn had load 0.
+If no unread row passes, the plan is final: the first turn at which a ranking of the whole queue differed
+would go to an unread row, and that row would pass. In default order every load is 0, so a full plan is final.
+In fair order with a full plan, a row after all rows read, at the rank of the last turn, wins only with a
+lower load than that turn. An unseen group may have load 0, so without a directory such a plan is final only
+if the last turn had load 0.
 
-Left out. Every unread row is behind the cursor or in a bucket left out (see `unread_rows`); the same test,
-asked at the cursor, says what can be left out from there on.
-* Whatever has no room at the start closes at turn 0 and never passes.
-* A limit key whose room is used up by the plan: in default order no row behind the cursor takes a turn
-  before that, so it never passes. In fair order it proves nothing, since a row of a less loaded group may
-  come before the turns that used it up: asked with load 0, the key is left out only if it closed before any
-  such turn.
-* Where the key is the group, its rows have the same buckets and get their turns in line order: once rows
-  were read for all of its room, the key closes before an unread one's turn. Asking for the group, with its
-  load, finds this.
-* A partition is a group: as soon as it closes before the group's next turn, none of its rows passes. The
-  null partition holds many groups and is asked about with load 0.
-* A group whose load at the cursor's rank is at least that of the last turn of a full plan, met or not.
+Exclusions. Every unread row is after the cursor or in an excluded bucket (see `unread_rows`). The same test,
+applied at the cursor, says what later reads can exclude:
 
-Losing ground. All this is said of the plan so far. With two keys a row, a new row may take a limit key's
-last room from a planned row, which leaves, and its partition opens again; the plan may even become shorter.
-A row found held uses no room of this worker, one found gone uses none, a new count changes any. So before a
-plan is called settled, each bucket left out is asked about again, at the place from where it has been left
-out (`failing`). What fails is lifted and the line is read again from that place: a new pass. The last pass
-leaves out nothing but what has no room at the start, so passes are bounded; only a new count can make one
-more.
+* A bucket that is full from the start closes at turn 0 and never passes.
+* A limit key that the plan fills never passes in default order, where no row after the cursor gets an earlier
+  turn. In fair order, a row of a less loaded group may come before the turns that filled the key. So the key
+  is tested with load 0, and excluded only if it closed before any such turn.
+* If the key is the group, its rows share their buckets and get their turns in queue order. Once enough rows
+  are read to fill the key, it closes before the turn of any unread row. Testing the group finds this.
+* A partition is a group: if it closes before the group's next turn, none of its rows passes. The null
+  partition holds many groups and is tested with load 0.
+* A group, seen or not, is excluded if its load at the cursor's rank is at least that of the last turn of a
+  full plan.
 
-Held rows. A row takes its turn if it has room everywhere, held or not, and only then does it matter that a
-held one uses the fleet's rooms alone. So a plan is right up to the first row not known to be held, and rows
-without a turn do not matter: to know of the planned rows, by locking them, is enough.
+Rechecking. All this holds only for the plan so far. If rows have two keys, a new row may take a limit key's
+last capacity from a planned row, whose partition then opens again; the plan may even get shorter. A row held
+by a peer uses no capacity of this worker, a row that is gone uses none at all, and a recount can change any
+capacity. So before a plan is final, each excluded bucket is tested again at the place from which it was
+excluded (`failing`). If its rows could win, the exclusion is lifted and a new pass reads from that place. The
+last pass excludes only buckets that are full from the start, so the number of passes is bounded; only a
+recount can add one.
 
-The directory names every group and a place before which none of its rows is unread. From then on groups are
-asked about one by one, with their own loads, rooms and places: a queue whose every key is used up, whose
-one group is deep, or whose groups all have rows in flight is settled without reading its rows, and what
-must be read are the next rows of the groups that pass.
+Held rows. A row with capacity in all its buckets takes its turn whether or not a peer holds it. Only after
+that does it matter that a held row counts toward no limit of this worker. So a plan is right up to the first
+held row that is not known as held, and rows without a turn do not matter: it is enough to lock the planned
+rows.
+
+The directory lists every group, with a place before which none of its rows is unread. From then on each group
+is tested with its own load, capacity and place, and only the next rows of groups that pass are read. So a
+plan becomes final without reading the whole queue even if every key is full, the only group is long, or all
+groups have runs in flight.
 """
 
 from __future__ import annotations
@@ -69,7 +68,7 @@ from django_durable.queues.priority_and_fairness import Ranking
 from django_durable.queues.unread_rows import Exclusions, LeftOut
 from django_durable.queues.waiting_run import END, Place
 
-AFTER_ALL = (END[0] - 1, 0, 0)  # behind the turn of any row, before the place where nothing is left
+AFTER_ALL = (END[0] - 1, 0, 0)  # sorts after the turn of any row, but before END
 
 
 class Contender(NamedTuple):
@@ -97,24 +96,24 @@ class BusyGroups(NamedTuple):
 
 
 def any_may_win(ranking: Ranking, behind: Place) -> bool:
-    """Tell whether a row behind the place, of a group nobody has met, could change the plan."""
+    """Return whether a row after this place, in a group not seen yet, could change the plan."""
     return behind != END and ranking.turn_at(0, behind) < ranking.ledger.closed
 
 
 def key_may_win(ranking: Ranking, key: str, behind: Place) -> bool:
-    """The same of a row with this limit key, in whatever group."""
+    """Return whether a row after this place with this limit key, in any group, could change the plan."""
     return behind != END and ranking.turn_at(0, behind) < ranking.ledger.key_closing(key)
 
 
 def partition_may_win(ranking: Ranking, partition: str | None, behind: Place) -> bool:
-    """The same of a row in this partition; the null partition holds many groups."""
+    """Return whether a later row of this partition could change the plan; None holds many groups."""
     if partition is not None:
         return group_may_win(ranking, "p:" + partition, behind)
     return behind != END and ranking.turn_at(0, behind) < ranking.ledger.closing(None, None)
 
 
 def group_may_win(ranking: Ranking, group: str, behind: Place) -> bool:
-    """The same of a row of this group."""
+    """Return whether a row of this group after this place could change the plan."""
     turn = ranking.turn_at(ranking.load(group, behind), behind)
     if behind == END or turn >= ranking.ledger.closed:
         return False
@@ -122,7 +121,7 @@ def group_may_win(ranking: Ranking, group: str, behind: Place) -> bool:
 
 
 def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
-    """Name the buckets left out that the plan, as it is now, no longer justifies."""
+    """Return the excluded buckets whose rows could change the current plan after all."""
     return Exclusions(
         [key for key, place in left_out.keys.items() if key_may_win(ranking, key, place)],
         [name for name, place in left_out.partitions.items() if partition_may_win(ranking, name, place)],
@@ -131,7 +130,7 @@ def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
 
 
 def hopeless(ranking: Ranking, cursor: Place, loaded: BusyGroups) -> Exclusions:
-    """Name the buckets none of whose rows behind the cursor could change this plan."""
+    """Return the buckets that can be excluded: none of their rows after the cursor can change the plan."""
     ledger = ranking.ledger
     groups = [group for group in ranking.groups if not group_may_win(ranking, group, cursor)]
     return Exclusions(
@@ -150,7 +149,7 @@ def contenders(ranking: Ranking, unread: Mapping[str, Place]) -> list[Contender]
         rank, line = behind
         load = loads.get(group, 0)
         if (rank, load, line) > last:
-            continue  # what its own turns add to its load only takes it further
+            continue  # its own turns would only add to its load and move it further back
         if group in own:
             load = ranking.load(group, behind)
         closes = closing(group)

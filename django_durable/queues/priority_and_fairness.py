@@ -1,15 +1,14 @@
-"""Decides whose turn it is, by priority, place in the queue and fairness.
+"""Decides which run is next, by priority, place in the queue and fairness.
 
-A *lane* is the rows of one group at one rank, in line order (in default order all rows of a rank are one
-lane). For each rank the lanes' first rows are kept sorted by (load before the claim, line): a sorted list
-is a heap, so a ranking starts from a flat copy. Rows that no room admits from the start are known but stand
-in no lane.
+A *lane* holds the rows of one group at one rank, in queue order; in default order, each rank has one lane.
+For each rank, the lanes' first rows are kept sorted by (load before the claim, line). A sorted list is a
+heap, so a ranking starts from a shallow copy. Rows whose limits are full from the start are in no lane.
 
-Repeat: in the highest priority with a row that has room everywhere, the group with the lowest load takes its
-first such row; ties go to the group whose row stands first. Load is what the group has in flight in the queue
-plus its turns in this claim at this priority, each counted as TURN; and HAD_ITS_TURN for a group that earlier
-claims served since they served all: so many small claims share as one large claim does. In default order load
-is 0 for all, which leaves the line order.
+Each turn goes to the highest priority that has a row with capacity under all its limits. There, the group
+with the lowest load takes its first such row; ties go to the group whose row stands first. A group's load is
+TURN for each of its runs in flight in the queue, and for each of its turns in this claim at this priority.
+HAD_ITS_TURN is added if an earlier claim served the group in the current round, so many small claims are as
+fair as one large claim. In default order every load is 0, which leaves the queue order.
 """
 
 from __future__ import annotations
@@ -28,7 +27,7 @@ Lane = list[Candidate]
 Head = tuple[int, int, Lane, int]
 
 TURN = 2
-HAD_ITS_TURN = 1  # decides between groups with as many in flight
+HAD_ITS_TURN = 1  # breaks ties between groups with equally many runs in flight
 
 _by_line = attrgetter("line")
 
@@ -51,15 +50,15 @@ class RankedLine:
     def __init__(
         self, rooms: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
     ) -> None:
-        """`busy`: how many runs each group has in flight; `served`: those that had their turn already."""
+        """`busy` counts runs in flight by group; `served` lists the groups that had their turn."""
         self.is_fair = is_fair
         self._served = served
-        self.rows: dict[str, Candidate | None] = {}  # None: gone, and not to come back by a second read
+        self.rows: dict[str, Candidate | None] = {}  # None marks a removed row, so a second read ignores it
         self.rooms, self.busy, self.shut = rooms, busy, FullAtStart.in_(rooms)
         self._arrange()
 
     def recount(self, rooms: FreeCapacity, busy: Mapping[str, int]) -> None:
-        """Take over newly counted numbers; arranges again only if they matter to a known row otherwise."""
+        """Replace the counts, and rebuild the lanes only if the change may affect a known row."""
         before, after = self.shut, FullAtStart.in_(rooms)
         stands = busy is self.busy and not self._is_touched(before, after)
         self.rooms, self.busy, self.shut = rooms, busy, after
@@ -81,7 +80,7 @@ class RankedLine:
         return sorted(self._heads.keys() | self._opened.keys())
 
     def heads(self, rank: int) -> list[Head]:
-        """Give a heap of the rank's lanes that the caller may use up."""
+        """Return a heap of the rank's lanes, which the caller may modify."""
         opened = self._opened.pop(rank, [])
         if rank in self._stale:
             self._stale.discard(rank)
@@ -107,11 +106,11 @@ class RankedLine:
         self._lanes: dict[tuple[int, str], Lane] = {}
         self._heads: dict[int, list[Head]] = {}
         self._opened: defaultdict[int, list[tuple[str, Lane]]] = defaultdict(list)  # not yet among the heads
-        self._stale: set[int] = set()  # ranks where a lane has another first row
+        self._stale: set[int] = set()  # ranks in which the first row of a lane may have changed
         self._place(row for row in self.rows.values() if row is not None)
 
     def _count_loads(self) -> dict[str, int]:
-        """What each group has before this claim; nothing in default order, where groups mean nothing."""
+        """Return each group's load before this claim; empty in default order, which ignores groups."""
         if not self.is_fair:
             return {}
         loads = dict.fromkeys(self._served, HAD_ITS_TURN)
@@ -151,7 +150,7 @@ Turn = tuple[int, int, int]
 
 
 class Ranking:
-    """The turns given to the rows of a line, and what is needed to say what one more row would change."""
+    """Gives turns to the rows read so far, and computes what one more row would change."""
 
     __slots__ = ("_line", "_own", "held", "ledger", "rows", "turns")
 
@@ -176,7 +175,7 @@ class Ranking:
 
     @property
     def groups(self) -> dict[str, list[Candidate]]:
-        """The rows that have a turn, by group; nothing in default order, where groups mean nothing."""
+        """The rows that have a turn, by group; empty in default order, which ignores groups."""
         if self._own is None:
             self._own = {}
             for row in self.rows if self._line.is_fair else ():
@@ -185,11 +184,11 @@ class Ranking:
 
     @property
     def loads(self) -> Mapping[str, int]:
-        """Those of groups before this claim."""
+        """The load of each group before this claim."""
         return self._line.loads
 
     def load(self, group: str, place: Place) -> int:
-        """Count what a row there has before it: in flight, or with a turn of its rank."""
+        """Return a group's load at this place: its initial load plus its earlier turns at this rank."""
         rank, line = place
         load = self.loads.get(group, 0)
         for row in self.groups.get(group, ()):
@@ -198,7 +197,7 @@ class Ranking:
         return load
 
     def turn_at(self, load: int, place: Place) -> int:
-        """Tell which turn is the first that a row at this place, its group so loaded, would take away."""
+        """Return the first turn that a row at this place could take if its group had this load."""
         return bisect_right(self.turns, (place[0], load, place[1]))
 
     def _deal(self, rank: int, heads: list[Head]) -> None:

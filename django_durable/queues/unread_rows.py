@@ -1,9 +1,9 @@
-"""Keeps how far a queue was read: every unread run stands behind that place.
+"""Tracks how far a queue was read, and so where its unread runs can be.
 
-While windows are read, an unread row stands behind the cursor; or a bucket of it (its limit key, its
-partition, its group) is left out of the reads, and it stands behind the place from which that bucket has
-been left out. Once a directory has named every group, it stands behind the place noted for its group, or
-its limit key is left out and it stands behind the place from which that has been.
+A *bucket* of a row is its limit key, partition or group. While windows are read, an unread row stands after
+the cursor, or after the place from which one of its buckets was excluded. Once the directory lists every
+group, an unread row stands after the place noted for its group, or after the place from which its limit key
+was excluded.
 """
 
 from __future__ import annotations
@@ -40,7 +40,10 @@ class LeftOut(NamedTuple):
 
 
 class ReadProgress:
-    """`shut` is left out for having no room from the start, `left_out` on the strength of the plan so far."""
+    """Tracks the cursor of one claim and the buckets that its reads exclude.
+
+    `shut` holds the buckets that are full from the start, `left_out` those that the plan so far rules out.
+    """
 
     __slots__ = ("_places", "cursor", "left_out", "passes", "shut", "unread")
 
@@ -54,7 +57,7 @@ class ReadProgress:
 
     @property
     def exclusions(self) -> Exclusions:
-        """What the next read leaves out; a read of single groups leaves out no more than shut keys."""
+        """The buckets that the next read excludes; a read of single groups excludes only full keys."""
         if self.unread is not None:
             return Exclusions([*self.shut.keys], [], [])
         keys, partitions, groups = self.left_out
@@ -62,13 +65,13 @@ class ReadProgress:
 
     @property
     def has_ended(self) -> bool:
-        """Whether not one row is unread, left out or not."""
+        """Whether every row has been read, including the rows of excluded buckets."""
         starts = [[self.cursor], *(out.values() for out in (*self.shut, *self.left_out))]
         starts += [self.unread.values()] if self.unread is not None else []
         return all(place == END for places in starts for place in places)
 
     def advance(self, rows: Sequence[Candidate], ended: bool, reached: Place | None = None) -> None:
-        """Note a window read behind the cursor."""
+        """Move the cursor past a window that was read."""
         if ended:
             self.cursor = END
         elif reached is not None:
@@ -77,7 +80,7 @@ class ReadProgress:
             self.cursor = max(self.cursor, rows[-1].place)
 
     def advance_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
-        """Note the rows of one group read behind the place noted for it."""
+        """Move a group's place past the rows that were read from it."""
         if self.unread is None:
             raise ValueError(f"group {group!r} was read on its own before a directory had named all groups")
         if ended:
@@ -86,18 +89,18 @@ class ReadProgress:
             self.unread[group] = max(self.unread[group], rows[-1].place)
 
     def leave_out(self, names: Exclusions) -> None:
-        """Leave buckets out of the windows from the cursor on, or from where they are left out already."""
+        """Exclude buckets from the cursor on; one that is already excluded keeps its place."""
         for left_out, new in zip(self.left_out.by_kind, names.by_kind, strict=True):
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
     def recount(self, shut: FullAtStart) -> None:
-        """Take over what has no room at the start; what has some now stays left out if the plan says so."""
+        """Update the full buckets; one that regained capacity stays excluded while the plan allows."""
         self._shut_out(self.shut.keys, self.left_out.keys, shut.keys.keys())
         if self.unread is None:
             self._shut_out(self.shut.partitions, self.left_out.partitions, shut.partitions.keys())
 
     def lift(self, names: Exclusions) -> None:
-        """Take buckets back into the reads, which start again where the first of them was left out."""
+        """Stop excluding these buckets, and start a new pass where the first of them was excluded."""
         self.passes += 1
         for kind, lifted in enumerate(names.by_kind):
             places = {name: self.left_out.by_kind[kind].pop(name) for name in lifted}
@@ -136,9 +139,9 @@ class ReadProgress:
             left_out[name] = shut.pop(name)
 
     def _pull_back_windows(self, kind: int, place: Place) -> None:
-        """Start again from the place, and count as left out from there what stays so.
+        """Move the cursor back to the place, and treat buckets of other kinds as excluded from there.
 
-        A row of two buckets left out may have been covered by the place of the lifted one only. Two buckets
+        A row in two excluded buckets may have been covered only by the place of the lifted one. Two buckets
         of one kind share no row.
         """
         self.cursor = min(self.cursor, place)
@@ -154,7 +157,7 @@ class ReadProgress:
             self._pull_back_shut(place)
 
     def _pull_back_shut(self, place: Place) -> None:
-        """Reads of single groups leave shut keys out from the first of their places on."""
+        """Treat full keys as excluded from this place on, where the first read of a group starts."""
         _pull_back(self.shut.keys, place)
 
 

@@ -7,11 +7,11 @@ from typing import NamedTuple
 # (rank, line): where a row stands in the line of its queue; smaller is nearer the head.
 Place = tuple[int, int]
 
-# Beyond every rank a smallint priority can give, and still integers for a row comparison in SQL.
+# These lie beyond every rank of a smallint priority, but still fit an SQL integer in a row comparison.
 HEAD: Place = (-(1 << 30), 0)
 END: Place = (1 << 30, 0)
 
-# What a group is named after; two characters each.
+# The prefixes of group names; each must be two characters long.
 PARTITION, LIMIT_KEY = "p:", "k:"
 
 
@@ -34,17 +34,17 @@ class Candidate(NamedTuple):
 
 
 def group_of(partition: str | None, limit_key: str | None) -> str:
-    """Name what fairness is fair between; the prefix keeps partition 'a' apart from limit key 'a'."""
+    """Return the name of a row's fairness group; the prefix tells partition 'a' from limit key 'a'."""
     if partition is not None:
         return PARTITION + partition
     return "" if limit_key is None else LIMIT_KEY + limit_key
 
 
 def partition_of(group: str) -> str | None:
-    """Tell the one partition all rows of a group share; the null partition for groups that have none."""
+    """Return the partition that all rows of a group share, or None if they have none."""
     return group[2:] if group[:2] == PARTITION else None
 
 
 def limit_key_of(group: str) -> str | None:
-    """Tell the limit key all rows of a group share; None where they may differ or have none."""
+    """Return the limit key that all rows of a group share, or None if they may differ or have none."""
     return group[2:] if group[:2] == LIMIT_KEY else None
