@@ -1,11 +1,11 @@
 """Puts the runs of crashed workers back in their queues, and parks runs that crash worker after worker.
 
-An executor is lost when its lease ended. One worker takes it at a time: its row is locked while a batch of
-its runs is given back, and goes when it owns nothing any more. Owners without a row are lost too; they are
-given one lease to turn out to be alive.
+An executor is lost when its lease has expired. One worker at a time recovers it: the worker locks the
+executor's row while it requeues a batch of runs, and deletes the row when no run is left. An owner of runs
+that has no executor row (an *orphan*) is lost too, after one lease period in which it may prove alive.
 
-While the database is away nobody can renew a lease, and that counts against nobody: who was cut off gives all
-others a while to renew theirs before it takes anybody for lost.
+No worker can renew its lease during a database outage. So a worker that was cut off gives the others a grace
+period to renew theirs before it treats any as lost.
 """
 
 from __future__ import annotations
@@ -29,13 +29,13 @@ from django_durable.signals import executor_lost
 from django_durable.statuses import PARKED
 
 BATCH = 200
-LONGEST = 1.0  # seconds of one pass
-LONGEST_GAP = 0.5  # of a lease, between two passes: in a longer one others may have been cut off too
+LONGEST = 1.0  # seconds that one pass may take
+LONGEST_GAP = 0.5  # fraction of a lease; a longer gap between passes may be an outage that hit others too
 
 
 @dataclass(slots=True)
 class Recovered:
-    """What one pass did; executors that still own runs which others hold locked are left to the next pass."""
+    """The result of one recovery pass; executors whose runs are locked are `left` to the next pass."""
 
     executors: list[UUID] = field(default_factory=list)
     left: set[UUID] = field(default_factory=set)
@@ -49,7 +49,7 @@ class Recovered:
 
 
 class Recovery:
-    """Needs no slot and no leader: any number of workers may do it at once."""
+    """Recovers the runs of lost workers; needs no slot or leader, so any number of workers can run it."""
 
     def __init__(
         self,
@@ -60,18 +60,18 @@ class Recovery:
         grace: float = 0.0,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        """Both are seconds; `grace`: how long the database has to be there before anybody is lost."""
+        """Times are seconds; the database must be reachable for `grace` before a worker counts as lost."""
         self.using = using
         self.lease = lease
         self.batch = batch
         self.grace = grace
         self.clock = clock
         self._orphans: dict[UUID, float] = {}
-        self._reached_since = -math.inf  # the database, without a gap in which others could not renew either
+        self._reached_since = -math.inf  # since when the database has been reachable without a long gap
         self._reached_last = math.inf
 
     def run_once(self) -> Recovered:
-        """Recover what is lost by now, a batch a transaction, for about a second."""
+        """Recover the runs of lost workers for up to about a second, one batch per transaction."""
         try:
             lost = statements.fetch("select_lost_workers", {}, self.using)
             return self._recover(lost) if self._could_all_renew() else Recovered()
@@ -80,7 +80,7 @@ class Recovery:
             raise
 
     def _could_all_renew(self) -> bool:
-        """Whether the database has been there for long enough; one that stood still itself cannot tell."""
+        """Return whether the database was reachable for `grace`; a stall of this process restarts it."""
         now = self.clock()
         if now - self._reached_last > self.lease * LONGEST_GAP:
             self._reached_since = now
@@ -105,7 +105,7 @@ class Recovery:
         return done
 
     def _recover_one(self, done: Recovered) -> bool:
-        """A batch of one lost executor's runs, its row locked meanwhile; False if there is none to take."""
+        """Lock one lost executor and recover a batch of its runs; return False if none is available."""
         return leaving_out_the_refused(partial(self._recover_first, done), self.using)
 
     def _recover_first(self, done: Recovered, refused: list[str]) -> bool:
@@ -125,7 +125,7 @@ class Recovery:
         return leaving_out_the_refused(partial(self._give_back, orphan, done), self.using)
 
     def _give_back(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
-        """Whether there may be more."""
+        """Requeue or park one batch of the executor's runs; return whether more may be left."""
         rows = give_back(executor, self.batch, self.using, refused=refused)
         parked = sum(status == PARKED for _, status in rows)
         done.parked += parked
@@ -133,7 +133,7 @@ class Recovery:
         return len(rows) >= self.batch
 
     def _ripe_orphans(self, found: list[UUID]) -> list[UUID]:
-        """Owners that were without a row one lease ago already."""
+        """Return the owners that have had no executor row for at least one lease period."""
         now = self.clock()
         self._orphans = {orphan: self._orphans.get(orphan, now) for orphan in found}
         return [orphan for orphan, since in self._orphans.items() if now - since >= self.lease]
@@ -142,7 +142,7 @@ class Recovery:
 def give_back(
     executor: UUID, batch: int, using: str, *, refused: Sequence[str] = ()
 ) -> list[tuple[str, str]]:
-    """Put runs of an executor in line or park them, in the open transaction; ids and what they are now."""
+    """Requeue or park an executor's runs in the open transaction; return their ids and new statuses."""
     params = {
         "executor": executor,
         "batch": batch,

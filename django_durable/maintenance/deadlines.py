@@ -1,4 +1,4 @@
-"""Runs past their deadline, or not started by the time they had to be, are cancelled."""
+"""Cancels runs that passed their deadline, or expired before they started."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ STATEMENTS = {"time_out": "update_past_deadline", "expire": "update_expired"}
 
 @dataclass(frozen=True, slots=True)
 class OverdueRuns:
-    """The ids cancelled; full batches may have left more."""
+    """The ids of the runs that one pass cancelled; after a full batch, more may be left."""
 
     timed_out: tuple[str, ...]
     expired: tuple[str, ...]
@@ -27,14 +27,14 @@ class OverdueRuns:
 
 
 class Deadlines:
-    """A running body learns of it at its next durable call."""
+    """Cancels overdue runs; a running workflow notices this at its next durable call."""
 
     def __init__(self, using: str, batch: int = BATCH) -> None:
         self.using = using
         self.batch = batch
 
     def run_once(self) -> OverdueRuns:
-        """Cancel one batch of each kind, those that are overdue the longest first."""
+        """Cancel one batch of timed-out runs and one of expired runs, the longest overdue first."""
         return OverdueRuns(self._cancel("time_out", "deadline"), self._cancel("expire", "expired"))
 
     def _cancel(self, verb: str, reason: str) -> tuple[str, ...]:

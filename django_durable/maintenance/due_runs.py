@@ -21,7 +21,7 @@ class EnqueuedCounts:
 
 
 class DueRuns:
-    """Safe to run everywhere at once: each row is taken by one."""
+    """Moves due runs into their queues; all workers can run it at once, as only one gets each row."""
 
     statement: ClassVar[str]
     verb: ClassVar[str]
@@ -31,7 +31,7 @@ class DueRuns:
         self.batch = batch
 
     def run_once(self) -> EnqueuedCounts:
-        """Put one batch in line, the earliest first."""
+        """Move one batch of due runs into their queues, the earliest first."""
         rows = leaving_out_the_refused(self._join, self.using)
         return EnqueuedCounts(Counter(queue for _, queue in rows))
 
@@ -44,14 +44,14 @@ class DueRuns:
 
 
 class DelayedRuns(DueRuns):
-    """A batch is of all queues together."""
+    """Queues the delayed runs that are due; the batch size applies to all queues together."""
 
     statement = "update_delayed_now_due"
     verb = "promote"
 
 
 class WokenRuns(DueRuns):
-    """A batch is of one queue, and as many are taken of each."""
+    """Requeues woken runs that gave up their slot to wait; the batch size applies to each queue."""
 
     statement = "update_woken_now_due"
     verb = "wake"

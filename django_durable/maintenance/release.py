@@ -1,4 +1,4 @@
-"""What a worker claimed and will not finish goes back to its place in line, as if it had not been claimed."""
+"""Returns runs that a worker will not finish to their place in the queue, as if never claimed."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from django_durable.models.transition_signal import announce, leaving_out_the_re
 
 
 def release(runs: Sequence[Run], using: str, unbegun: Collection[Run] = ()) -> set[str]:
-    """Give runs back; returns the ids of those that were still owned. Their claims do not count.
+    """Requeue the runs without counting their claims; return the ids of those the worker still owned.
 
-    Of those `unbegun`, neither do the starts that rates have counted.
+    The starts of the `unbegun` runs no longer count toward rate limits either.
     """
     if not runs:
         return set()

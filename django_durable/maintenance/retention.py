@@ -1,4 +1,4 @@
-"""Deletes runs that ended longer ago than their status is kept."""
+"""Deletes ended runs after the retention period of their status."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from django_durable.database.transactions import bounded, read_committed
 from django_durable.statuses import FINAL
 
 BATCH = 500
-BUCKETS = 1000  # of rates that are looked at together
+BUCKETS = 1000  # rate buckets that one batch checks
 
 
 @dataclass(slots=True)
 class Pruned:
-    """How many runs of each status, and how many counted starts of rates."""
+    """How many runs of each status, and how many rate-limit starts, one pass deleted."""
 
     runs: Counter[str] = field(default_factory=Counter)
     starts: int = 0
@@ -29,7 +29,10 @@ class Pruned:
 
 
 class Pruner:
-    """`retention` maps final statuses to the seconds that runs are kept; one that is not named is kept."""
+    """Deletes old runs and rate-limit starts in batches.
+
+    `retention` maps final statuses to the seconds for which runs are kept; other runs are kept forever.
+    """
 
     def __init__(self, using: str, retention: Mapping[str, float | None], batch: int = BATCH) -> None:
         self.using = using
@@ -40,10 +43,10 @@ class Pruner:
         }
         self.batch = batch
         self._reached: dict[str, datetime | None] = {}
-        self._bucket = ""  # up to which starts were looked at
+        self._bucket = ""  # cursor: the last rate bucket that was pruned
 
     def run_once(self) -> Pruned:
-        """Delete one batch of each status, and of starts; full batches are told of."""
+        """Delete one batch per status and one of starts; set `is_cut_short` if more may be left."""
         done = Pruned()
         for status, age in self.ages.items():
             count, last = self._prune(status, age, self._reached.get(status))
@@ -58,7 +61,10 @@ class Pruner:
         return done
 
     def _prune(self, status: str, age: timedelta, after: datetime | None) -> tuple[int, datetime | None]:
-        """How many, and when the last of them had ended: the next batch begins there, behind what is kept."""
+        """Delete one batch of runs; return their number and the time at which the last one ended.
+
+        The next batch starts at that time, so it skips the older runs that are kept.
+        """
         params = {"status": status, "age": age, "after": after, "batch": self.batch}
         with read_committed(self.using), bounded(self.using):
             held = statements.fetch("lock_old_runs", params, self.using)
@@ -69,7 +75,7 @@ class Pruner:
         return len(held), max((ended for _, ended in held), default=None)
 
     def _prune_starts(self) -> int:
-        """How many; where the batch was not full, the next one begins behind the buckets of this one."""
+        """Delete a batch of old starts and return their number; advance the cursor unless it was full."""
         params = {"after": self._bucket, "buckets": BUCKETS, "batch": self.batch}
         with bounded(self.using):
             ((count, buckets, last),) = statements.fetch("delete_old_starts", params, self.using)
