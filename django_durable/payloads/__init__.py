@@ -1,1 +1,1 @@
-"""Arguments, results and errors as text in the database, and back, without loss."""
+"""Converts arguments, results and errors to text for the database, and back, without loss."""

@@ -17,14 +17,14 @@ HEAP_TYPE = 1 << 9  # Py_TPFLAGS_HEAPTYPE: set for classes made by Python code, 
 
 
 def path_of(cls: type) -> str:
-    """`module:qualname`, also for a class whose metaclass hides them."""
+    """Return `module:qualname` of a class, even if its metaclass hides these attributes."""
     module = type.__dict__["__module__"].__get__(cls)
     qualname = type.__dict__["__qualname__"].__get__(cls)
     return f"{module}:{qualname}"
 
 
 def shown(path: str) -> str:
-    """A path as people write it: `shop.errors.Declined`, and `ValueError` for a builtin."""
+    """Format a class path for display: `shop.errors.Declined`, or `ValueError` for a builtin."""
     return path.replace(":", ".", 1).removeprefix("builtins.")
 
 
@@ -53,7 +53,7 @@ def is_importable(cls: type) -> bool:
 
 
 def native_base(cls: type) -> type:
-    """The class written in C that lays out what an instance holds, which makes the instance too."""
+    """Return the nearest base class written in C, which allocates and lays out the instances."""
     while cls.__flags__ & HEAP_TYPE and cls.__base__ is not None:
         cls = cls.__base__
     return cls
@@ -68,11 +68,11 @@ def _module(name: str, importing: bool) -> ModuleType | None:
     return sys.modules.get(name)
 
 
-GENERIC_ALIAS = "__orig_class__"  # left by `Box[int](…)`: it says nothing that the fields do not
+GENERIC_ALIAS = "__orig_class__"  # set by `Box[int](…)`; not stored, as it adds nothing to the fields
 
 
 class Record(NamedTuple):
-    """A class by its path, and the values its instance holds by name."""
+    """An instance in stored form: the path of its class, and its attribute values by name."""
 
     path: str
     values: dict[str, Any]
@@ -87,7 +87,7 @@ def is_namedtuple(kind: type) -> bool:
 
 
 def dump_enum(member: Enum) -> list[Any]:
-    """By name, so that a value may change; a combination of flags by its number."""
+    """Store an enum member by name, so that its value may change; store flags by their number."""
     kind = type(member)
     path = _importable(kind)
     if isinstance(member, Flag):
@@ -106,7 +106,7 @@ def load_enum(data: list[Any]) -> Enum:
 
 
 def dump_dataclass(instance: Any) -> Record:
-    """Every field and every further attribute but what a descriptor of the class has cached there."""
+    """Store all fields and other attributes of a dataclass, except values that a descriptor cached."""
     kind = type(instance)
     path = _importable(kind)
     if native_base(kind) is not object:
@@ -119,7 +119,7 @@ def dump_dataclass(instance: Any) -> Record:
 
 
 def load_dataclass(data: list[Any]) -> Any:
-    """Set what was stored, without `__init__`; a field that the class has gained takes its default."""
+    """Rebuild a dataclass instance without `__init__`; a field added since takes its default."""
     path, values = data
     kind = _found(path)
     if not is_dataclass(kind):

@@ -1,4 +1,4 @@
-"""Finds the class of a recorded error again, also where no module has it any more, and makes one of it."""
+"""Finds and instantiates the class of a recorded error, even if no module exposes it any more."""
 
 from __future__ import annotations
 
@@ -14,13 +14,14 @@ from django_durable.payloads.dataclasses_and_enums import (
     path_of,
 )
 
-NOT_STATE = {"__notes__", "__durable_traceback__", "__dict__", "__weakref__", "obj"}  # of AttributeError
-# By module: makes the classes that the module itself makes when they are first asked for.
+# "obj" is the object on which an AttributeError occurred.
+NOT_STATE = {"__notes__", "__durable_traceback__", "__dict__", "__weakref__", "obj"}
+# Maps a module that creates its exception classes lazily to a function that makes it create them.
 MAKERS_OF_CLASSES: dict[str, Callable[[], None]] = {}
 
 
 def bases_of(kind: type) -> Iterator[str]:
-    """What may stand for the class if it is not found later: its bases up to the first of Python's own."""
+    """Yield the paths of fallbacks for a class: its importable bases, up to the first built-in one."""
     for base in kind.__mro__[1:]:
         if is_importable(base):
             yield path_of(base)
@@ -29,7 +30,10 @@ def bases_of(kind: type) -> Iterator[str]:
 
 
 def class_of(data: dict[str, Any], *, in_body: bool) -> type[BaseException] | None:
-    """The recorded class, if it may come back here; in a body one of its bases will do, under its name."""
+    """Return the class of a recorded error, or None if it cannot be restored here.
+
+    In a workflow body, a missing class is replaced by one of the same name that extends a recorded base.
+    """
     found = _found(data["type"], importing=in_body)
     if found is not None:
         return found if in_body or issubclass(found, Exception) else None
@@ -55,7 +59,7 @@ def _found(path: str, *, importing: bool) -> type[BaseException] | None:
 
 
 def _subclasses(kind: type) -> Iterator[type]:
-    """Also those that no module has, as botocore makes them for each service."""
+    """Yield all subclasses, including those in no module, such as botocore creates for each service."""
     each: type
     for each in type.__subclasses__(kind):
         yield each
@@ -63,7 +67,7 @@ def _subclasses(kind: type) -> Iterator[type]:
 
 
 def attributes_of(error: BaseException) -> dict[str, Any]:
-    """What it holds beside its arguments: attributes, slots, and what C code keeps, such as `errno`."""
+    """Return an error's state apart from `args`: attributes, slots, and C-level fields such as `errno`."""
     own = {name: value for name, value in vars(error).items() if name not in NOT_STATE}
     for base in type(error).__mro__:
         if base.__name__ in ("BaseExceptionGroup", "Exception", "BaseException"):
@@ -77,6 +81,6 @@ def attributes_of(error: BaseException) -> dict[str, Any]:
 
 
 def made(kind: type, args: tuple[Any, ...] = ()) -> Any:
-    """An error as the built-in class makes it that it descends from: no code of its own class runs."""
+    """Create an error with the `__new__` of its built-in base, so that no code of its own class runs."""
     native: Any = native_base(kind)
     return native.__new__(kind, *args)

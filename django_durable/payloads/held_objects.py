@@ -1,7 +1,7 @@
-"""Writes an error with all that it holds as JSON, and makes it again without its `__init__`.
+"""Serializes an error and the objects that it holds as JSON, and rebuilds it without its `__init__`.
 
-Each object is written once, so whatever refers to another one, or to the error itself, does so again. What no
-other process could have is left out and named; credentials, as in the headers of a request, are hidden.
+Each object is written once, so shared and circular references survive. Objects that no other process could
+rebuild are omitted and listed by name. Credentials, such as those in request headers, are masked.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ from django_durable.payloads.json_fast_path import ENCODER, from_json, to_json
 from django_durable.text import excerpt, quoted
 
 ARGUMENT = 16 * 1024  # characters of a text argument; a longer one loses its middle
-TEXT = 64 * 1024  # of a text further inside, or bytes; the rest of a longer one is left out
+TEXT = 64 * 1024  # length of a nested string or bytes value; a longer one is shortened
 MOST_OBJECTS = 5_000
 DEEPEST = 40
 SECRET = re.compile(r"authorization|cookie|token|secret|password|api.?key", re.IGNORECASE)
 HIDDEN = "********"
-# A lock belongs to one process: what held one gets a new one.
+# A lock belongs to one process, so a restored object gets a new one.
 LOCKS: dict[str, Callable[[], Any]] = {
     type(make()).__name__: make
     for make in (threading.Lock, threading.RLock, threading.Condition, threading.Event)
@@ -47,11 +47,11 @@ REGISTERED: dict[str, Registered] = {}
 
 
 def register_exception(kind: type | str, dump: Callable[[Any], Any], load: Callable[[Any], Any]) -> None:
-    """Record errors of this class, and of its subclasses, as `dump(error)`; `load` makes them of that again.
+    """Record errors of this class and its subclasses as `dump(error)`, and rebuild them with `load`.
 
-    For classes written in C or Rust that keep values where Python cannot set them. What an error holds may be
-    registered as well. A class can be named by its path, "package.module:Class", so that it need not be
-    imported.
+    Use it for classes written in C or Rust that keep values where Python cannot set them. You can also
+    register the class of an object that an error holds. To avoid importing a class, pass its path:
+    "package.module:Class".
     """
     REGISTERED[kind if isinstance(kind, str) else path_of(kind)] = Registered(dump, load)
 
@@ -60,21 +60,21 @@ LOST = object()
 
 
 class Unwritable(TypeError):
-    """No other process could have this object: a socket, a generator, one whose class no module has."""
+    """No other process could rebuild the object: it is a socket, a generator or of an unimportable class."""
 
 
 class ObjectWriter:
-    """Writes one error into `room` characters; `lost` names what is missing of it."""
+    """Serializes one error into at most `room` characters; `lost` names the omitted parts."""
 
     def __init__(self, room: int) -> None:
         self.room = room
         self.lost: list[str] = []
         self._is_cut = False
-        self._objects: list[object] = []  # kept, as an id may go to another object otherwise
+        self._objects: list[object] = []  # keeps the objects alive, so that their ids are not reused
         self._numbers: dict[int, int] = {}
 
     def write(self, value: Any, depth: int = 0) -> Any:
-        """Raises Unwritable, or whatever the object raises that is looked at."""
+        """Convert a value to JSON data; raise Unwritable, or any error from inspecting the value."""
         kind = type(value)
         if value is None or kind is bool:
             return value
@@ -86,7 +86,7 @@ class ObjectWriter:
         if depth > DEEPEST or len(self._objects) > MOST_OBJECTS:
             raise Unwritable("it holds too much")
         if kind is list or kind is tuple:
-            if value and isinstance(value[0], bytes):  # a header
+            if value and isinstance(value[0], bytes):  # may be an HTTP header: (name, value)
                 value = _without_credentials(value[0], value)
             return {kind.__name__: self._parts(value, depth)}
         if kind is dict:
@@ -99,27 +99,27 @@ class ObjectWriter:
     def _error(self, error: BaseException, depth: int) -> Data:
         written, state = self._begun(error, depth), attributes_of(error)
         if depth:
-            args = self._parts(error.args, depth)  # in the order in which they are read
+            args = self._parts(error.args, depth)  # before the state, in the order of ObjectReader
             return written | {"args": args, "state": {name: self._part(state[name], depth) for name in state}}
-        given = () if isinstance(error, BaseExceptionGroup) else error.args  # a group's members are relatives
+        given = () if isinstance(error, BaseExceptionGroup) else error.args  # members are stored separately
         args = [self._argument(f"args[{index}]", value) for index, value in enumerate(given)]
         kept = {name: self._held(name, value) for name, value in state.items()}
         return written | {"args": args, "state": {name: one for name, one in kept.items() if one is not LOST}}
 
     def _argument(self, name: str, value: Any) -> Any:
-        """A text stands for what cannot be stored: an `except` goes by the type of the error."""
+        """Serialize an argument, or a text in its place: `except` needs only the type of the error."""
         if isinstance(value, str) and (len(value) > ARGUMENT or not _is_storable(value)):
             value = excerpt(value, ARGUMENT)
         written = self._held(name, value)
         return _text("".join(quoted(value, ARGUMENT))) if written is LOST else written
 
     def _held(self, name: str, value: Any) -> Any:
-        """What the error itself holds; LOST if that cannot be stored, or is too large."""
+        """Serialize an argument or attribute of the error; return LOST if it fails or is too large."""
         before, told = len(self._objects), f"{name} ({type_name(type(value))})"
         try:
-            written = _text(value) if type(value) is str else self.write(value, 1)  # half a text is none
+            written = _text(value) if type(value) is str else self.write(value, 1)  # never cut this string
             size = len(ENCODER.encode(written))
-        except Exception:  # whatever it raises when looked at, the error it belongs to must be described
+        except Exception:  # the error must be recorded even if inspecting one of its values raises
             written, size = LOST, self.room + 1
         if size > self.room:
             self._forget(before)
@@ -131,7 +131,7 @@ class ObjectWriter:
         return written
 
     def _part(self, value: Any, depth: int) -> Any:
-        """A text stands for what cannot be written."""
+        """Serialize a nested value, or a text in its place if that fails."""
         before = len(self._objects)
         try:
             return self.write(value, depth + 1)
@@ -147,7 +147,7 @@ class ObjectWriter:
         return [self._parts((key, _without_credentials(key, value)), depth) for key, value in few]
 
     def _forget(self, count: int) -> None:
-        """All but the first `count` objects, as what held them is not kept."""
+        """Forget all but the first `count` objects, because the value that held them is dropped."""
         for forgotten in self._objects[count:]:
             del self._numbers[id(forgotten)]
         del self._objects[count:]
@@ -158,7 +158,7 @@ class ObjectWriter:
             return {"lock": kind.__name__}
         try:
             return _text(value)
-        except Exception:  # no type that is stored by itself: taken apart as copying does it
+        except Exception:  # not a supported type: take it apart as the copy module does
             if isinstance(value, BaseException):
                 return self._error(value, depth)
             reduced = value.__reduce_ex__(2)
@@ -188,11 +188,11 @@ class ObjectReader:
         self._objects: list[Any] = []
 
     def error(self, written: Data, make: Callable[[], Any]) -> Any:
-        """The error itself, of the class that `make` chooses."""
+        """Rebuild the outermost error; `make` creates the empty instance and so chooses its class."""
         return self._filled(make(), written) if "class" in written else self.read(written)
 
     def read(self, written: Any) -> Any:
-        """Raises LookupError, TypeError or whatever a class raises that has changed since."""
+        """Rebuild a value; raise LookupError, TypeError or any error of a class that has changed."""
         match written:
             case {"value": text}:
                 return from_json(text)
@@ -263,7 +263,7 @@ def _new(kind: Any, args: list[Any]) -> Any:
 
 
 def _called(kind: Any, args: list[Any]) -> Any:
-    """Only a class that offers to be made so for a copy."""
+    """Create an object by calling its class, but only if the class defines how it is copied."""
     own = (vars(base) for base in kind.__mro__[:-1])
     if hasattr(kind, "__next__") or not any("__reduce__" in each or "__reduce_ex__" in each for each in own):
         raise TypeError(f"{kind} is not made by a call")

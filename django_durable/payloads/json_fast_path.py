@@ -1,7 +1,7 @@
 """Writes plain values straight to JSON text that PostgreSQL can store, and reads them back exactly.
 
-Plain values go through json's C encoder as they are, after a walk that proves them plain; everything else,
-and what the encoder refuses, is first made a tree.
+Values that pass `is_plain` go directly to json's C encoder. Other values, and those that the encoder refuses,
+are first converted by `to_tree`.
 """
 
 from __future__ import annotations
@@ -30,22 +30,22 @@ from django_durable.payloads.supported_types import LEAVES
 TEXT = frozenset({str})
 SINGLE = SCALARS | {codec.type for codec in LEAVES}
 SURROGATE = re.compile("[\ud800-\udfff]")
-WRITTEN, ESCAPED = f'"{MARK}"', f"\\u{ord(MARK):04x}"  # by this package, and maybe by another program
+WRITTEN, ESCAPED = f'"{MARK}"', f"\\u{ord(MARK):04x}"  # another program may write the mark escaped
 
-# No circle reaches the encoder: the walk and the tree are bounded in depth.
+# No circular reference reaches the encoder, because `is_plain` and `to_tree` limit the depth.
 ENCODER = json.JSONEncoder(
     ensure_ascii=False, check_circular=False, allow_nan=False, separators=(",", ":"), default=tagged_leaf
 )
 
 
 def to_json(value: Any) -> str:
-    """Raises NotSerializable with an empty `where`."""
+    """Serialize a value as JSON text; raise NotSerializable with an empty `where` on failure."""
     text = _encode_plain(value) if is_plain(value) else None
     return text if text is not None else storable(_encode_tree(value))
 
 
 def from_json(text: str) -> Any:
-    """Raises PayloadUnreadable."""
+    """Deserialize JSON text; raise PayloadUnreadable on failure."""
     hook = None if is_plain_text(text) else from_object
     try:
         return json.loads(text, object_hook=hook)
@@ -58,19 +58,19 @@ def from_json(text: str) -> Any:
 
 
 def is_plain_text(text: str) -> bool:
-    """Whether it holds nothing but what JSON itself knows."""
+    """Return whether the JSON text is certain to contain no tagged values."""
     return WRITTEN not in text and ESCAPED not in text
 
 
 def storable(text: str) -> str:
-    """JSON text with its lone surrogates escaped, so that it can be encoded as UTF-8."""
+    """Escape the lone surrogates in JSON text, so that it can be encoded as UTF-8."""
     return text if text.isascii() else SURROGATE.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
 
 
 def _encode_plain(value: Any) -> str | None:
     try:
         text = ENCODER.encode(value)
-    except (RuntimeError, TypeError, ValueError):  # NaN, more digits than allowed, a zone that is not stored…
+    except (RuntimeError, TypeError, ValueError):  # such as NaN, too many digits or an unsupported zone
         return None
     if text.isascii():
         return text
@@ -92,7 +92,7 @@ def _encode_tree(value: Any) -> str:
 
 
 def is_plain(value: Any) -> bool:
-    """Whether JSON keeps every value below as it is; judged by exact types, a level at a time."""
+    """Return whether the encoder can take the value unconverted; checks exact types, level by level."""
     if type(value) in SINGLE:
         return True
     level, seen = [value], 0

@@ -1,8 +1,8 @@
 """Turns any storable value into JSON's own types, and back.
 
-What JSON has no type for becomes `{"$": tag, "v": data}`; a dict that has the key "$" or a key that is no
-text becomes such an object too, holding its pairs. The tree is built without recursion, so that depth is a
-limit with a message and not a crash.
+A value that JSON has no type for becomes `{"$": tag, "v": data}`. So does a dict with the key "$" or a
+non-string key, whose data is its pairs. The tree is built without recursion, so that too deep a value gives a
+clear error instead of a crash.
 """
 
 from __future__ import annotations
@@ -68,13 +68,13 @@ DATA = "v"
 ROOT = "value"
 # json's C code recurses once a level, within the interpreter's 1000 frames; half is left to its callers.
 MAX_DEPTH = 500
-# Shared objects are written at every place they stand, so a small tangle of them could fill any memory. This
-# is above what 8 MiB of sensible JSON hold; a container costs as much memory and time as several scalars.
+# A shared object is written once per reference, so a few of them could fill all memory. This limit is above
+# what 8 MiB of ordinary JSON hold. A container costs as much memory and time as several scalars.
 MAX_VALUES = 8_000_000
 CONTAINER = 8
-# The lowest limit Python lets a process set for the digits of an int, in bits: any other process can read it.
+# The lowest limit that a Python process can set on the digits of an int, in bits: any process can read these.
 SAFE_BITS = 2_126
-# Two escapes side by side are read as one character.
+# JSON would read these two escaped surrogates back as one character.
 SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
 BETWEEN_SURROGATES = re.compile("(?<=[\ud800-\udbff])(?=[\udc00-\udfff])")
 SCALARS = frozenset({str, int, float, bool, type(None)})
@@ -83,7 +83,7 @@ UNREADABLE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueErro
 
 
 class ValueAtPath(NamedTuple):
-    """A value, and where it stands: `label` continues the path above, `depth` counts JSON's containers."""
+    """A value and its path: `label` extends the path of the parent `above`; `depth` is the JSON nesting."""
 
     value: Any
     above: ValueAtPath | None
@@ -95,7 +95,7 @@ class ValueAtPath(NamedTuple):
         return "".join(place.label for place in reversed(self.line()))
 
     def line(self) -> list[ValueAtPath]:
-        """This place and all above it, innermost first."""
+        """Return this value and all its parents, innermost first."""
         places: list[ValueAtPath] = []
         place: ValueAtPath | None = self
         while place is not None:
@@ -108,12 +108,12 @@ class ValueAtPath(NamedTuple):
 
 
 def to_tree(value: Any) -> Any:
-    """Raises NotSerializable with an empty `where`."""
+    """Convert a value to JSON's own types; raise NotSerializable with an empty `where` on failure."""
     return _Builder().build(value)
 
 
 class _Builder:
-    """Fills containers from a list of places still to be expanded."""
+    """Builds the JSON tree without recursion, from a stack of values that are still to be converted."""
 
     def __init__(self) -> None:
         self.waiting: list[tuple[ValueAtPath, Any, Any]] = []
@@ -205,7 +205,7 @@ class _Builder:
 
 
 def from_object(written: dict[str, Any]) -> Any:
-    """The value that an object of the tree stands for, its members being values already."""
+    """Decode a JSON object that may be a tagged value; its members are already decoded."""
     if MARK not in written:
         return written
     if written.keys() != {MARK, DATA}:
@@ -225,7 +225,7 @@ def from_object(written: dict[str, Any]) -> Any:
 
 
 def tagged_leaf(value: Any) -> dict[str, Any]:
-    """A value whose codec writes it without further codecs."""
+    """Return the tagged form of a value whose data needs no further codec."""
     codec = codec_for(type(value))
     if codec is None:
         raise TypeError(f"{type_name(type(value))} is not stored")
@@ -264,7 +264,7 @@ def _too_deep(place: ValueAtPath) -> NotSerializable:
 
 
 def _shown(key: object) -> str:
-    """A dict's key in a path; only of plain types, whose repr is harmless."""
+    """Format a dict key for a path; call repr only on plain types, where it is harmless."""
     if type(key) not in (str, int, float, bool, bytes):
         return f"<{type_name(type(key))}>"
     if type(key) is int and key.bit_length() > SAFE_BITS:

@@ -1,6 +1,6 @@
-"""Errors of well-known packages that hold what Python can neither take apart nor set.
+"""Registers errors of well-known packages whose state Python can neither copy nor set.
 
-None of these packages is imported here: who has such an error to record has imported its package.
+Loading this module imports none of them: a process that records such an error has loaded its package.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ LOG_ENTRY = ("message", "line", "column", "filename", "level_name", "domain_name
 
 
 class ErrorLog(list[SimpleNamespace]):
-    """The `error_log` of an lxml error that was recorded: what lxml noted of each fault."""
+    """Replaces the `error_log` of a restored lxml error, with one entry for each problem that lxml found."""
 
     def __str__(self) -> str:
         shown = "{filename}:{line}:{column}:{level_name}:{domain_name}:{type_name}: {message}"
@@ -48,7 +48,7 @@ def _read_pydantic_custom(parts: tuple[Any, ...]) -> Any:
 
 
 def _write_type_checker(checker: Any) -> str:
-    """By its name: it holds functions that have none."""
+    """Store a jsonschema type checker by name, because it holds anonymous functions."""
     return next(name for name, each in vars(import_module("jsonschema._types")).items() if each is checker)
 
 
@@ -57,7 +57,7 @@ def _read_type_checker(name: str) -> Any:
 
 
 def _write_response(error: Any) -> tuple[Any, ...]:
-    """An HTTPError of urllib is the open response, too: the beginning of its body is read, and kept in it."""
+    """Store a urllib HTTPError, which is an open response: read the start of its body and put it back."""
     try:
         body = error.file.read(TEXT)
     except Exception:
@@ -76,7 +76,7 @@ def _read_response(parts: tuple[Any, ...]) -> HTTPError:
 
 
 def _make_botocore_classes() -> None:
-    """A client of botocore makes the classes of its `exceptions` when they are first asked for."""
+    """Make every botocore client create its exception classes, which it does on first access."""
     kind = import_module("botocore.client").BaseClient
     for client in [each for each in gc.get_objects() if issubclass(type(each), kind)]:
         _ = client.exceptions

@@ -1,9 +1,8 @@
 """Stores model instances as references; the row is read again at its first use.
 
-Attributes are read without an await, so code on an event loop can look nothing up by them.
-
-An instance is stored as its model's label, its key and its database, and comes back as a `Reference`, which
-fetches the row as it is by then: when it is first looked at, or, for code on an event loop, when it is read.
+An instance is stored as its model label, primary key and database alias. It comes back as a `Reference`,
+which fetches the current row on first access. Code on an event loop cannot query during attribute access,
+which has no await, so for such code the row is fetched when the payload is decoded.
 """
 
 from __future__ import annotations
@@ -24,18 +23,18 @@ from django_durable.payloads.supported_types import register_codec
 
 LookUp = Callable[[], object]
 
-MARK = '"model'  # begins the tags of all such values, in records of errors too
+MARK = '"model'  # the start of the tag of every model reference, also in recorded errors
 
 _made: ContextVar[list[LookUp] | None] = ContextVar("durable_late_values", default=None)
 
 
 def may_hold(text: str | None) -> bool:
-    """Whether reading this text makes such a value, or looks one up; True for some others too."""
+    """Return whether decoding this text may create or fetch a model reference; false positives occur."""
     return text is not None and MARK in text
 
 
 def made(look_up: LookUp) -> None:
-    """Told by who reads such a value."""
+    """Register the fetch of a newly decoded reference with the enclosing `looked_up_at_once`, if any."""
     waiting = _made.get()
     if waiting is not None:
         waiting.append(look_up)
@@ -43,7 +42,7 @@ def made(look_up: LookUp) -> None:
 
 @contextmanager
 def looked_up_at_once() -> Iterator[None]:
-    """Look up at the end of the block what was read in it."""
+    """Fetch, at the end of the block, the rows of all references that were decoded in it."""
     waiting: list[LookUp] = []
     token = _made.set(waiting)
     try:
@@ -61,14 +60,14 @@ else:
 
 
 class Reference(Lazy):
-    """A row of the project, fetched at first use; raises ReferenceLost there if it was deleted meanwhile."""
+    """A model instance that is fetched at first use, which raises ReferenceLost if the row was deleted."""
 
     def __init__(self, label: str, key: Any, using: str) -> None:
         super().__init__(lambda: _fetch(label, key, using))
         self.__dict__["_reference"] = (label, key, using)
 
     def look_up(self) -> None:
-        """A row that is not there is missed at the first use all the same."""
+        """Fetch the row now; if it is missing, raise ReferenceLost only at first use."""
         try:
             self._setup()
         except ReferenceLost as lost:
@@ -76,7 +75,7 @@ class Reference(Lazy):
 
 
 def register() -> None:
-    """Teach the package's serializer these types; may be called again."""
+    """Register the codecs for model instances, and for lazy and safe strings; safe to call again."""
     register_codec("model", models.Model, _dump_instance, _load_reference)
     register_codec("model.lazy", SimpleLazyObject, _dump_lazy, _load_reference)
     register_codec("text.safe", SafeString, str.__str__, mark_safe)

@@ -1,8 +1,8 @@
-"""Errors as data: `describe` writes one as text, `summary` reads that for people, `restore` makes it again.
+"""Stores errors: `describe` serializes one, `summary` reads it for display, and `restore` rebuilds it.
 
-`describe` takes any exception: one whose str() raises, of ten megabytes, of a class inside a function. What a
-step raises is raised again as its record has it, the first time too, so that no `except` of a body can go
-another way at a replay.
+`describe` accepts any exception, even one whose str() raises, that has ten megabytes, or whose class is local
+to a function. The error of a step is always raised as rebuilt from its record, even the first time, so that
+the `except` clauses of a workflow behave the same on replay.
 """
 
 from __future__ import annotations
@@ -25,19 +25,19 @@ from django_durable.payloads.json_fast_path import ENCODER, from_json, storable
 from django_durable.payloads.supported_types import register_codec
 from django_durable.text import excerpt, legible
 
-# Sizes in characters; what is longer loses its middle.
+# Sizes in characters; a longer text loses its middle.
 MESSAGE = 16 * 1024
 TRACEBACK = 64 * 1024
 NOTES = 50
-FRAMES = 200  # of each exception, the innermost
+FRAMES = 200  # the innermost frames that are kept of each exception
 RELATIVES = 40  # causes, contexts and group members described with one error
-DEPTH = 20  # of causes of causes
+DEPTH = 20  # the longest chain of causes that is kept
 ROOM = 512 * 1024  # for the arguments and attributes of an error and its relatives
-# The errors of all tries that StepRetriesExhausted lists are described shorter: each level is escaped once
-# more. Those of a list within a list are not made again, only read.
+# The errors that StepRetriesExhausted lists get shorter texts, because each level of nesting is escaped once
+# more. Errors in a list within a list can be displayed, but not rebuilt.
 SHORTER = 8
 LISTS = 2
-HOLDING = -1  # an error that another one holds in any other way is no value by itself
+HOLDING = -1  # inside any other error: a nested error is stored as a held object, not as its own record
 RECORDED_TRACEBACK = "__durable_traceback__"
 
 Data = dict[str, Any]
@@ -46,7 +46,7 @@ _listing: ContextVar[int] = ContextVar("django_durable_listing_errors", default=
 
 
 class Failure(NamedTuple):
-    """What people read of an error; `type` is its class's full name."""
+    """The readable parts of an error; `type` is the full name of its class."""
 
     type: str
     message: str
@@ -54,7 +54,7 @@ class Failure(NamedTuple):
 
 
 def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> str:
-    """The error as text for a column; never raises. `beside`, plain JSON, is kept in the record as it is."""
+    """Serialize an error as text, and never raise. `beside` is plain JSON that is stored with it."""
     try:
         described = _Description(_listing.get())
         traceback = described.text(_traceback(error), TRACEBACK)
@@ -65,33 +65,33 @@ def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> s
 
 
 def summary(text: str) -> Failure:
-    """Never raises: text of another origin is its own message."""
+    """Return the readable parts of a recorded error, and never raise; other text becomes the message."""
     data = _parsed(text)
     return Failure(shown(data["type"]), data["message"], data.get("traceback", ""))
 
 
 def beside(text: str) -> Data:
-    """What was kept beside the error when it was described."""
+    """Return the data that was passed to `describe` as `beside`."""
     kept = _parsed(text).get("beside")
     return kept if isinstance(kept, dict) else {}
 
 
 def restore(text: str, *, in_body: bool = False) -> BaseException:
-    """An exception of the recorded type, or StepFailed. Never raises.
+    """Rebuild a recorded error as its own type, or else as StepFailed. Never raises.
 
-    With `in_body`, for a body that may have to catch it: its module is imported if need be, what ends
-    programs comes back as itself, and a class that is nowhere to be found is replaced by one of the same name
-    and base. What could not be stored is absent, or a text where it was an argument; a note names it.
+    `in_body` is for a workflow body that may catch the error. Then its module is imported if needed, errors
+    such as SystemExit keep their type, and a missing class is replaced by one of the same name and base. An
+    attribute that could not be stored is absent, and such an argument becomes a string; a note names them.
     """
     data = _parsed(text)
     try:
         return _revived(data, in_body=in_body)
-    except Exception:  # a damaged record: what can be read of it is the error
+    except Exception:  # the record is damaged: report the parts that are readable
         return StepFailed(*_summed(data))
 
 
 def as_recorded(error: BaseException, text: str) -> BaseException:
-    """What each replay raises for `error`, recorded as `text`, with the traceback that is known only now."""
+    """Rebuild `error` from its record `text` as a replay would, but keep its original traceback."""
     again = restore(text, in_body=True)
     waiting = [(again, error)]
     for rebuilt, original in waiting:
@@ -107,7 +107,10 @@ def _relatives(error: BaseException) -> list[BaseException]:
 
 
 class _Description:
-    """One error with its relatives; counts them, and meets no error twice. `level`: of lists that hold it."""
+    """Serializes an error and a limited number of its causes, contexts and group members, each once.
+
+    `level` is the number of StepRetriesExhausted lists that enclose the error.
+    """
 
     def __init__(self, level: int) -> None:
         self.level = level
@@ -121,10 +124,10 @@ class _Description:
     def of(self, error: BaseException, depth: int = 0) -> Data:
         self.left -= 1
         self.met.add(id(error))
-        # Its own parts first: what room they leave is for its relatives.
+        # The error's own data comes first; related errors get the space that is left.
         own = self._members(error, depth) if isinstance(error, BaseExceptionGroup) else self._parts(error)
         return {
-            "type": path_of(type(error)),  # first: statements find it there
+            "type": path_of(type(error)),  # must be the first key: SQL statements expect it there
             **own,
             "message": self.text(text_of(error), MESSAGE),
             "notes": [self.text(note, MESSAGE) for note in _notes(error)],
@@ -151,7 +154,7 @@ class _Description:
         return self.of(error, depth + 1)
 
     def _members(self, group: BaseExceptionGroup[Any], depth: int) -> Data:
-        """A group whose members are not all described is no longer that group, so it is not rebuilt."""
+        """Serialize an exception group; return nothing to rebuild it from if any member is omitted."""
         members = [self._relative(member, depth) for member in group.exceptions]
         if None in members:
             return {}
@@ -189,7 +192,7 @@ def _of_its_class(data: Data, *, in_body: bool) -> Any:
 
 
 def _as_released(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
-    """From a record of the first release, which kept arguments and attributes as texts of their own."""
+    """Rebuild an error in the first release's format, with arguments and attributes as separate texts."""
     args = group or tuple(from_json(data["args"]))
     builtin = next(base for base in kind.__mro__ if base.__module__ == "builtins")
     error = kind(*args) if data.get("called") else made(kind, args)
@@ -204,7 +207,7 @@ def _as_released(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
 
 
 def _join(error: Any) -> None:
-    """The errors that Django's ValidationError holds were kept as message, code and parameters."""
+    """Rebuild the errors inside a Django ValidationError from their message, code and parameters."""
     if hasattr(error, "error_dict"):
         lists = error.error_dict.items()
         error.error_dict = {field: [ValidationError(*row) for row in rows] for field, rows in lists}
@@ -215,7 +218,7 @@ def _join(error: Any) -> None:
 
 
 def text_of(error: BaseException) -> str:
-    """str() of it, or a text that says why there is none."""
+    """Return str(error), or a placeholder that names the exception which str() raised."""
     try:
         return str(error)
     except Exception as fault:
@@ -244,7 +247,7 @@ def _traceback(error: BaseException) -> str:
 
 
 def _barely(error: BaseException, fault: Exception) -> str:
-    """All that can be said of an error whose very parts raise when looked at."""
+    """Return a minimal record for an error whose attributes raise when they are inspected."""
     data = {
         "type": path_of(type(error)),
         "message": legible(excerpt(text_of(error), MESSAGE)),
@@ -254,7 +257,7 @@ def _barely(error: BaseException, fault: Exception) -> str:
 
 
 def _parsed(text: str) -> Data:
-    """A record with its three texts present; what is no record is the message of an unknown error."""
+    """Parse a record, ensuring type, message and traceback; other text becomes an unknown error's message."""
     try:
         data = json.loads(text)
     except (RecursionError, TypeError, ValueError):

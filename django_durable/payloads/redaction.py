@@ -1,6 +1,7 @@
 """Decides which payloads people may see, by DURABLE["REDACT"].
 
-What is stored stays whole, and so is what code is given: arguments, results and errors raised again.
+Redaction affects only the display. It changes neither stored data nor the arguments, results and errors that
+code receives.
 """
 
 from __future__ import annotations
@@ -16,12 +17,12 @@ from django_durable.payloads.recorded_exceptions import Failure
 
 
 def redacts() -> bool:
-    """Whether the project hides anything."""
+    """Return whether the project has configured a redaction function."""
     return settings().redact is not None
 
 
 def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> Any:
-    """`value`, plain JSON as it is stored, as it may be shown; nothing of it where the function fails.
+    """Redact a stored plain JSON value for display; hide all of it if the project's function raises.
 
     `what` is "input", "output" or "error", of the run or of one step.
     """
@@ -35,7 +36,7 @@ def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> A
 
 
 def redacted_failure(failure: Failure, workflow: str, step: str | None = None) -> Failure:
-    """Its type is always shown; message and traceback are one dict to the project's function."""
+    """Redact an error's message and traceback, passed as one dict; its type is always shown."""
     if not redacts():
         return failure
     texts = {"message": failure.message, "traceback": failure.traceback}

@@ -1,9 +1,9 @@
 """Serializes arguments and results, each row with the serializer that it names.
 
-`json_serializer` is the default and brings back what went in, with its type: JSON's own types, and by tag
+`json_serializer` is the default and restores each value with its type: JSON's own types, and by tag
 datetime, date, time, timedelta, Decimal, UUID, bytes, bytearray, tuple, set, frozenset, enum members,
-dataclass instances, named tuples and what `codecs.register_codec` adds. Values are kept, identities are not:
-an object that stands at two places comes back as two. In JSON written by another program, an object with the
+dataclass instances, named tuples and what `register_codec` adds. Values are kept, identities are not:
+an object that is referenced twice comes back as two. In JSON written by another program, an object with the
 key "$" is such a tagged value.
 """
 
@@ -63,12 +63,12 @@ json_serializer = JsonSerializer()
 
 
 def encode(value: Any, where: str, tag: str) -> str:
-    """The value as text; raises NotSerializable or PayloadTooLarge, both naming `where`."""
+    """Serialize a value; raise NotSerializable or PayloadTooLarge, both naming `where`."""
     return _written(value, where, ROOT, by_tag(tag))
 
 
 def decode(text: str, tag: str) -> Any:
-    """Raises PayloadUnreadable."""
+    """Deserialize text with the serializer that `tag` names; raise PayloadUnreadable on failure."""
     serializer = by_tag(tag)
     try:
         return serializer.loads(text)
@@ -79,7 +79,7 @@ def decode(text: str, tag: str) -> Any:
 
 
 def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[str] = ()) -> str:
-    """The arguments of a run; an error names the one at fault, by `names` where it is positional."""
+    """Serialize a run's arguments; an error names the bad one, using `names` if it is positional."""
     serializer = own()
     try:
         return _written({"args": list(args), "kwargs": kwargs}, "the arguments", ROOT, serializer)
@@ -90,7 +90,10 @@ def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[s
 
 
 def decode_call(text: str, tag: str) -> tuple[tuple[Any, ...], dict[str, Any]]:
-    """Raises PayloadUnreadable. Another program may leave out `args` or `kwargs` if they are empty."""
+    """Deserialize a run's arguments, or raise PayloadUnreadable.
+
+    Another program may leave out `args` or `kwargs` if they are empty.
+    """
     call = decode(text, tag)
     if not isinstance(call, dict) or not call.keys() <= CALL:
         raise PayloadUnreadable('the arguments must be an object with "args" and "kwargs" and nothing else')
@@ -101,7 +104,7 @@ def decode_call(text: str, tag: str) -> tuple[tuple[Any, ...], dict[str, Any]]:
 
 
 def _written(value: Any, where: str, root: str, serializer: Serializer) -> str:
-    """An error tells the path to what is at fault, from `root` on."""
+    """Serialize a value and check its size; an error gives the path from `root` to the bad part."""
     try:
         text = serializer.dumps(value, where)
     except NotSerializable as refusal:
@@ -168,7 +171,7 @@ def is_plain(value: Any, tag: str) -> bool:
 
 
 def is_plain_text(text: str, tag: str) -> bool:
-    """The same of decoding."""
+    """Return whether decoding the text runs no code of the project, so that an event loop may do it."""
     return tag == json_serializer.tag and json_fast_path.is_plain_text(text)
 
 

@@ -26,7 +26,7 @@ Written = str | dict[str, str | int]
 
 
 def dump_moment(moment: datetime | time) -> Written:
-    """ISO 8601; with a named zone or the later half of a repeated hour, a dict that adds them."""
+    """Return ISO 8601 text, or a dict that adds what the text cannot hold: a named zone or `fold`."""
     added = _dump_zone(moment.tzinfo)
     if moment.fold:
         added["fold"] = moment.fold
@@ -61,7 +61,7 @@ def _dump_zone(zone: tzinfo | None) -> dict[str, str | int]:
 
 
 def _dump_fixed_zone(zone: timezone) -> dict[str, str | int]:
-    """Nothing, if the offset in the ISO text says it all; Python reads that text to whole seconds only."""
+    """Return what ISO text loses of a fixed zone: a custom name, or an offset with parts of a second."""
     offset = zone.utcoffset(None)
     name, usual = zone.tzname(None), timezone(offset).tzname(None)
     written: dict[str, str | int] = {"offset": offset // timedelta(microseconds=1)}
@@ -74,7 +74,7 @@ def _load(kind: type[Moment], data: dict[str, str | int]) -> Moment:
     written = kind.fromisoformat(str(data["iso"]))
     zone: tzinfo | None = written.tzinfo
     if "zone" in data:
-        zone = ZoneInfo(str(data["zone"]))  # the clock reading is what is kept, not the offset of its day
+        zone = ZoneInfo(str(data["zone"]))  # keeps the wall-clock time, not the stored UTC offset
     elif "offset" in data:
         offset = timedelta(microseconds=int(data["offset"]))
         zone = timezone(offset, str(data["name"])) if "name" in data else timezone(offset)
@@ -91,8 +91,8 @@ class Codec(NamedTuple):
 def register_codec(tag: str, type: type, dump: Callable[[Any], Any], load: Callable[[Any], Any]) -> None:
     """Store values of `type` and of its subclasses under `tag`.
 
-    `dump` returns what the package stores already, and may raise ValueError or TypeError whose message says
-    what to pass instead; it does not touch the database. `load` gets the same data back.
+    `dump` returns data that the package can already store, and must not use the database. It may raise a
+    ValueError or TypeError that says what to pass instead. `load` gets the same data back.
     """
     codec = Codec(tag, type, dump, load)
     known = BY_TAG.get(tag)
@@ -106,7 +106,7 @@ def register_codec(tag: str, type: type, dump: Callable[[Any], Any], load: Calla
 
 
 def codec_for(kind: type) -> Codec | None:
-    """None for JSON's own types and for what cannot be stored."""
+    """Return the codec of a type, or None for JSON's own types and for types that cannot be stored."""
     return EXACT.get(kind) or _family(kind) or _by_shape(kind)
 
 
@@ -144,7 +144,7 @@ def _load_hexadecimal(data: str) -> int:
     return int(data, 16)
 
 
-# Leaves: what they are written as holds no value that would need a codec in turn.
+# The output of these codecs needs no further codec.
 LEAVES = (
     Codec("datetime", datetime, dump_moment, load_datetime),
     Codec("date", date, date.isoformat, date.fromisoformat),
@@ -160,7 +160,7 @@ COLLECTIONS = (
     Codec("set", set, list, set),
     Codec("frozenset", frozenset, list, frozenset),
 )
-# JSON's own types where JSON itself would change or refuse the value.
+# Codecs for values of JSON's own types that JSON would change or refuse.
 BIG_INT = Codec("int", int, hex, _load_hexadecimal)
 NON_FINITE = Codec("float", float, _dump_non_finite, float)
 SPLIT_TEXT = Codec("str", str, list, "".join)
@@ -173,7 +173,7 @@ NAMEDTUPLE = Codec(
     "namedtuple", tuple, dataclasses_and_enums.dump_namedtuple, dataclasses_and_enums.load_namedtuple
 )
 
-# What a test that holds the clock still makes in their place; read back as what they stand for.
+# freezegun substitutes these classes in tests; they are read back as the real types.
 STAND_INS = {"freezegun.api:FakeDatetime": datetime, "freezegun.api:FakeDate": date}
 EXACT: dict[type, Codec] = {codec.type: codec for codec in (*LEAVES, *COLLECTIONS)}
 FAMILIES: dict[type, Codec] = {}
