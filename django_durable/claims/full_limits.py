@@ -70,7 +70,7 @@ class FullLimits:
     def of_workers(self, run: Any, workers: Sequence[Executor]) -> Reason | None:
         """Return a reason if each of the workers is at the per-worker limit of queue or partition."""
         most, of_partition = self.limits.worker_concurrency, self.limits.partition_worker_concurrency
-        if most is None and of_partition is None:
+        if not workers or (most is None and of_partition is None):
             return None
         mine = Count("pk", filter=_in_partition(run.partition_key))
         running = self._runs().filter(claim_seq__isnull=False, executor__in=[worker.pk for worker in workers])

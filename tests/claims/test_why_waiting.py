@@ -62,6 +62,11 @@ class TestWhatOnlyAPersonEnds:
             ExecutorFactory.create(**columns)
         assert causes(queued())[0] == Cause.NO_WORKER
 
+    def test_workers_are_not_called_full_where_there_is_none(self):
+        found = causes(queued(queue=QueueFactory.create(worker_concurrency=1).name))
+        assert Cause.NO_WORKER in found
+        assert Cause.WORKERS_FULL not in found
+
     def test_a_version_that_no_worker_has_is_told_beside_those_they_have(self):
         for _ in range(3):
             ExecutorFactory.create(app_version="9f0")
