@@ -28,6 +28,7 @@ TEXT = 64 * 1024  # length of a nested string or bytes value; a longer one is sh
 MOST_OBJECTS = 5_000
 DEEPEST = 40
 SECRET = re.compile(r"authorization|cookie|token|secret|password|api.?key", re.IGNORECASE)
+SECRET_HEADER = re.compile(r"[\w-]{0,40}(authorization|cookie|-token|api-key)", re.IGNORECASE)
 HIDDEN = "********"
 # A lock belongs to one process, so a restored object gets a new one.
 LOCKS: dict[str, Callable[[], Any]] = {
@@ -86,7 +87,7 @@ class ObjectWriter:
         if depth > DEEPEST or len(self._objects) > MOST_OBJECTS:
             raise Unwritable("it holds too much")
         if kind is list or kind is tuple:
-            if value and isinstance(value[0], bytes):  # may be an HTTP header: (name, value)
+            if len(value) > 1 and _may_name_a_header(value[0]):
                 value = _without_credentials(value[0], value)
             return {kind.__name__: self._parts(value, depth)}
         if kind is dict:
@@ -116,6 +117,7 @@ class ObjectWriter:
     def _held(self, name: str, value: Any) -> Any:
         """Serialize an argument or attribute of the error; return LOST if it fails or is too large."""
         before, told = len(self._objects), f"{name} ({type_name(type(value))})"
+        self._is_cut = False
         try:
             written = _text(value) if type(value) is str else self.write(value, 1)  # never cut this string
             size = len(ENCODER.encode(written))
@@ -127,7 +129,6 @@ class ObjectWriter:
             return LOST
         self.room -= size
         self.lost += [f"all of {told}"] if self._is_cut else []
-        self._is_cut = False
         return written
 
     def _part(self, value: Any, depth: int) -> Any:
@@ -277,6 +278,10 @@ def _set_state(value: Any, state: Any) -> None:
     attributes, slots = state if isinstance(state, tuple) else (state, None)
     for name, part in {**(attributes or {}), **(slots or {})}.items():
         object.__setattr__(value, name, part)
+
+
+def _may_name_a_header(first: object) -> bool:
+    return isinstance(first, bytes) or (isinstance(first, str) and SECRET_HEADER.fullmatch(first) is not None)
 
 
 def _without_credentials(key: object, value: Any) -> Any:

@@ -66,8 +66,7 @@ def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> s
 
 def summary(text: str) -> Failure:
     """Return the readable parts of a recorded error, and never raise; other text becomes the message."""
-    data = _parsed(text)
-    return Failure(shown(data["type"]), data["message"], data.get("traceback", ""))
+    return _summed(_parsed(text))
 
 
 def beside(text: str) -> Data:

@@ -332,6 +332,17 @@ def test_an_argument_that_is_too_large_is_cut_and_told():
     assert back.__notes__ == ["not stored with this error: all of args[0] (list)"]
 
 
+def test_an_attribute_behind_one_that_was_dropped_is_not_called_incomplete():
+    error = ValueError()
+    error.large, error.small = [str(number) * 10**6 for number in range(200)], 1
+    assert again(error).__notes__ == ["not stored with this error: large (list)"]
+
+
+def test_credentials_in_a_list_of_headers_are_not_stored():
+    back = again(ValueError([("Authorization", "Bearer 1"), ("Accept", "*/*"), ("bad token", "}")]))
+    assert back.args[0] == [("Authorization", "********"), ("Accept", "*/*"), ("bad token", "}")]
+
+
 def test_an_attribute_that_is_too_large_is_absent_and_told():
     error = broken.Declined(1, "x")
     error.detail = "a" * 10**6
