@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import json
 import time
 from dataclasses import dataclass, field
@@ -36,8 +35,6 @@ class UsageTotals:
 
 
 _used: WeakKeyDictionary[Numbering, UsageTotals] = WeakKeyDictionary()
-# one at a time in each loop: a thousand agents that end together need no connection more than one
-_writing: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Lock] = WeakKeyDictionary()
 
 
 async def keep_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
@@ -49,8 +46,7 @@ async def keep_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
     used.by_agents[id(usage)] = usage
     if has_ended or time.monotonic() - used.written_at >= PAUSE:
         used.written_at = time.monotonic()
-        async with _writing.setdefault(asyncio.get_running_loop(), asyncio.Lock()):
-            await in_thread(lambda: _write(workflow, used.as_json()))
+        await in_thread(lambda: _write(workflow, used.as_json()))
 
 
 def _write(workflow: WorkflowContext, usage: str) -> None:

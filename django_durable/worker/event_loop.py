@@ -11,7 +11,7 @@ import logging
 import threading
 import time
 from collections import deque
-from collections.abc import Awaitable, Callable, Coroutine, Sequence
+from collections.abc import Awaitable, Callable, Coroutine
 from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
@@ -21,6 +21,7 @@ from django_durable.claimed_run import Deferred, Fence, Outcome, Run
 from django_durable.runs.request_context import default_context
 from django_durable.runs.step_record import Ending
 from django_durable.worker.database_threads import DatabaseThreads
+from django_durable.worker.loop_load import LoopLoad
 from django_durable.workflows.async_tasks import CountingTaskFactory
 from django_durable.workflows.runner import Runner
 
@@ -34,42 +35,27 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class AsyncRuns:
-    """At most `slots` runs at a time. `ended` learns each outcome, and whether the run was still ours."""
+    """Executes async runs as tasks. `ended` gets each outcome, and whether the run was still ours."""
 
-    def __init__(self, slots: int, runner: Runner, loop: EventLoop, ended: Ended) -> None:
-        self.slots = slots
+    def __init__(
+        self, runner: Runner, loop: EventLoop, ended: Ended, on_room: Callable[[], None] = lambda: None
+    ) -> None:
         self._runner = runner
         self._ended = ended
         self._loop = loop
         self._busy: set[Fence] = set()  # whose body has not ended
         self._new: deque[Run] = deque()
+        self.load = LoopLoad(self._busy, on_room)
         self._is_called = False
-        self._is_open = True
 
-    @property
-    def free(self) -> int:
-        return self.slots - len(self._busy)
-
-    def submit(self, run: Run) -> bool:
-        """Begin the run soon; False: no more are taken, the caller gives it back."""
-        if not self._is_open:
-            return False
+    def submit(self, run: Run) -> None:
+        """Begin the run soon."""
         self._busy.add(run.fence)
         self._runner.executions.expect(run)
         self._new.append(run)
         if not self._is_called:  # one call of the loop begins all that came meanwhile
             self._is_called = True
             self._loop.call(self._begin)
-        return True
-
-    def close(self) -> list[Run]:
-        """Take no more. Each run begins at once, so none is left to be given back."""
-        self._is_open = False
-        return []
-
-    def disown(self, runs: Sequence[Run]) -> None:
-        """Stop runs that this worker has no longer: CancelledError is raised where their bodies await."""
-        self._runner.executions.stop(run.fence for run in runs)
 
     def join(self, deadline: float) -> bool:
         """Wait for all bodies until a monotonic instant, then end the loop; False if one goes on."""
@@ -79,6 +65,7 @@ class AsyncRuns:
         self._is_called = False
         while self._new:
             self._loop.start_task(self._execute(self._new.popleft()))
+        self.load.watch()
 
     async def _execute(self, run: Run) -> None:
         try:

@@ -57,7 +57,7 @@ class Slots:
         self._recorder = recorder
         self.event_loop = EventLoop(using)
         self.runner = Runner(recorder, using, self.event_loop.submit)
-        self._async_runs = AsyncRuns(async_slots, self.runner, self.event_loop, self._told)
+        self._async_runs = AsyncRuns(self.runner, self.event_loop, self._told, on_slot_free)
         self._async_owned: set[Fence] = set()
         self._async_queues = AsyncQueues()
         self._threads = SlotThreads(sync_slots, self._occupy)
@@ -78,7 +78,7 @@ class Slots:
 
     def room(self, queue: str) -> int:
         """How many runs of this queue can begin now: a claim does not tell async from blocking ones."""
-        free = {True: self.free_async_slots, False: self.free_slots}
+        free = {True: min(self.free_async_slots, self._async_runs.load.room), False: self.free_slots}
         return min(free[is_async] for is_async in self._async_queues.of(queue))
 
     def has_few_slots(self, enough: int) -> bool:
@@ -139,7 +139,8 @@ class Slots:
             self._owned[fence] = run
             if is_async(run):
                 self._async_owned.add(fence)
-                return self._async_runs.submit(run)
+                self._async_runs.submit(run)
+                return True
             self._busy[fence] = run
         if self._threads.add(run):
             return True
@@ -150,7 +151,6 @@ class Slots:
         """Take no more; returns the runs that no slot had begun, which are no longer the pool's."""
         with self._lock:
             self._is_open = False
-            self._async_runs.close()
             unbegun = self._threads.take_back()
             self._threads.close()
         return self._without(unbegun)

@@ -43,7 +43,7 @@ class Worker:
         self.outcomes = []
         self.loop = EventLoop("default", database_threads=2)
         self.runner = Runner(self.recorder, "default", self.loop.submit)
-        self.runs = AsyncRuns(1000, self.runner, self.loop, self.note)
+        self.runs = AsyncRuns(self.runner, self.loop, self.note)
 
     def note(self, run, outcome, held):
         with self.ended:
@@ -59,7 +59,8 @@ class Worker:
     def start(self, *handles):
         """Claim and begin these runs."""
         claimed = self.claim(*handles)
-        assert all(map(self.runs.submit, claimed))
+        for run in claimed:
+            self.runs.submit(run)
         return claimed
 
     def run(self, *handles):
@@ -73,7 +74,6 @@ class Worker:
             assert self.ended.wait_for(lambda: len(self.outcomes) >= count, LONGEST)
 
     def close(self):
-        self.runs.close()
         assert self.runs.join(time.monotonic() + LONGEST)
         assert self.job_thread.stop(LONGEST)
 
@@ -189,7 +189,7 @@ def test_a_body_that_is_stopped_ends_in_its_finally_and_records_nothing_more(wor
     runs = worker.start(handle)
     assert entered.wait(LONGEST)
     control.cancel([handle.id])
-    worker.runs.disown(runs)
+    worker.runner.executions.stop(run.fence for run in runs)
     worker.await_ends(1)
     assert seen == ["cancelled"]
     assert (handle.status, worker.outcomes[0][2]) == (Status.CANCELLED, False)

@@ -1,0 +1,53 @@
+"""Measures how busy the event loop is, and decides from that how many more async runs a worker may claim.
+
+A busy loop gets no faster with more tasks. They only take memory, slow down the others, and are kept from
+workers that have time for them.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import time
+from collections.abc import Callable, Sized
+
+ALWAYS = 250  # runs that a loop takes however busy it is
+MORE = 50  # further runs after each sample, while it is not busy
+BUSY = 0.6  # the part of its time that a busy loop works
+SAMPLE = 0.02  # seconds
+MEMORY = 2.0  # seconds in which a sample loses most of its weight
+
+
+class LoopLoad:
+    """Limits how many `runs` a loop has, and calls `on_room` when it can take more."""
+
+    def __init__(self, runs: Sized, on_room: Callable[[], None]) -> None:
+        self._runs = runs
+        self._on_room = on_room
+        self._allowed = 0
+        self._worked = self._passed = 0.0  # seconds, in which older samples count less
+        self._sampled_at = time.monotonic()
+        self._is_sampling = False
+
+    @property
+    def room(self) -> int:
+        count = len(self._runs)
+        return max(ALWAYS - count, min(self._allowed - count, MORE), 0)
+
+    def watch(self) -> None:
+        """Take samples for as long as there is little room. Call it on the loop, when runs have begun."""
+        if not self._is_sampling and self.room < MORE:
+            self._is_sampling = True
+            asyncio.get_running_loop().call_later(SAMPLE, self._sample, time.monotonic(), time.thread_time())
+
+    def _sample(self, began: float, cpu_before: float) -> None:
+        now = time.monotonic()
+        lag = now - began - SAMPLE  # a loop that waits for a core is busy too
+        weight = math.exp((self._sampled_at - now) / MEMORY)
+        self._worked = self._worked * weight + max(time.thread_time() - cpu_before, lag)
+        self._passed = self._passed * weight + now - began
+        self._sampled_at, self._is_sampling = now, False
+        self._allowed = len(self._runs) + MORE if self._worked < BUSY * self._passed else 0
+        if self.room:
+            self._on_room()
+        self.watch()

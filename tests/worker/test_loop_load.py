@@ -1,0 +1,90 @@
+"""A worker claims many async runs only while its event loop has time for them."""
+
+from __future__ import annotations
+
+import asyncio
+
+import pytest
+from django.core.management import call_command
+
+from django_durable import workflow
+from django_durable.models import Queue
+from django_durable.worker import loop_load
+from django_durable.worker.loop_load import ALWAYS, MORE, SAMPLE, LoopLoad
+
+
+class Loop:
+    """An event loop with ALWAYS runs, and its clocks, which move only when the test says so."""
+
+    def __init__(self):
+        self.now = self.cpu = 0.0
+        self.timers = []
+        self.runs = [None] * ALWAYS
+        self.wakes = []
+
+    def monotonic(self):
+        return self.now
+
+    def thread_time(self):
+        return self.cpu
+
+    def get_running_loop(self):
+        return self
+
+    def call_later(self, seconds, *call):
+        self.timers.append(call)
+
+    def passes(self, *, cpu=0.0, lag=0.0):
+        self.now += SAMPLE + lag
+        self.cpu += cpu
+        function, *arguments = self.timers.pop()
+        function(*arguments)
+
+
+@pytest.fixture
+def loop(monkeypatch):
+    loop = Loop()
+    monkeypatch.setattr(loop_load, "time", loop)
+    monkeypatch.setattr(loop_load, "asyncio", loop)
+    loop.load = LoopLoad(loop.runs, lambda: loop.wakes.append(loop.load.room))
+    loop.load.watch()
+    return loop
+
+
+def test_an_idle_loop_takes_more_and_stops_measuring(loop):
+    assert loop.load.room == 0
+    loop.passes()
+    assert (loop.wakes, loop.timers) == ([MORE], [])
+
+
+@pytest.mark.parametrize("busy", [{"cpu": SAMPLE}, {"lag": 1.0}])
+def test_a_loop_that_computes_or_lags_only_replaces_runs_that_ended(loop, busy):
+    loop.passes(**busy)
+    assert (loop.load.room, loop.wakes) == (0, [])
+    del loop.runs[:3]
+    assert loop.load.room == 3
+
+
+def test_a_loop_that_was_busy_for_long_takes_more_after_a_second_of_rest(loop):
+    for _ in range(1000):
+        loop.passes(cpu=SAMPLE)
+    began = loop.now
+    while not loop.wakes:
+        loop.passes()
+    assert loop.now - began == pytest.approx(1.0, abs=0.1)
+
+
+@pytest.mark.django_db(transaction=True)
+def test_runs_that_only_wait_all_run_at_once_however_many_they_are():
+    count = ALWAYS + 3 * MORE
+    all_are_here = asyncio.Barrier(count)
+
+    @workflow
+    async def meets():
+        async with asyncio.timeout(120):
+            return await all_are_here.wait()
+
+    Queue.objects.get_or_create(name="default")
+    runs = meets.enqueue_many([((), {})] * count)
+    call_command("run_queues", "--burst", verbosity=0)
+    assert sorted(run.result(timeout=1) for run in runs) == list(range(count))
