@@ -42,9 +42,11 @@ def send(
     Inside a body this is a recorded step. A second message with the same idempotency key is dropped.
     """
     from django_durable.workflows import messages
-    from django_durable.workflows.handle import id_of
+    from django_durable.workflows.handle import address_of
 
-    return perform("send()", lambda: messages.send([id_of(workflow_id)], message, topic, idempotency_key))
+    return perform(
+        "send()", lambda: messages.send([address_of(workflow_id)], message, topic, idempotency_key)
+    )
 
 
 def send_many(
@@ -56,10 +58,10 @@ def send_many(
 ) -> None:
     """Send one message to many runs: all get it, or none."""
     from django_durable.workflows import messages
-    from django_durable.workflows.handle import ids_of
+    from django_durable.workflows.handle import addresses_of
 
-    ids = ids_of(workflow_ids)
-    return perform("send_many()", lambda: messages.send(ids, message, topic, idempotency_key))
+    runs = addresses_of(workflow_ids)
+    return perform("send_many()", lambda: messages.send(runs, message, topic, idempotency_key))
 
 
 def recv(topic: str | None = None, timeout: timedelta | float | None = None) -> Any:
@@ -83,9 +85,9 @@ def get_event(workflow_id: str | Handle, key: str, timeout: timedelta | float | 
     Without `timeout`, a body gets None when the run has ended; raises WorkflowNotFound if there is no run.
     """
     from django_durable.workflows import events
-    from django_durable.workflows.handle import id_of
+    from django_durable.workflows.handle import address_of
 
-    return perform("get_event()", lambda: events.get_event(id_of(workflow_id), key, timeout))
+    return perform("get_event()", lambda: events.get_event(address_of(workflow_id), key, timeout))
 
 
 def write_stream(key: str, value: Any) -> None:
@@ -105,17 +107,17 @@ def close_stream(key: str) -> None:
 def read_stream(workflow_id: str | Handle, key: str, position: int = 0) -> Iterator[Any]:
     """Yield the values of a stream until it is closed or its run ends; raises WorkflowNotFound."""
     from django_durable.workflows import streams
-    from django_durable.workflows.handle import id_of
+    from django_durable.workflows.handle import address_of
 
-    return streams.read_stream(id_of(workflow_id), key, position)
+    return streams.read_stream(address_of(workflow_id), key, position)
 
 
 def aread_stream(workflow_id: str | Handle, key: str, position: int = 0) -> AsyncIterator[Any]:
     """Yield the values of a stream, as `read_stream` does, for `async for`."""
     from django_durable.workflows import streams
-    from django_durable.workflows.handle import id_of
+    from django_durable.workflows.handle import address_of
 
-    return streams.aread_stream(id_of(workflow_id), key, position)
+    return streams.aread_stream(address_of(workflow_id), key, position)
 
 
 def gather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]:

@@ -29,6 +29,7 @@ class Settings:
     """Durations are seconds, sizes are bytes."""
 
     database: str | None = None
+    extra_databases: tuple[str, ...] = ()
     listen_database: str | None = None
     app_version: str | None = None
     queues: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
@@ -100,6 +101,9 @@ class Settings:
             problems.append(f"DURABLE['SERIALIZER'] must be a dotted path; it is {self.serializer!r}")
         if not isinstance(self.context, list | tuple) or not all(map(_is_text, self.context)):
             problems.append(f"DURABLE['CONTEXT'] must be a list of dotted paths; it is {self.context!r}")
+        extra = self.extra_databases
+        if not isinstance(extra, list | tuple) or not all(map(_is_text, extra)):
+            problems.append(f"DURABLE['EXTRA_DATABASES'] must be a list of aliases; it is {extra!r}")
         if not isinstance(self.queues, Mapping):
             problems.append(f"DURABLE['QUEUES'] must map queue names to their limits; it is {self.queues!r}")
         return problems

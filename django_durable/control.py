@@ -8,6 +8,7 @@ Each has an async twin with the prefix `a`.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import AbstractContextManager
 from dataclasses import fields
 from datetime import datetime, timedelta
 from functools import partial
@@ -16,7 +17,7 @@ from typing import Any
 from django_durable import find_runs
 from django_durable.claims import why_waiting as reasons
 from django_durable.claims.waiting_reasons import Cause, Reason
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidOption
 from django_durable.find_queues import QueueAtWork, queues_at_work
@@ -34,7 +35,7 @@ from django_durable.workflows import dry_run as replaying
 from django_durable.workflows.context import refuse_inside
 from django_durable.workflows.dry_run import Replay
 from django_durable.workflows.events import events_of
-from django_durable.workflows.handle import Handle, each_of, id_of, ids_of
+from django_durable.workflows.handle import Handle, addresses_of, each_of
 from django_durable.workflows.recorded_steps import RecordedStep
 from django_durable.workflows.replay import at_once
 from django_durable.workflows.sync_and_async import perform, twin
@@ -50,38 +51,39 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 
     If a body cancels its own run too, it ends here, after the others are cancelled.
     """
-    changed: list[str] = calls_that_write.cancel(
-        ids_of(ids), reason=reason, cascade=cascade, using=statements.alias()
-    )
+    changed: list[str] = calls_that_write.cancel(addresses_of(ids), reason=reason, cascade=cascade)
     return changed
 
 
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
     """Let cancelled, parked or queued runs go on, in another queue if `queue` is given."""
-    given = ids_of(ids)
-    return _do("resume", lambda using: resume_retry_rewind.resume(given, queue=queue, using=using))
+    return _do(
+        "resume", ids, lambda given, using: resume_retry_rewind.resume(given, queue=queue, using=using)
+    )
 
 
 def retry(ids: Runs) -> list[str]:
     """Let failed runs go on from the step that failed."""
-    given = ids_of(ids)
-    return _do("retry", lambda using: resume_retry_rewind.retry(given, using=using))
+    return _do("retry", ids, lambda given, using: resume_retry_rewind.retry(given, using=using))
 
 
 def rewind(ids: Runs, *, to_step: int | None = None) -> list[str]:
     """Let ended runs go on from step `to_step`; None keeps their whole record."""
-    given = ids_of(ids)
-    return _do("rewind", lambda using: resume_retry_rewind.rewind(given, to_step=to_step, using=using))
+    return _do(
+        "rewind", ids, lambda given, using: resume_retry_rewind.rewind(given, to_step=to_step, using=using)
+    )
 
 
 def fork(
     ids: Runs, *, from_step: int | None = 1, new_id: str | None = None, app_version: str | None = None
 ) -> list[str]:
     """Start copies that go on from step `from_step`, and return their ids; None copies the whole record."""
-    given = ids_of(ids)
+    if new_id is not None and len(ids := each_of("workflow id", ids)) != 1:
+        raise InvalidOption("new_id names one copy, so it needs one original")
     return _do(
         "fork",
-        lambda using: fork_delete_edit.fork(
+        ids,
+        lambda given, using: fork_delete_edit.fork(
             given, from_step=from_step, new_id=new_id, app_version=app_version, using=using
         ),
     )
@@ -89,33 +91,36 @@ def fork(
 
 def delete(ids: Runs) -> list[str]:
     """Delete runs that have ended, with all their records."""
-    given = ids_of(ids)
-    return _do("delete", lambda using: fork_delete_edit.delete(given, using=using))
+    return _do("delete", ids, lambda given, using: fork_delete_edit.delete(given, using=using))
 
 
 def set_delay(
     ids: Runs, *, delay: timedelta | float | None = None, run_at: datetime | None = None
 ) -> list[str]:
     """Let runs that have not started start after `delay`, or at `run_at`."""
-    given, options = ids_of(ids), Options(delay=delay, run_at=run_at)
-    return _do("set_delay", lambda using: fork_delete_edit.postpone(given, options=options, using=using))
+    options = Options(delay=delay, run_at=run_at)
+    return _do(
+        "set_delay", ids, lambda given, using: fork_delete_edit.postpone(given, options=options, using=using)
+    )
 
 
 def set_priority(ids: Runs, priority: int) -> list[str]:
     """Change the priority of runs that have not ended; their place within it stays."""
-    given, wanted = ids_of(ids), check_priority(priority)
+    wanted = check_priority(priority)
     return _do(
         "set_priority",
-        lambda using: fork_delete_edit.edit(given, priority=wanted, attributes=None, using=using),
+        ids,
+        lambda given, using: fork_delete_edit.edit(given, priority=wanted, attributes=None, using=using),
     )
 
 
 def set_attributes(ids: Runs, attributes: Mapping[str, Any]) -> list[str]:
     """Replace the attributes of runs."""
-    given, text = ids_of(ids), attributes_text(Options(attributes=attributes))
+    text = attributes_text(Options(attributes=attributes))
     return _do(
         "set_attributes",
-        lambda using: fork_delete_edit.edit(given, priority=None, attributes=text, using=using),
+        ids,
+        lambda given, using: fork_delete_edit.edit(given, priority=None, attributes=text, using=using),
     )
 
 
@@ -141,13 +146,13 @@ def queues() -> list[QueueAtWork]:
 
 def steps(run: str | Handle) -> list[RecordedStep]:
     """Return the recorded steps of a run in order; empty if there is no such run."""
-    found: list[RecordedStep] = _read("steps()", partial(recorded_steps.read, id_of(run)))
+    found: list[RecordedStep] = _read_run("steps()", recorded_steps.read, run)
     return found
 
 
 def events(run: str | Handle) -> dict[str, Any]:
     """Return the events that a run has set, as a dict of values by key."""
-    found: dict[str, Any] = _read("events()", partial(events_of, id_of(run)))
+    found: dict[str, Any] = _read_run("events()", events_of, run)
     return found
 
 
@@ -156,14 +161,15 @@ def why_waiting(workflow_id: str | Handle) -> tuple[Reason, ...]:
 
     Reasons that need you to act come first. `str()` gives each as text. Raises WorkflowNotFound.
     """
-    found: tuple[Reason, ...] = _read("why_waiting()", partial(reasons.why_waiting, id_of(workflow_id)))
+    found: tuple[Reason, ...] = _read_run("why_waiting()", reasons.why_waiting, workflow_id)
     return found
 
 
 def why_queue_waits(queue: str) -> tuple[Reason, ...]:
     """Return the reasons why the first run in line of a queue does not start; empty if none is in line."""
     name = check_identifier("queue name", queue)
-    found: tuple[Reason, ...] = _read("why_queue_waits()", partial(reasons.why_queue_waits, name))
+    using = Queue.objects.for_queue(name).db
+    found: tuple[Reason, ...] = _read("why_queue_waits()", partial(reasons.why_queue_waits, name), using)
     return found
 
 
@@ -173,7 +179,7 @@ def pause(queues: str | Iterable[str]) -> int:
     If one of the queues does not exist, this raises Queue.DoesNotExist and pauses none.
     """
     names = _queue_names(queues)
-    changed: int = calls_that_write.as_step("pause", lambda: _existing(names).pause())
+    changed: int = calls_that_write.as_step("pause", lambda: sum(rows.pause() for rows in _existing(names)))
     return changed
 
 
@@ -183,7 +189,9 @@ def unpause(queues: str | Iterable[str]) -> int:
     If one of the queues does not exist, this raises Queue.DoesNotExist and changes none.
     """
     names = _queue_names(queues)
-    changed: int = calls_that_write.as_step("unpause", lambda: _existing(names).unpause())
+    changed: int = calls_that_write.as_step(
+        "unpause", lambda: sum(rows.unpause() for rows in _existing(names))
+    )
     return changed
 
 
@@ -196,7 +204,9 @@ def set_latest_version(name: str) -> None:
 
 def replay(workflow_id: str | Handle) -> Replay:
     """Run the current code against the record of a run, without writing anything."""
-    return replaying.replay(id_of(workflow_id), statements.alias())
+    run = Handle(workflow_id)
+    with routing.DatabaseScope(run.using):
+        return replaying.replay(run.id, run.using)
 
 
 def handle(workflow_id: str | Handle) -> Handle:
@@ -204,15 +214,29 @@ def handle(workflow_id: str | Handle) -> Handle:
     return Handle(workflow_id)
 
 
-def _read(call: str, read: Callable[[str], Any]) -> Any:
+def use_database(alias: str) -> AbstractContextManager[None]:
+    """Let a `with` block list, look up and change things in this database only; enqueues are still routed."""
+    refuse_inside("control.use_database()")
+    if alias not in (known := routing.aliases()):
+        raise InvalidOption(f"The database {quoted(alias)} holds no queues. Choose from {', '.join(known)}.")
+    return routing.DatabaseScope(alias, pinned=True)
+
+
+def _read_run(call: str, read: Callable[[str, str], Any], given: str | Handle) -> Any:
+    run = Handle(given)
+    return _read(call, lambda _: read(run.id, run.using))
+
+
+def _read(call: str, read: Callable[[str], Any], alias: str | None = None) -> Any:
     """What `read` finds under the package's database alias; refused in bodies, where a replay finds other."""
     refuse_inside(f"control.{call}")
-    using = statements.alias()
+    using = alias or statements.alias()
     return perform(call, lambda: at_once(lambda: read(using)))
 
 
-def _do(verb: str, act: Callable[[str], list[str]]) -> list[str]:
-    changed: list[str] = calls_that_write.as_step(verb, lambda: act(statements.alias()))
+def _do(verb: str, ids: Runs, act: Callable[[list[str], str], list[str]]) -> list[str]:
+    runs = addresses_of(ids)
+    changed: list[str] = calls_that_write.as_step(verb, lambda: calls_that_write.change_each(runs, act))
     return changed
 
 
@@ -233,9 +257,12 @@ def _queue_names(queues: str | Iterable[str]) -> list[str]:
     return [check_identifier("queue name", name) for name in each_of("queue name", queues)]
 
 
-def _existing(names: list[str]) -> QueueQuerySet:
-    rows = Queue.objects.using(statements.alias()).filter(pk__in=names)
-    missing = sorted(set(names) - set(rows.values_list("pk", flat=True)))
+def _existing(names: list[str]) -> list[QueueQuerySet]:
+    groups: dict[str, list[str]] = {}
+    for name in names:
+        groups.setdefault(Queue.objects.for_queue(name).db, []).append(name)
+    rows = [Queue.objects.using(using).filter(pk__in=group) for using, group in groups.items()]
+    missing = sorted(set(names).difference(*(each.values_list("pk", flat=True) for each in rows)))
     if missing:
         raise Queue.DoesNotExist(f"there is no queue {', '.join(map(repr, missing))}; no queue was changed")
     return rows

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.models import Event, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.statuses import BEGUN, FINAL, Status
-from django_durable.workflows.handle import Handle, id_of
+from django_durable.workflows.handle import Handle
 from django_durable.workflows.progress import PROGRESS
 
 
@@ -35,10 +35,11 @@ class RunProgress:
 
 def progress_of(run: str | Handle | WorkflowStatus) -> RunProgress | None:
     """None if there is no such run; it may have been pruned."""
-    row = run if isinstance(run, WorkflowStatus) else _row(id_of(run))
+    row = run if isinstance(run, WorkflowStatus) else _row(Handle(run))
     if row is None:
         return None
-    event = Event.objects.using(statements.alias()).filter(workflow_id=row.pk, key=PROGRESS).first()
+    using = row._state.db if row._state.db in routing.aliases() else statements.alias()  # never a replica
+    event = Event.objects.using(using).filter(workflow_id=row.pk, key=PROGRESS).first()
     told = None if event is None else serializer.decode(event.value, event.serialization)
     return RunProgress(
         id=row.pk,
@@ -51,11 +52,11 @@ def progress_of(run: str | Handle | WorkflowStatus) -> RunProgress | None:
     )
 
 
-def _row(run_id: str) -> WorkflowStatus | None:
-    if not statements.is_storable(run_id):
+def _row(run: Handle) -> WorkflowStatus | None:
+    if not statements.is_storable(run.id):
         return None
-    runs = WorkflowStatus.objects.using(statements.alias()).only("status")
-    row: WorkflowStatus | None = runs.filter(pk=run_id).first()
+    runs = WorkflowStatus.objects.using(run.using).only("status")
+    row: WorkflowStatus | None = runs.filter(pk=run.id).first()
     return row
 
 

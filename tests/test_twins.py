@@ -24,7 +24,7 @@ READS_NOTHING = {
         "workflow",
         "workflow_id",
     },
-    control: {"handle"},
+    control: {"handle", "use_database"},
     Enqueuer: {"debounce", "using"},
     Workflow: {"debounce", "using", "name", "call"},
     Debounced: set(),

@@ -7,7 +7,7 @@ from typing import Any
 from django.db.backends.signals import connection_created
 
 from django_durable import sql
-from django_durable.database import statements
+from django_durable.database import routing
 
 READ = "postgres"  # the style of intervals that psycopg reads; it refuses the values in any other
 
@@ -20,7 +20,7 @@ def _write_intervals_plainly(connection: Any, **_: object) -> None:
     """The server tells the style as the session begins, so where it fits nothing is sent."""
     if connection.vendor != "postgresql" or _style(connection) in (READ, None):
         return
-    if connection.alias == statements.alias():
+    if connection.alias in routing.aliases():
         with connection.cursor() as cursor:
             cursor.execute(sql.load("set_interval_style"))
         if not connection.get_autocommit():

@@ -14,13 +14,12 @@ from contextlib import nullcontext
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from django.apps import apps
-from django.db import Error, connections, models, router, transaction
+from django.db import Error, connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.transaction import TransactionManagementError
 
 from django_durable import sql
-from django_durable.conf import settings
+from django_durable.database import routing
 from django_durable.database.error_codes import marks_own_errors
 from django_durable.database.prepared_statements import StatementTexts, plans, says_lost, unplanned
 
@@ -43,8 +42,8 @@ class Seconds(models.Func):
 
 
 def alias() -> str:
-    """The one database alias that every read and write of the package uses."""
-    return settings().database or router.db_for_write(apps.get_model("durable", "WorkflowStatus"))
+    """The database of the executing run, or the one that the caller chose, or else the main one."""
+    return routing.current()
 
 
 def is_storable(text: str) -> bool:

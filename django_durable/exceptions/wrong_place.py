@@ -119,3 +119,11 @@ class TransactionLeftOpen(DurableError, RuntimeError):
             "function, which you call as a step or with sync_to_async"
         )
         self.alias = alias
+
+
+class WrongDatabase(DurableError, RuntimeError):
+    """A call that works within one database names a queue of another."""
+
+    def __init__(self, queue: str, routed_to: str, using: str, advice: str) -> None:
+        super().__init__(f"Queue {queue!r} is in the database {routed_to!r}, not in {using!r}. {advice}")
+        self.queue = queue

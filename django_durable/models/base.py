@@ -13,7 +13,7 @@ from django.db import IntegrityError, models, transaction
 from django.db.models import Q
 
 from django_durable.conf import settings
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.durations import LONGEST
 from django_durable.exceptions import InvalidLimit, InvalidOption
 from django_durable.option_names import suggestion
@@ -49,7 +49,15 @@ class Settable(models.Model):
 M = TypeVar("M", bound=Settable)
 
 
-class SettableQuerySet(models.QuerySet[M]):
+class PinnedQuerySet(models.QuerySet[M]):
+    """Reads the pinned database, if there is one; Django's forms check uniqueness through it."""
+
+    @property
+    def db(self) -> str:
+        return self._db or routing.pinned() or super().db  # type: ignore[attr-defined]
+
+
+class SettableQuerySet(PinnedQuerySet[M]):
     def delete(self) -> tuple[int, dict[str, int]]:
         deleted = super().delete()
         if deleted[0]:

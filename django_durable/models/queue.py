@@ -10,6 +10,7 @@ from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidIdentifier
 from django_durable.ids_and_keys import check_identifier
@@ -51,13 +52,18 @@ def validate_name(value: str) -> None:
 
 
 class QueueQuerySet(SettableQuerySet["Queue"]):
+    def for_queue(self, name: str) -> QueueQuerySet:
+        """The same rows in the database of this queue, unless the caller has chosen a database."""
+        check_identifier("queue name", name)
+        return self.using(self._db or routing.pinned() or routing.for_enqueue(name))  # type: ignore[attr-defined]
+
     def set(self, name: str, /, **limits: Any) -> Queue:
         """Make a queue, or edit the limits and habits named of the one there is; None takes a limit away.
 
         Periods are timedeltas or seconds. It holds from the next claim, or if called within a transaction
         from its commit. Raises InvalidLimit, also where DURABLE['QUEUES'] owns the queue.
         """
-        return self.keep(check_identifier("queue name", name), limits)
+        return self.for_queue(name).keep(name, limits)
 
     async def aset(self, name: str, /, **limits: Any) -> Queue:
         """set(), awaited."""
@@ -65,10 +71,10 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
 
     def clear(self, name: str) -> bool:
         """Take all limits of a queue away, and leave its habits; whether it had any."""
-        row = self.here.filter(pk=check_identifier("queue name", name)).first()
+        row = self.for_queue(name).filter(pk=name).first()
         had_limits = row is not None and row.limits_anything
         if had_limits:
-            self.keep(name, dict.fromkeys(LIMITS))
+            self.for_queue(name).keep(name, dict.fromkeys(LIMITS))
         return had_limits
 
     async def aclear(self, name: str) -> bool:

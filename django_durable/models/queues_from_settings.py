@@ -14,6 +14,7 @@ from django.core.exceptions import ImproperlyConfigured, ValidationError
 from django.db import connections, models, router, transaction
 
 from django_durable.conf import settings
+from django_durable.database import routing
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models import DEFAULT_QUEUE, Queue
@@ -39,16 +40,16 @@ def keep_queues(*, using: str, apps: Any = installed, **_: object) -> None:
     except LookupError:
         return  # migrated back to nothing
     if connections[using].vendor == "postgresql" and router.allow_migrate_model(using, table):
-        _write(table._default_manager.using(using), declared_queues())
+        _write(table._default_manager.using(using), _declared_in(using))
 
 
 def make_missing(using: str) -> None:
     """Those that it writes, where they are not there: after a flush, or under other settings."""
     there = set(Queue.objects.using(using).values_list("name", flat=True))
-    missing = [queue for queue in declared_queues() if queue.name not in there]
+    missing = [queue for queue in _declared_in(using) if queue.name not in there]
     for queue in missing:
         queue.code_owned = True
-    if DEFAULT_QUEUE not in there:
+    if DEFAULT_QUEUE not in there and routing.holds_queue(using, DEFAULT_QUEUE):
         missing.append(Queue(name=DEFAULT_QUEUE))
     Queue.objects.using(using).bulk_create(missing, ignore_conflicts=True)
 
@@ -58,7 +59,7 @@ def not_as_declared(using: str) -> Iterator[str]:
     if Queue._meta.db_table not in connections[using].introspection.table_names():
         return  # not migrated yet
     rows = {queue.name: queue for queue in Queue.objects.using(using)}
-    declared = declared_queues()
+    declared = _declared_in(using)
     for queue in declared:
         row = rows.get(queue.name)
         limits = [limit for limit in LIMITS if row and getattr(row, limit) != getattr(queue, limit)]
@@ -69,16 +70,22 @@ def not_as_declared(using: str) -> Iterator[str]:
             yield f"queue {queue.name!r} is not as DURABLE['QUEUES'] says: it has {shown}"
     known = {DEFAULT_QUEUE, *rows, *(queue.name for queue in declared)}
     for function in workflows:
-        if function.options.queue is not None and function.options.queue not in known:
+        name = function.options.queue
+        if name is not None and name not in known and routing.holds_queue(using, name):
             yield (
                 f"workflow {function.name!r} is for the queue {function.options.queue!r}, which does not "
                 "exist: its runs would wait; declare it in DURABLE['QUEUES']"
             )
 
 
+def _declared_in(using: str) -> list[Queue]:
+    return [queue for queue in declared_queues() if routing.holds_queue(using, queue.name)]
+
+
 def _write(rows: models.QuerySet[Any], declared: list[Queue]) -> None:
     with transaction.atomic(using=rows.db):
-        rows.get_or_create(name=DEFAULT_QUEUE)
+        if routing.holds_queue(rows.db, DEFAULT_QUEUE):
+            rows.get_or_create(name=DEFAULT_QUEUE)
         for queue in declared:
             limits = {limit: getattr(queue, limit) for limit in LIMITS}
             rows.update_or_create(name=queue.name, defaults={**limits, "code_owned": True})

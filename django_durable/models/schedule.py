@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.ids_and_keys import check_identifier
-from django_durable.models.base import Settable
+from django_durable.models.base import PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
 from django_durable.models.only_postgresql import OnPostgreSQL
 from django_durable.options import EARLIEST, LATEST, Options, duration
@@ -63,6 +63,8 @@ class Schedule(Settable):
     code_owned = models.BooleanField(default=False, editable=False)
     created_at = models.DateTimeField(auto_now_add=True)
     updated_at = models.DateTimeField(auto_now=True)
+
+    objects = PinnedQuerySet["Schedule"].as_manager()
 
     class Meta(OnPostgreSQL):
         db_table = "durable_schedule"

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, NoReturn
 from django.db import connections, transaction
 
 from django_durable.conf import settings
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.database.bulk_rows import portions, text_array
 from django_durable.database.notices import is_notice_due
 from django_durable.exceptions.errors import (
@@ -96,6 +96,7 @@ def put(
     *,
     headers: Mapping[str, Any] = NO_HEADERS,
     makes_queue: bool = False,
+    using: str | None = None,
 ) -> EnqueueResult:
     """Insert one run, or find the one that its id or deduplication id names.
 
@@ -103,7 +104,7 @@ def put(
 
     `headers` are kept beside those of the caller's context. `makes_queue` makes the queue if it is missing.
     """
-    using = statements.alias()
+    using = using or routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_of_other_transaction(using)
     params = _params(name, options, parent, headers)
     workflow_id = options.id or uuid7()
@@ -153,7 +154,7 @@ def enqueue_children(
 
 def insert_many(name: str, options: Options, calls: Sequence[tuple[str, Call]], parent: Parent) -> list[str]:
     """Insert runs with these ids, all or none; raises WorkflowIDInUse if one of them is taken."""
-    using = statements.alias()
+    using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     params = _params(name, options, parent)
     rows = [
         (workflow_id, encoded(name, call), *_own_keys(name, options, call)) for workflow_id, call in calls
@@ -251,7 +252,7 @@ def _warn_of_other_transaction(using: str) -> None:
     if connections[using].in_atomic_block:
         return
     for other in connections.all(initialized_only=True):
-        if other.in_atomic_block:
+        if other.in_atomic_block and not routing.is_executing_in(other.alias):
             logger.warning(OTHER_TRANSACTION, other.alias, using)
             return
 

@@ -12,7 +12,7 @@ from itertools import islice
 
 from django.db import IntegrityError
 
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.database.notices import give_notice
 from django_durable.exceptions import Deduplicated
 from django_durable.ids_and_keys import check_identifier
@@ -80,6 +80,8 @@ def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> list[
     Raises Deduplicated, and changes none, if one of them would meet its deduplication id in the queue given.
     """
     check_identifier("queue name", queue, optional=True)
+    if queue is not None:
+        routing.require_queue_in(using, queue, "A run cannot move between databases. Enqueue a new one.")
     try:
         return list(in_transaction(lambda: _requeue("resume", ids, queue, using), using))
     except IntegrityError:

@@ -68,12 +68,14 @@ class DurableBackend(BaseTaskBackend):
     aenqueue = twin(enqueue)
 
     def get_result(self, result_id: str) -> TaskResult[..., Any]:
-        from django_durable.database import statements
         from django_durable.models import WorkflowStatus
         from django_durable.tasks.results import result_of
+        from django_durable.workflows.locate import database_of
 
-        runs = WorkflowStatus.objects.using(statements.alias()).filter(headers__has_key="task")
-        run = runs.filter(pk=result_id).first() if _may_be_an_id(result_id) else None
+        if not _may_be_an_id(result_id):
+            raise TaskResultDoesNotExist(result_id)
+        runs = WorkflowStatus.objects.using(database_of(result_id))
+        run = runs.filter(pk=result_id, headers__has_key="task").first()
         if run is None:
             raise TaskResultDoesNotExist(result_id)
         return result_of(run)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from heapq import merge
 from typing import Any, NamedTuple
 
-from django_durable.database import statements
+from django_durable.database import routing
 from django_durable.exceptions import UnknownWorkflow
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
@@ -25,13 +26,16 @@ class Enqueued(NamedTuple):
 
 def enqueued(workflow: Any = None, *, queue: str | None = None) -> list[Enqueued]:
     """What has not begun, in the order of its enqueue; of one workflow function (or its name), if given."""
-    rows = WorkflowStatus.objects.using(statements.alias()).filter(status__in=NOT_BEGUN)
+    rows = WorkflowStatus.objects.filter(status__in=NOT_BEGUN)
     if workflow is not None:
         rows = rows.filter(name=_name(workflow))
     if queue is not None:
         rows = rows.filter(queue=queue)
     rows = rows.order_by("created_at", "seq", "id")
-    return [Enqueued(row.id, row.name, *serializer.decode_call(row.input, row.serialization)) for row in rows]
+    found = merge(*(rows.using(alias) for alias in routing.visible()), key=lambda row: row.created_at)
+    return [
+        Enqueued(row.id, row.name, *serializer.decode_call(row.input, row.serialization)) for row in found
+    ]
 
 
 def assert_enqueued(workflow: Any, *args: Any, **kwargs: Any) -> Enqueued:

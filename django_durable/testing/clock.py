@@ -9,7 +9,7 @@ from datetime import timedelta
 from django.conf import settings as django_settings
 from django.test import override_settings
 
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.options import given_duration
 
 TIMERS = ["durable.sleep", "durable.recv.timer", "durable.get_event.timer", "durable.result.timer"]
@@ -22,7 +22,8 @@ def shift(by: timedelta | float) -> None:
     """
     length = given_duration("by", by)
     for statement in ("update_run_times", "update_step_times", "update_start_times"):
-        statements.change(statement, {"by": length, "timers": TIMERS}, statements.alias())
+        for using in routing.visible():
+            statements.change(statement, {"by": length, "timers": TIMERS}, using)
 
 
 class Clock:

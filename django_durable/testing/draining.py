@@ -15,7 +15,7 @@ from django.db import connections, transaction
 
 from django_durable.claimed_run import Run
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.maintenance.crashed_workers import give_back
@@ -43,11 +43,22 @@ def drain(*queues: str, most: int = MOST) -> int:
     EndlessDrain after `most` executions, and InsideTransaction within atomic(), other than that of the
     TestCase.
     """
-    using = statements.alias()
-    _refuse_open_transaction(using)
-    make_missing(using)
-    _refuse_unknown(queues, using)
+    databases = routing.visible()
+    for using in databases:
+        _refuse_open_transaction(using)
+        make_missing(using)
+    _refuse_unknown(queues, databases)
     executions = 0
+    while True:  # a step in one database may make runs ready in another
+        before = executions
+        for using in databases:
+            executions = _drain_database(using, queues, executions, most)
+        if executions == before or len(databases) == 1:
+            return executions
+
+
+def _drain_database(using: str, queues: tuple[str, ...], executions: int, most: int) -> int:
+    """Returns `executions` plus those that it made."""
     with _executor(using) as executor:
         claimer, runner = Claimer(executor, using), Runner(DirectRecorder(using), using)
         while runs := _ready(claimer, queues, using):
@@ -71,8 +82,9 @@ def _refuse_open_transaction(using: str) -> None:
         raise InsideTransaction("drain()") from nested
 
 
-def _refuse_unknown(queues: tuple[str, ...], using: str) -> None:
-    there = list(Queue.objects.using(using).order_by("name").values_list("name", flat=True))
+def _refuse_unknown(queues: tuple[str, ...], databases: list[str]) -> None:
+    names = Queue.objects.order_by("name").values_list("name", flat=True)
+    there = [name for using in databases for name in names.using(using)]
     for name in queues:
         if name not in there:
             known = ", ".join(map(quoted, there))

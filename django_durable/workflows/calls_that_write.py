@@ -4,20 +4,30 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from typing import Any, NamedTuple
 
 from django.db import connections, transaction
 
+from django_durable.database import routing
 from django_durable.database.outages import await_database, is_outage, through_outages
 from django_durable.database.transactions import Conflicts, read_committed
-from django_durable.exceptions import Cancel, ControlFlow, InsideTransaction, WorkflowNotFound
+from django_durable.exceptions import (
+    Cancel,
+    ControlFlow,
+    InsideTransaction,
+    TransitionRefused,
+    WorkflowNotFound,
+)
 from django_durable.payloads import serializer
 from django_durable.runs import cancel as cancels
 from django_durable.runs.ownership import lock_own_run
 from django_durable.runs.save_results import CommittedBefore, write_checkpoint
 from django_durable.runs.step_record import Checkpoint
+from django_durable.workflows import locate
 from django_durable.workflows.context import WorkflowContext, current, running_workflow
 from django_durable.workflows.history import read_step
+from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import guarded
 from django_durable.workflows.replay import Operation, at_once, converted, raised, replayed
 from django_durable.workflows.sync_and_async import is_plain_call, perform
@@ -64,7 +74,8 @@ def _commit(
             with read_committed(context.using), transaction.atomic(using=context.using):
                 if own_row_first:
                     lock_own_run(context.fence, context.using)
-                with running_workflow(None):  # receivers that it tells are no part of the body
+                # receivers that it tells are no part of the body
+                with running_workflow(None), routing.DatabaseScope(context.using, pinned=True):
                     done = do(number)
                 _record(context, number, name, done)
             return done.value
@@ -110,7 +121,7 @@ def keep(context: WorkflowContext, number: int, name: str, value: Any) -> Any:
 
 def keep_error(context: WorkflowContext, number: int, name: str, error: Exception) -> Any:
     """The error, recorded; or what an earlier try recorded that succeeded, so that this one could not."""
-    run = context.run
+    run, error = context.run, locate.explained(error, context.using)
     text = serializer.encode_error(error)
     checkpoint = Checkpoint(run.id, run.token, number, name, None, text, run.serialization)
     if through_outages(lambda: write_checkpoint(checkpoint, context.using), context.using):
@@ -147,19 +158,31 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
     return effect(context, f"durable.{verb}", lambda number: WriteResult(act()), own_row_first=False)
 
 
-def cancel(ids: Sequence[str], *, reason: str, cascade: bool, using: str) -> Any:
+def change_each(runs: Sequence[RunAddress], change: Callable[[list[str], str], list[str]]) -> list[str]:
+    """Call `change` once for each database with its runs, and return all ids that it changed."""
+    groups = locate.by_database(runs)
+    # a verb raises for a single id, but a run that is alone in its database is still one of many
+    skipped = (TransitionRefused, WorkflowNotFound) if len(groups) > 1 else ()
+    changed: list[str] = []
+    for using, ids in groups.items():
+        with suppress(*skipped):
+            changed += change(ids, using)
+    return changed
+
+
+def cancel(runs: Sequence[RunAddress], *, reason: str, cascade: bool) -> Any:
     """The same for `cancel`. The run whose body asks ends last, by raising Cancel there."""
-    context = current()
+    context, ids = current(), [run.id for run in runs]
     own = None if context is None else context.run.id
     if not cascade and set(ids) == {own}:
         raise Cancel(reason)
 
-    def act() -> list[str]:
-        return cancels.cancel(ids, reason=reason, cascade=cascade, using=using, own=own)
+    def act(part: list[str], using: str) -> list[str]:
+        return cancels.cancel(part, reason=reason, cascade=cascade, using=using, own=own)
 
     def ended(changed: list[str]) -> list[str]:
         if own in changed:
             raise Cancel(reason or (cancels.HEIR if own not in ids else ""))
         return changed
 
-    return as_step("cancel", act, ended)
+    return as_step("cancel", lambda: change_each(runs, act), ended)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from functools import partial
 
+from django_durable.database import routing
 from django_durable.exceptions import OutsideWorkflow
 from django_durable.options import Options
 from django_durable.runs import enqueue as launcher
@@ -25,7 +26,8 @@ ENQUEUE_MANY = "durable.enqueue_many"
 def enqueue(name: str, options: Options, call: Call, *, door: str = "enqueue()") -> Handle:
     """Put a run in line; inside a body, as its child and a recorded step of it."""
     if is_plain_call():
-        return Handle(launcher.put(name, options, launcher.encoded(name, call)).id)
+        run = launcher.put(name, options, launcher.encoded(name, call))
+        return Handle(run.id, routing.routed(options.queue))
     return perform(door, lambda: _begin(name, options, call))
 
 
@@ -56,14 +58,15 @@ def _begin(name: str, options: Options, call: Call) -> Operation:
 
 def _enqueue(name: str, options: Options, call: Call) -> Handle:
     given = launcher.encoded(name, call)
-    return Handle(guarded(lambda: launcher.put(name, options, given)).id)
+    return Handle(guarded(lambda: launcher.put(name, options, given)).id, routing.routed(options.queue))
 
 
 def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
     context = current()
     if context is None:
         ids = partial(launcher.enqueue_many, name, options, calls)
-        return at_once(lambda: [Handle(workflow_id) for workflow_id in guarded(ids)])
+        using = routing.routed(options.queue)
+        return at_once(lambda: [Handle(workflow_id, using) for workflow_id in guarded(ids)])
     if options.id is not None or options.deduplication_id is not None:
         launcher.refuse_shared_identity()
     inherited = _inherited(context, options)

@@ -7,7 +7,7 @@ from datetime import timedelta
 from hashlib import sha256
 from typing import Any
 
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.ids_and_keys import MAX_BYTES, check_identifier
 from django_durable.models import DEFAULT_QUEUE
@@ -50,6 +50,7 @@ def enqueue(debounce: Debounce, name: str, options: Options, call: Call) -> Oper
         return at_once(lambda: guarded(lambda: _bounce(debounce, name, options, call), own_row_first=False))
 
     def do(number: int) -> WriteResult:
+        routing.require_queue_in(context.using, options.queue, routing.NO_CHILDREN)
         run = _bounce(debounce, name, options, call)
         return WriteResult(run.id, child=run.id)
 
@@ -57,7 +58,7 @@ def enqueue(debounce: Debounce, name: str, options: Options, call: Call) -> Oper
 
 
 def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Handle:
-    using, held = statements.alias(), debounce.deduplication_id(name)
+    using, held = routing.for_enqueue(options.queue), debounce.deduplication_id(name)
     params: dict[str, Any] = {
         "queue": options.queue or DEFAULT_QUEUE,
         "name": name,

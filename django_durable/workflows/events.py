@@ -13,8 +13,10 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.models import Event
 from django_durable.payloads import serializer
 from django_durable.runs.suspend_and_wake import wake_for_event
+from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import WriteResult, effect, keep, keep_error
 from django_durable.workflows.context import WorkflowContext, current, required, surrounding
+from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import fenced
 from django_durable.workflows.replay import Operation, Pause, at_once, replayed
 from django_durable.workflows.sleep import NOTHING, begin, growing_pauses, look_until, seconds_of, timer
@@ -34,17 +36,17 @@ def set_event(key: str, value: Any) -> Operation:
     return effect(context, SET_EVENT, lambda number: _set(row, number, context.using))
 
 
-def get_event(workflow_id: str, key: str, timeout: timedelta | float | None) -> Operation:
+def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> Operation:
     """The value as it is now, or once it is there; None after the timeout, which is 0 outside of bodies."""
-    check_identifier("workflow id", workflow_id)
+    check_identifier("workflow id", run.id)
     check_identifier("event key", key)
     seconds = None if timeout is None else seconds_of("the timeout of get_event()", timeout)
     context = current()
     if context is None:
-        return _read_outside(workflow_id, key, seconds)
+        return _read_outside(run, key, seconds)
     begin(context, "get_event()")
     numbers = context.take_number(), context.take_number()
-    return _get(context, numbers, (workflow_id, key), seconds)
+    return _get(context, numbers, (run.id, key), seconds)
 
 
 def _get(
@@ -77,10 +79,10 @@ def _wait(context: WorkflowContext, event: tuple[str, str], until: float | None)
     return Wait(events=(event,), runs=(publisher,) if is_over_at_its_end else ())
 
 
-def _read_outside(workflow_id: str, key: str, seconds: float | None) -> Operation:
+def _read_outside(run: RunAddress, key: str, seconds: float | None) -> Operation:
     waited = 0.0
     for pause in growing_pauses():
-        found = _read(workflow_id, key, statements.alias())
+        found = _read(run.id, key, locate.database_of(*run))
         if found is not NOTHING:
             return found
         if seconds is None or waited >= seconds:

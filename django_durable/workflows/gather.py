@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from typing import Any
 
 from django.db import connections
+from django.utils import timezone
 
 from django_durable.claimed_run import Wait
-from django_durable.database import statements
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import (
     InvalidIdentifier,
@@ -22,9 +22,11 @@ from django_durable.exceptions.traceback_notes import show_traceback
 from django_durable.models import WorkflowStatus
 from django_durable.runs.step_record import Checkpoint
 from django_durable.text import quoted
+from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import keep, keep_error
 from django_durable.workflows.context import WorkflowContext, current
-from django_durable.workflows.handle import Handle, id_of
+from django_durable.workflows.handle import Handle, addresses_of, id_of
+from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.replay import Operation, Pause, Raised, converted, replayed
 from django_durable.workflows.sleep import NOTHING, begin, growing_pauses, look_until
 from django_durable.workflows.wait_for_result import (
@@ -46,7 +48,7 @@ def gather(runs: Sequence[str | Handle], *, return_exceptions: bool) -> Operatio
     """Every run's result; inside a body each is recorded under a number of its own."""
     context, ids = current(), _ids("gather()", runs)
     if context is None:
-        return _gather_outside(ids, return_exceptions)
+        return _gather_outside(addresses_of(runs), return_exceptions)
     begin(context, "gather()")
     refuse_own(context, ids, "gather()")
     numbers = [context.take_number() for _ in ids]
@@ -114,7 +116,7 @@ def wait_first(runs: Sequence[str | Handle]) -> Operation:
     if not ids or len(set(ids)) < len(ids):
         raise InvalidOption("wait_first() needs one or more workflows, each once")
     if context is None:
-        return converted(_look_until_there(lambda: _first(ids, statements.alias())), Handle)
+        return _wait_first_outside(addresses_of(runs))
     begin(context, "wait_first()")
     if len(ids) == 1:
         refuse_own(context, ids, "wait_first()")
@@ -145,9 +147,29 @@ def _first(ids: Sequence[str], using: str) -> Any:
     return next(iter(through_outages(lambda: settled(ids, using), using)), NOTHING)
 
 
-def _gather_outside(ids: Sequence[str], return_exceptions: bool) -> Operation:
-    found = yield from _look_until_there(lambda: _whole(ids, statements.alias(), return_exceptions))
-    values = [_outcome(found[workflow_id]) for workflow_id in ids]
+def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
+    groups = locate.by_database(runs)
+
+    def look() -> Any:
+        firsts = {using: _first(ids, using) for using, ids in groups.items()}
+        ended = [Handle(first, using) for using, first in firsts.items() if first is not NOTHING]
+        if len(ended) > 1:
+            ended.sort(key=lambda run: run.record.completed_at or timezone.now())
+        return ended[0] if ended else NOTHING
+
+    return (yield from _look_until_there(look, groups))
+
+
+def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Operation:
+    located = [RunAddress(run.id, using) for run, using in zip(runs, locate.databases_of(runs), strict=True)]
+    groups = locate.by_database(located)
+
+    def look() -> Any:
+        parts = {using: _whole(ids, using, return_exceptions) for using, ids in groups.items()}
+        return NOTHING if NOTHING in parts.values() else parts
+
+    found = yield from _look_until_there(look, groups)
+    values = [_outcome(found[run.using][run.id]) for run in located]
     return _all(values, return_exceptions)
 
 
@@ -160,12 +182,12 @@ def _outcome(found: EndedRun | Raised) -> Any:
     return outcome
 
 
-def _look_until_there(look: Callable[[], Any]) -> Operation:
+def _look_until_there(look: Callable[[], Any], databases: Collection[str]) -> Operation:
     for pause in growing_pauses():
         found = look()
         if found is not NOTHING:
             return found
-        if connections[statements.alias()].in_atomic_block:
+        if any(connections[using].in_atomic_block for using in databases):
             raise WaitInTransaction("waiting for workflows that have not ended")
         yield Pause(pause)
 

@@ -12,7 +12,7 @@ from asgiref.sync import sync_to_async
 from django.db import connections
 
 from django_durable.claims.why_waiting import why_waiting
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.exceptions import (
     InvalidIdentifier,
     ResultTimeout,
@@ -26,9 +26,10 @@ from django_durable.runs import fork_delete_edit, resume_retry_rewind
 from django_durable.statuses import FINAL, Status
 from django_durable.template_safety import refuse_in_templates
 from django_durable.text import quoted
-from django_durable.workflows import calls_that_write, recorded_steps, wait_for_result
+from django_durable.workflows import calls_that_write, locate, recorded_steps, wait_for_result
 from django_durable.workflows.calls_that_write import observe
 from django_durable.workflows.context import current, refuse_inside
+from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.recorded_steps import RecordedStep
 from django_durable.workflows.replay import Operation, Pause, Raised, at_once, converted
 from django_durable.workflows.sync_and_async import perform, twin
@@ -58,6 +59,16 @@ def ids_of(runs: str | Handle | Iterable[str | Handle]) -> list[str]:
     return [id_of(run) for run in each_of("workflow id", runs)]
 
 
+def address_of(run: str | Handle) -> RunAddress:
+    """The id that is meant, with the database if a handle knows it; raises InvalidIdentifier."""
+    return RunAddress(id_of(run), run._using if isinstance(run, Handle) else None)
+
+
+def addresses_of(runs: str | Handle | Iterable[str | Handle]) -> list[RunAddress]:
+    """The same for many runs, or for one that is given alone."""
+    return [address_of(run) for run in each_of("workflow id", runs)]
+
+
 def each_of(kind: str, given: Any) -> list[Any]:
     """A list of what may be given alone: a text is one, not its characters; raises InvalidIdentifier."""
     if isinstance(given, str | Handle):
@@ -68,11 +79,11 @@ def each_of(kind: str, given: Any) -> list[Any]:
 
 
 class Handle:
-    """One run. Nothing is read before it is asked for, and nothing read is kept."""
+    """One run. Nothing is read before it is asked for, and nothing read is kept but its database."""
 
     def __init__(self, id: str | Handle, using: str | None = None) -> None:
         self.id = id_of(id)
-        self._using = using
+        self._using: str | None = using or (id._using if isinstance(id, Handle) else None) or routing.pinned()
 
     def __repr__(self) -> str:
         return f"<workflow {self.id}>"
@@ -85,6 +96,7 @@ class Handle:
 
     @property
     def using(self) -> str:
+        self._using = self._using or locate.find([self.id]).get(self.id)
         return self._using or statements.alias()
 
     @property
@@ -167,7 +179,7 @@ class Handle:
 
         With `cascade` the runs it started go too. A body that cancels its own run ends there.
         """
-        answer: Any = calls_that_write.cancel([self.id], reason=reason, cascade=cascade, using=self.using)
+        answer: Any = calls_that_write.cancel([address_of(self)], reason=reason, cascade=cascade)
         return answer
 
     def resume(self, *, queue: str | None = None) -> None:
@@ -203,10 +215,11 @@ class Handle:
             "from_step": from_step,
             "new_id": new_id,
             "app_version": app_version,
-            "using": self.using,
         }
         copies: Any = calls_that_write.as_step(
-            "fork", lambda: fork_delete_edit.fork([self.id], **given), lambda ids: Handle(ids[0], self._using)
+            "fork",
+            lambda: fork_delete_edit.fork([self.id], using=self.using, **given),
+            lambda ids: Handle(ids[0], self._using),
         )
         return copies
 

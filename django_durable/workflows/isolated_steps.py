@@ -22,6 +22,7 @@ from multiprocessing.process import BaseProcess
 from typing import Any, NamedTuple, NoReturn
 
 from django_durable.claimed_run import Run
+from django_durable.database import routing
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.blocking_calls import in_thread
@@ -183,7 +184,7 @@ def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
             return function(*work.args, **work.kwargs)
         lost = LostConnections(work.step.name, run.id, using)
         context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step, lost)
-        with running_workflow(context), restored(run.headers, run.id):
+        with routing.DatabaseScope(using), running_workflow(context), restored(run.headers, run.id):
             return function(*work.args, **work.kwargs)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Sequence
+from contextlib import ExitStack
 from datetime import timedelta
 from functools import partial
 from typing import Any
@@ -21,9 +22,11 @@ from django_durable.payloads import serializer
 from django_durable.runs.step_record import StepNumber
 from django_durable.runs.suspend_and_wake import wake_for_message
 from django_durable.statuses import FINAL
+from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import WriteResult, effect, keep
 from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.history import read_topics
+from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import guarded
 from django_durable.workflows.replay import NonBlocking, Operation, at_once, is_light, replayed
 from django_durable.workflows.sleep import NOTHING, begin, look_until, seconds_of, timer
@@ -39,12 +42,12 @@ FRESH = 0.1  # seconds for which branches go by what one of them has read
 
 
 def send(
-    workflow_ids: Sequence[str], message: Any, topic: str | None, idempotency_key: str | None
+    runs: Sequence[RunAddress], message: Any, topic: str | None, idempotency_key: str | None
 ) -> Operation:
     """One message to each; all are delivered, or none and WorkflowNotFound is raised."""
     check_identifier("topic", topic, optional=True)
     check_identifier("idempotency key", idempotency_key, optional=True)
-    ids = sorted({check_identifier("workflow id", workflow_id) for workflow_id in workflow_ids})
+    ids = sorted({check_identifier("workflow id", run.id) for run in runs})
     writer = serializer.own()
     row = {
         "topic": topic or "",
@@ -54,7 +57,7 @@ def send(
     }
     context = current()
     if context is None:
-        return at_once(lambda: guarded(lambda: _deliver_alone(ids, row), own_row_first=False))
+        return at_once(lambda: guarded(lambda: _deliver_alone(runs, row), own_row_first=False))
     using = context.using
 
     def do(number: int) -> WriteResult:
@@ -124,10 +127,13 @@ def _take(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
     return serializer.decode(payload, serialization) if is_there else NOTHING
 
 
-def _deliver_alone(ids: Sequence[str], row: dict[str, Any]) -> None:
-    using = statements.alias()
-    with read_committed(using), transaction.atomic(using=using):
-        _deliver(ids, row, using)
+def _deliver_alone(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
+    """No database commits before all receivers are found. Sorting keeps two senders from deadlocking."""
+    with ExitStack() as transactions:
+        for using, ids in sorted(locate.by_database(runs).items()):
+            transactions.enter_context(read_committed(using))
+            transactions.enter_context(transaction.atomic(using=using))
+            _deliver(sorted(set(ids)), row, using)
 
 
 def _deliver(ids: Sequence[str], row: dict[str, Any], using: str) -> None:

@@ -23,7 +23,7 @@ from django_durable.claimed_run import (
     Waiting,
 )
 from django_durable.conf import settings
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.database.outages import await_database, is_outage, note_connection, through_outages
 from django_durable.exceptions import (
     BegunAnew,
@@ -192,7 +192,7 @@ class Runner:
         `then` learns the outcome, and whether the run was still this execution's when it was written.
         The span of the execution is reported after that, so that no log calls an outcome one that is not.
         """
-        with Execution(run, self.executions) as execution:
+        with Execution(run, self.executions) as execution, routing.DatabaseScope(self.using):
             try:
                 outcome = _parked(run) or self._execute(run, workflows.get(run.name), execution.stop)
             except NOT_NOW as reason:
@@ -202,7 +202,7 @@ class Runner:
 
     async def arun(self, run: Run, then: Told = lambda outcome, held: None) -> Outcome:
         """The same for a run with an async body, on the event loop that it shares with others."""
-        with Execution(run, self.executions) as execution:
+        with Execution(run, self.executions) as execution, routing.DatabaseScope(self.using):
             try:
                 outcome = _parked(run) or await self._aexecute(run, workflows.get(run.name), execution.stop)
             except NOT_NOW as reason:

@@ -15,8 +15,10 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.text import quoted
+from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, required, surrounding
+from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import fenced
 from django_durable.workflows.replay import Operation, at_once
 from django_durable.workflows.sleep import growing_pauses
@@ -29,6 +31,7 @@ BATCH = 100
 class StreamPage(NamedTuple):
     """What one look at a stream found: new values, and whether it has ended."""
 
+    run: RunAddress
     values: list[Any]
     position: int
     ended: bool
@@ -66,20 +69,20 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
     return effect(context, name, do)
 
 
-def read_stream(workflow_id: str, key: str, position: int) -> Iterator[Any]:
+def read_stream(run: RunAddress, key: str, position: int) -> Iterator[Any]:
     """The values from `position` on, as they come, until the stream is closed or its run has ended."""
-    look, pauses = _first(workflow_id, key, position)
+    look, pauses = _first(run, key, position)
     while True:
         yield from look.values
         if look.ended:
             return
         pauses = growing_pauses() if look.values else pauses
         time.sleep(next(pauses))
-        look = look_at(workflow_id, key, look.position)
+        look = look_at(look.run, key, look.position)
 
 
-async def aread_stream(workflow_id: str, key: str, position: int) -> AsyncIterator[Any]:
-    look, pauses = await _first_for_loop(workflow_id, key, position)
+async def aread_stream(run: RunAddress, key: str, position: int) -> AsyncIterator[Any]:
+    look, pauses = await _first_for_loop(run, key, position)
     while True:
         for value in look.values:
             yield value
@@ -87,33 +90,35 @@ async def aread_stream(workflow_id: str, key: str, position: int) -> AsyncIterat
             return
         pauses = growing_pauses() if look.values else pauses
         await asyncio.sleep(next(pauses))
-        look = await _look_for_loop(workflow_id, key, look.position)
+        look = await _look_for_loop(look.run, key, look.position)
 
 
-def _first(workflow_id: str, key: str, position: int) -> tuple[StreamPage, Iterator[float]]:
+def _first(run: RunAddress, key: str, position: int) -> tuple[StreamPage, Iterator[float]]:
     if current() is not None:
         raise InsideWorkflow("read_stream()")
     check_identifier("stream key", key)
     if type(position) is not int or not 0 <= position < 2**63:
         raise InvalidOption(f"position must be a whole number from 0; it is {quoted(position)}")
-    return look_at(workflow_id, key, position), growing_pauses()
+    return look_at(run, key, position), growing_pauses()
 
 
-def look_at(workflow_id: str, key: str, position: int) -> StreamPage:
+def look_at(run: RunAddress, key: str, position: int) -> StreamPage:
     """The next values; a writer that has ended can have written no more than this look sees."""
-    params = {"workflow": workflow_id, "key": key, "position": position, "batch": BATCH}
-    rows = statements.fetch("select_stream", params, statements.alias())
+    using = locate.database_of(*run)
+    run = RunAddress(run.id, using)
+    params = {"workflow": run.id, "key": key, "position": position, "batch": BATCH}
+    rows = statements.fetch("select_stream", params, using)
     if not rows:
-        raise WorkflowNotFound(workflow_id)
+        raise WorkflowNotFound(run.id)
     values: list[Any] = []
     for is_active, at, value, serialization, closes in rows:
         if at is None:
-            return StreamPage(values, position, ended=not is_active)
+            return StreamPage(run, values, position, ended=not is_active)
         if closes:
-            return StreamPage(values, position, ended=True)
+            return StreamPage(run, values, position, ended=True)
         values.append(serializer.decode(value, serialization))
         position = at + 1
-    return StreamPage(values, position, ended=False)
+    return StreamPage(run, values, position, ended=False)
 
 
 _first_for_loop = sync_to_async(looked_up_at_once()(_first))

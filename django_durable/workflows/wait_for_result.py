@@ -27,6 +27,7 @@ from django_durable.payloads import recorded_exceptions, serializer
 from django_durable.runs.save_results import write_checkpoints
 from django_durable.runs.step_record import Checkpoint
 from django_durable.statuses import FINAL, PARKED, Status
+from django_durable.workflows import locate
 from django_durable.workflows.context import WorkflowContext, required
 from django_durable.workflows.replay import Operation, Raised, replayed
 from django_durable.workflows.sleep import NOTHING, begin, look_until, seconds_of, timer
@@ -153,7 +154,11 @@ def result_checkpoint(
 ) -> Checkpoint:
     """The record of the awaited run's own payload, as it was written."""
     run = context.run
-    error = found.error if isinstance(found, Raised) else found.failure(ChildCancelled)
+    error = (
+        locate.explained(found.error, context.using)
+        if isinstance(found, Raised)
+        else found.failure(ChildCancelled)
+    )
     output, tag = (
         (None, run.serialization) if isinstance(found, Raised) else (found.output, found.serialization)
     )

@@ -1,0 +1,126 @@
+"""Decides which database a call uses when queues are spread over several.
+
+Without DURABLE["EXTRA_DATABASES"] nothing here sends a query or asks a router about a queue.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextvars import ContextVar
+
+from django.apps import apps
+from django.core.exceptions import ImproperlyConfigured
+from django.db import models, router
+
+from django_durable.conf import settings
+from django_durable.exceptions import WrongDatabase
+
+NO_CHILDREN = (
+    "A workflow body can enqueue only in its own database, where the new run and the checkpoint commit "
+    "together. Enqueue from a step instead, with an id so that a repeated step adds no second run."
+)
+
+_scope: ContextVar[DatabaseScope | None] = ContextVar("durable_database", default=None)
+
+
+class DatabaseScope:
+    """Makes a database the current one for a block. If it is `pinned`, lookups search no other."""
+
+    __slots__ = ("_token", "alias", "pinned")
+
+    def __init__(self, alias: str, *, pinned: bool = False) -> None:
+        self.alias = alias
+        self.pinned = pinned
+
+    def __enter__(self) -> None:
+        self._token = _scope.set(self)
+
+    def __exit__(self, *_: object) -> None:
+        _scope.reset(self._token)
+
+
+def has_several() -> bool:
+    """Whether the project has queues in more than one database."""
+    return bool(settings().extra_databases)
+
+
+def main() -> str:
+    """The database of every queue that no router sends elsewhere."""
+    return settings().database or router.db_for_write(apps.get_model("durable", "WorkflowStatus"))
+
+
+def aliases() -> list[str]:
+    """All databases that hold queues, the main one first."""
+    return list(dict.fromkeys((main(), *settings().extra_databases)))
+
+
+def current() -> str:
+    """The database of the surrounding scope, or else the main one."""
+    scope = _scope.get()
+    return main() if scope is None else scope.alias
+
+
+def pinned() -> str | None:
+    """The one database out of several that the caller has chosen, if any."""
+    scope = _scope.get()
+    return scope.alias if scope is not None and scope.pinned and has_several() else None
+
+
+def is_executing_in(alias: str) -> bool:
+    """Whether the caller is part of a run in this database."""
+    scope = _scope.get()
+    return scope is not None and not scope.pinned and scope.alias == alias
+
+
+def visible() -> list[str]:
+    """The databases that a lookup searches, the current one first."""
+    if not has_several() or pinned():
+        return [current()]
+    return list(dict.fromkeys((current(), *aliases())))
+
+
+def routed(queue: str | None) -> str | None:
+    """The database that the routers choose for a queue; None if the project has only one."""
+    if not has_several():
+        return None
+    name, model = queue or "default", apps.get_model("durable", "WorkflowStatus")
+    # Django's own loop falls back on "default", which need not be the main database
+    for each in router.routers:
+        if hasattr(each, "db_for_write") and (alias := each.db_for_write(model, queue=name)):
+            if alias not in aliases():
+                raise ImproperlyConfigured(
+                    f"{type(each).__name__} routes queue {name!r} to the database {alias!r}, which is not in "
+                    "DURABLE['EXTRA_DATABASES']. Add it there, or correct the router."
+                )
+            return str(alias)
+    return main()
+
+
+def for_enqueue(queue: str | None, *, from_body: bool = False) -> str:
+    """The database for new runs of a queue; raises WrongDatabase if a body asks for another than its own."""
+    if from_body:
+        require_queue_in(current(), queue, NO_CHILDREN)
+    return routed(queue) or current()
+
+
+def holds_queue(using: str, queue: str | None) -> bool:
+    """Whether the queue belongs in this database."""
+    return routed(queue) in (None, using)
+
+
+def require_queue_in(using: str, queue: str | None, advice: str) -> None:
+    """Raise WrongDatabase, with the advice, if the queue belongs in another database."""
+    if not holds_queue(using, queue):
+        raise WrongDatabase(queue or "default", str(routed(queue)), using, advice)
+
+
+def find_rows(model: type[models.Model], keys: Iterable[str], among: Iterable[str]) -> dict[str, str]:
+    """The first database that has each primary key; keys that none has are left out."""
+    found: dict[str, str] = {}
+    missing = set(keys)
+    for alias in among:
+        if missing:
+            rows = model._default_manager.using(alias).filter(pk__in=missing)
+            found |= dict.fromkeys(rows.values_list("pk", flat=True), alias)
+            missing -= found.keys()
+    return found
