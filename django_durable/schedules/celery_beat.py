@@ -5,12 +5,14 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable
+from contextlib import ExitStack
 from datetime import timedelta
 from typing import Any, NamedTuple
 
 from django.apps import apps
 from django.db import transaction
 
+from django_durable.database import routing
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.registry import workflows
 from django_durable.schedules.rows import set_schedule, why_not_opened
@@ -42,12 +44,16 @@ def take_over_rows(rows: Iterable[Any], using: str, *, dry_run: bool) -> list[Pe
 
 
 def _taken(row: Any, using: str, dry_run: bool) -> PeriodicTask:
+    databases = dict.fromkeys((using, *routing.visible()))  # the schedule goes to that of its queue
     try:
-        with transaction.atomic(using=using):
+        with ExitStack() as transactions:
+            for alias in databases:
+                transactions.enter_context(transaction.atomic(using=alias))
             args, kwargs = call = tuple(json.loads(row.args or "[]")), json.loads(row.kwargs or "{}")
             made = set_schedule(row.name, _target(row, call), args=args, kwargs=kwargs, **_times(row))
             if dry_run:
-                transaction.set_rollback(True, using=using)
+                for alias in databases:
+                    transaction.set_rollback(True, using=alias)
             else:
                 row.enabled = False
                 row.save(update_fields=["enabled"])

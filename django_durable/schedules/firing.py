@@ -30,6 +30,7 @@ from django_durable.registry import schedulable_tasks, workflows
 from django_durable.runs.enqueue import ScheduledRun, enqueue_scheduled
 from django_durable.schedule_times import Times, between, latest, times_of
 from django_durable.schedules.declare import declared
+from django_durable.schedules.sync import declared_elsewhere
 
 BATCH = 500  # schedules in one transaction
 MOST_AT_ONCE = 1000  # missed occurrences of one schedule that are made up for in one transaction
@@ -82,7 +83,8 @@ class Scheduler:
         """The parameters of statements that look for schedules which this worker may fire."""
         now = time.monotonic()
         self._put_off = {name: until for name, until in self._put_off.items() if until > now}
-        return {"declared": list(declared), "opened": opened_names(), "put_off": list(self._put_off)}
+        skipped = [*self._put_off, *declared_elsewhere(self.using)]
+        return {"declared": list(declared), "opened": opened_names(), "put_off": skipped}
 
     def run_once(self) -> int:
         """Take one batch of due schedules; returns how many. One that raises stops no other."""

@@ -15,7 +15,7 @@ from django.db import transaction
 from django.db.models import QuerySet
 from django.utils.timezone import get_default_timezone_name
 
-from django_durable.database import statements as database
+from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidOption, InvalidSchedule, UnknownWorkflow
 from django_durable.models.schedule import Schedule
@@ -25,7 +25,7 @@ from django_durable.registry import workflows
 from django_durable.schedule_times import between, time_zone
 from django_durable.schedules.declare import check_catch_up, declared
 from django_durable.schedules.firing import DueSchedule, Fired, enqueue_runs, opened_names
-from django_durable.schedules.sync import encoded_call, own_options, own_queue, sync
+from django_durable.schedules.sync import declared_elsewhere, encoded_call, own_options, own_queue, sync
 from django_durable.schedules.targets import Call, Target, target_of
 from django_durable.text import quoted
 from django_durable.workflows.handle import Handle
@@ -51,7 +51,7 @@ def set_schedule(
     `workflow` is a workflow or a task with `schedulable=True`, its name, or what its `using()` gives. Workers
     follow within a second, or if this is called in a transaction, after its commit. Raises InvalidSchedule.
     """
-    using = database.alias()
+    using = _database_of(name)
     with transaction.atomic(using=using):
         row = Schedule.objects.using(using).select_for_update().filter(pk=name).first()
         if row is None:
@@ -71,7 +71,7 @@ def set_schedule(
             if value is not None:
                 setattr(row, column, value)
         check(row)
-        row.save(using=using)
+        row.save(using=_database_to_save(row, using))
     return row
 
 
@@ -100,7 +100,7 @@ def why_not_opened(workflow: str) -> str:
 
 def delete(name: str) -> bool:
     """Delete a schedule, and leave its runs; whether there was one."""
-    row = _rows().filter(pk=name).first()
+    row = _rows(name).filter(pk=name).first()
     if row is None:
         return False
     if row.code_owned and is_in_code(row):
@@ -112,7 +112,7 @@ def delete(name: str) -> bool:
 def pause(name: str) -> bool:
     """Let it rest until `resume()`; whether it was not paused before."""
     row = schedule_named(name)
-    return bool(_rows().filter(pk=row.name, paused_at__isnull=True).update(paused_at=ClockTimestamp()))
+    return bool(_rows(name).filter(pk=row.name, paused_at__isnull=True).update(paused_at=ClockTimestamp()))
 
 
 def resume(name: str) -> bool:
@@ -127,7 +127,7 @@ def resume(name: str) -> bool:
 
 def run_now(name: str) -> Handle:
     """Start a run at once, beside those of the schedule, also of one that is paused."""
-    using = database.alias()
+    using = _database_of(name)
     [run] = guarded(lambda: enqueue_runs([_fired(schedule_named(name), [datetime.now(UTC)])], using))
     return Handle(run, using)
 
@@ -155,7 +155,7 @@ def backfill(name: str, start: datetime, end: datetime) -> int:
 
 def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator[list[str]]:
     """The ids of new runs, as each transaction commits."""
-    using = database.alias()
+    using = _database_of(row.name)
     occurrences = missed(row, start, end)
     while part := list(islice(occurrences, BACKFILL)):
         yield guarded(partial(enqueue_runs, [_fired(row, part)], using))
@@ -199,18 +199,42 @@ def _call_of(row: Schedule) -> Call:
     return payloads.decode_call(row.input, row.serialization) if row.input else ((), {})
 
 
-def _rows() -> QuerySet[Schedule]:
-    return Schedule.objects.using(database.alias())
+def _database_of(name: str) -> str:
+    """Where the schedule is; the current database if there is none of this name."""
+    if not routing.has_several() or routing.pinned():
+        return routing.current()
+    if name in declared:
+        return routing.for_enqueue(declared[name].target.options.queue)
+    return routing.find_rows(Schedule, [name], routing.visible()).get(name, routing.current())
+
+
+def _database_to_save(row: Schedule, using: str) -> str:
+    """That of its queue. Raises rather than leave rows of one name in two databases, which both fire."""
+    if not routing.has_several():
+        return using
+    queue = row.queue or workflows.get(row.workflow).options.queue
+    if not row._state.adding:
+        routing.require_queue_in(using, queue, "To move the schedule, delete it and create it again.")
+    elif routing.pinned():
+        routing.require_queue_in(using, queue, "Create the schedule in the database of its queue.")
+        if other := routing.find_rows(Schedule, [row.name], routing.aliases()).get(row.name):
+            raise InvalidSchedule(row.name, f"the database {other!r} already has a schedule of this name")
+    return routing.for_enqueue(queue)
+
+
+def _rows(name: str) -> QuerySet[Schedule]:
+    return Schedule.objects.using(_database_of(name))
 
 
 def schedule_named(name: str) -> Schedule:
     """The row; raises Schedule.DoesNotExist, with the name that was probably meant."""
-    row = _rows().filter(pk=name).first()
-    if row is None and name in declared:  # since the last migrate, and no worker has started since
-        sync(_rows().db, only_missing=True)
+    row = _rows(name).filter(pk=name).first()
+    if row is None and name in declared and name not in declared_elsewhere(_database_of(name)):
+        # it was declared after the last migrate, and no worker has started since
+        sync(_rows(name).db, only_missing=True)
         return schedule_named(name)
     if row is None:
-        names = list(_rows().values_list("pk", flat=True)[:1000])
+        names = list(_rows(name).values_list("pk", flat=True)[:1000])
         close = get_close_matches(name, names, n=1)
         hint = f"; did you mean {close[0]!r}?" if close else ""
         raise Schedule.DoesNotExist(f"there is no schedule {quoted(name)}{hint}")

@@ -13,6 +13,7 @@ from typing import Any
 from django.apps import apps as installed
 from django.db import connections, router
 
+from django_durable.database import routing
 from django_durable.exceptions import InvalidOption
 from django_durable.models.schedule import OPTIONS, Schedule
 from django_durable.options import NAMES
@@ -23,7 +24,7 @@ from django_durable.text import quoted
 
 def sync(using: str, *, only_missing: bool = False) -> int:
     """Write what differs from the code, or only what is not there yet; returns how many rows did."""
-    wanted = {name: columns(declared[name]) for name in sorted(declared)}
+    wanted = {name: columns(declared[name]) for name in sorted(declared.keys() - declared_elsewhere(using))}
     rows = Schedule.objects.using(using)
     found = {row.name: row for row in rows.filter(pk__in=wanted)} if wanted else {}
     missing = [Schedule(name=name, **values) for name, values in wanted.items() if name not in found]
@@ -53,6 +54,17 @@ def keep_schedules(*, using: str, apps: Any = installed, **_: object) -> None:
     ):
         sync(using)
         Schedule.objects.using(using).filter(code_owned=True).exclude(pk__in=list(declared)).delete()
+        if moved := declared_elsewhere(using):
+            Schedule.objects.using(using).filter(pk__in=moved).delete()
+
+
+def declared_elsewhere(using: str) -> list[str]:
+    """The declared schedules whose queues are in other databases; they must not fire in this one."""
+    if not routing.has_several():
+        return []
+    return [
+        name for name in list(declared) if not routing.holds_queue(using, declared[name].target.options.queue)
+    ]
 
 
 def columns(schedule: DeclaredSchedule) -> dict[str, Any]:
