@@ -8,13 +8,15 @@ from typing import Any
 from django.conf import settings as project
 from django.core.checks import CheckMessage, Error, Tags, Warning, register
 from django.core.exceptions import ImproperlyConfigured
-from django.db import DEFAULT_DB_ALIAS, connections
+from django.db import DEFAULT_DB_ALIAS, connections, router
 from django.utils.module_loading import import_string
 
 from django_durable.conf import Settings, settings
-from django_durable.database import statements
+from django_durable.database import routing, statements
+from django_durable.models import DEFAULT_QUEUE, Queue
 from django_durable.models.queues_from_settings import declared_queues, not_as_declared
 from django_durable.payloads import serializer
+from django_durable.registry import workflows
 from django_durable.worker.missing_psycopg import REMEDY, fault_of_driver
 
 TAG = "durable"
@@ -63,12 +65,37 @@ def check_server(databases: Sequence[str] | None = None, **_: Any) -> list[Check
 @register(Tags.database)
 def check_queues(databases: Sequence[str] | None = None, **_: Any) -> list[CheckMessage]:
     """W003: queues are not as the settings and the workflow functions say."""
-    if _fault(declared_queues) or (alias := statements.alias()) not in (databases or ()):
+    if _fault(_route_queues):
         return []
-    if alias not in connections or connections[alias].vendor != "postgresql":
-        return []
+    asked = [
+        alias
+        for alias in routing.aliases()
+        if alias in (databases or ()) and not any(_faults_of_alias(alias))
+    ]
     hint = "`manage.py migrate` writes the queues of DURABLE['QUEUES'], here too if no migration is due."
-    return [Warning(each, hint=hint, id="durable.W003") for each in not_as_declared(alias)]
+    return [Warning(each, hint=hint, id="durable.W003") for alias in asked for each in not_as_declared(alias)]
+
+
+@register(TAG)
+def check_routing(**_: Any) -> list[CheckMessage]:
+    """E006: the routers and DURABLE['EXTRA_DATABASES'] do not fit together."""
+    if _fault(declared_queues) or not routing.has_several():
+        return []
+    problems = [str(fault)] if (fault := _fault(_route_queues)) else []
+    if not any(hasattr(each, "db_for_write") for each in router.routers):
+        problems.append("DURABLE['EXTRA_DATABASES'] is set, but no router sends queues there. Add one.")
+    problems += [
+        f"A router keeps the app's tables out of the database {alias!r}. Correct its allow_migrate()."
+        for alias in routing.aliases()
+        if not router.allow_migrate_model(alias, Queue)
+    ]
+    return [Error(each, hint="See docs/guides/databases.md.", id="durable.E006") for each in problems]
+
+
+def _route_queues() -> None:
+    declared = [queue.name for queue in declared_queues()]
+    for name in (DEFAULT_QUEUE, *declared, *(function.options.queue for function in workflows)):
+        routing.routed(name)
 
 
 @register(TAG)
@@ -171,7 +198,7 @@ def _aliases() -> list[str]:
     """The aliases that the app uses; none where the settings cannot be read, which E003 tells."""
     if _fault(settings):
         return []
-    return sorted({statements.alias(), settings().listen_database or statements.alias()})
+    return sorted({*routing.aliases(), settings().listen_database or routing.main()})
 
 
 def _faults_of_alias(alias: str) -> Iterator[CheckMessage]:
@@ -179,7 +206,7 @@ def _faults_of_alias(alias: str) -> Iterator[CheckMessage]:
         known = ", ".join(sorted(project.DATABASES))
         yield Error(
             f"DURABLE names the database {alias!r}, which DATABASES lacks; it has {known}",
-            hint="DURABLE['DATABASE'] and DURABLE['LISTEN_DATABASE'] are aliases of DATABASES.",
+            hint="DATABASE, EXTRA_DATABASES and LISTEN_DATABASE in DURABLE are aliases of DATABASES.",
             id="durable.E004",
         )
     elif connections[alias].vendor != "postgresql":

@@ -8,7 +8,7 @@ from datetime import timedelta
 from django.db import DatabaseError
 
 from django_durable.claims.able_workers import AbleWorkers
-from django_durable.database import statements
+from django_durable.database import routing
 from django_durable.durations import in_words
 from django_durable.find_queues import queues_at_work
 
@@ -19,18 +19,27 @@ def problems(max_age: timedelta | None = None, app_version: str | None = None) -
     """Empty if workers are alive and serve each queue, and no run has waited longer than `max_age`.
 
     With `app_version` all workers have to be of that version, as they are once a deploy is through.
+    With several databases all are checked, and each problem names its own.
     """
+    return [
+        f"database {using!r}: {problem}" if routing.has_several() else problem
+        for using in routing.visible()
+        for problem in _of_database(using, max_age, app_version)
+    ]
+
+
+def _of_database(using: str, max_age: timedelta | None, app_version: str | None) -> list[str]:
     try:
-        using = statements.alias()
         workers = AbleWorkers(using)
-        return [*_of_workers(workers, app_version), *_of_queues(workers, max_age, using)]
+        return [*_of_workers(workers, app_version, using), *_of_queues(workers, max_age, using)]
     except DatabaseError as error:
         return [f"the database cannot be asked: {error}".strip()]
 
 
-def _of_workers(workers: AbleWorkers, app_version: str | None) -> Iterator[str]:
+def _of_workers(workers: AbleWorkers, app_version: str | None, using: str) -> Iterator[str]:
     if not workers.alive:
-        yield "no worker is alive; start one by `manage.py run_queues`"
+        option = "" if using == routing.main() else f" --database {using}"
+        yield f"no worker is alive; start one by `manage.py run_queues{option}`"
     versions = {worker.app_version for worker in workers.alive}
     if app_version is None or versions <= {app_version}:
         return

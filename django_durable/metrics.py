@@ -9,7 +9,7 @@ from prometheus_client import REGISTRY, CollectorRegistry, Counter, Histogram, s
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
-from django_durable.database import statements
+from django_durable.database import routing
 from django_durable.database.instants import aware
 from django_durable.find_queues import MOST_COUNTED, queues_at_work
 from django_durable.instrumentation import Span, subscribe
@@ -24,7 +24,18 @@ class Fleet(Collector):
     """Asks the database at each scrape: the same figures wherever it is registered, so once is enough."""
 
     def collect(self) -> Iterator[Metric]:
-        using = statements.alias()
+        """With several databases each sample has the label `database`."""
+        families: dict[str, Metric] = {}
+        for using in routing.visible():
+            label = {"database": using} if routing.has_several() else {}
+            for metric in self._of_database(using):
+                family = families.setdefault(
+                    metric.name, Metric(metric.name, metric.documentation, metric.type)
+                )
+                family.samples += [each._replace(labels=each.labels | label) for each in metric.samples]
+        yield from families.values()
+
+    def _of_database(self, using: str) -> Iterator[Metric]:
         waiting = _gauge("queue_waiting_runs", f"Runs in line, {MOST_COUNTED} at most.")
         running = _gauge("queue_running_runs", f"Runs that workers run, {MOST_COUNTED} at most.")
         oldest = _gauge("queue_oldest_seconds", "How long the run waits that has waited longest.")

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+from argparse import ArgumentParser
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import CommandError
 from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connections
 
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.database.error_codes import OLD_TABLES, code_of
 from django_durable.text import first_line
 
@@ -23,13 +24,19 @@ def require_postgres(alias: str) -> None:
         raise CommandError(f"database {alias!r} is {vendor}; the queues need PostgreSQL")
 
 
+def add_database_option(*parsers: ArgumentParser, default: str = "the main one") -> None:
+    for parser in parsers:
+        parser.add_argument("--database", metavar="ALIAS", help=f"the database to work on ({default})")
+
+
 @contextmanager
 def chosen(given: str | None) -> Iterator[str]:
     """The alias to work on; what goes wrong with the database there is told in one line."""
     try:
         alias = given or statements.alias()
         require_postgres(alias)
-        yield alias
+        with routing.DatabaseScope(alias, pinned=True) if given else nullcontext():
+            yield alias
     except ImproperlyConfigured as error:
         raise CommandError(str(error)) from None
     except (DatabaseError, InterfaceError) as error:

@@ -12,7 +12,7 @@ from django.db.migrations.recorder import MigrationRecorder
 from django_durable.models import Queue
 
 NOT_MIGRATED = (
-    "the tables in the database {!r} are older than this release ({} is missing): run `manage.py migrate`"
+    "the tables in the database {!r} are older than this release ({} is missing): run `manage.py migrate{}`"
 )
 
 

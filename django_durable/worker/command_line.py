@@ -5,13 +5,15 @@ from __future__ import annotations
 import argparse
 import os
 from argparse import ArgumentParser
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from django.core.exceptions import ImproperlyConfigured
+
 from django_durable.conf import settings
-from django_durable.database import statements
+from django_durable.database import routing
 from django_durable.durations import read
 from django_durable.exceptions import InvalidIdentifier
 from django_durable.ids_and_keys import check_identifier
@@ -85,8 +87,9 @@ def add_arguments(parser: ArgumentParser) -> None:
 def worker_options(given: Mapping[str, Any]) -> WorkerOptions:
     """Raises what is wrong with the settings it falls back on."""
     own = settings()
+    using = given["database"] or database_of_queues(given["queues"])
     return WorkerOptions(
-        using=given["database"] or statements.alias(),
+        using=using,
         queues=tuple(dict.fromkeys(given["queues"])),
         exclude=tuple(given["exclude"]),
         slots=given["slots"],
@@ -96,13 +99,28 @@ def worker_options(given: Mapping[str, Any]) -> WorkerOptions:
         burst=given["burst"],
         max_tasks=given["max_tasks"],
         max_memory=given["max_memory"],
-        listens=own.notify and not given["no_listen"],
+        listens=can_listen(using) and not given["no_listen"],
         maintains=not given["no_maintenance"],
         schedules=not given["no_scheduler"],
         worker_id=given["worker_id"] or "",
         heartbeat_file=given["heartbeat_file"],
         core=given["core"],
     )
+
+
+def database_of_queues(queues: Iterable[str]) -> str:
+    """The database for a worker of these queues; raises ImproperlyConfigured if they are in several."""
+    databases = {queue: routing.for_enqueue(queue) for queue in queues}
+    if len(set(databases.values())) > 1:
+        places = ", ".join(f"{queue!r} is in {alias!r}" for queue, alias in databases.items())
+        raise ImproperlyConfigured(f"A worker serves one database, but {places}. Start a worker for each.")
+    return next(iter(databases.values()), routing.current())
+
+
+def can_listen(using: str) -> bool:
+    """Whether notices reach a worker of this database: LISTEN_DATABASE carries those of the main one only."""
+    own = settings()
+    return own.notify and not (own.listen_database and using in routing.aliases()[1:])
 
 
 def child_arguments(given: Mapping[str, Any], number: int) -> list[str]:

@@ -26,7 +26,7 @@ from django.db import Error, connections, transaction
 from django_durable.claimed_run import Deferred, Run
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.conf import settings
-from django_durable.database import statements
+from django_durable.database import routing
 from django_durable.database.outages import through_outages
 from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.exceptions import InsideWorkflow, InvalidOption
@@ -63,10 +63,10 @@ def start(name: str, options: Options, call: Call) -> Handle:
         raise InsideWorkflow(f"{name}.start()")
     if options.delay is not None or options.run_at is not None:
         raise InvalidOption("start() begins at once, so it takes no delay or run_at; enqueue it")
-    given, using = enqueue.encoded(name, call), statements.alias()
+    given, using = enqueue.encoded(name, call), routing.for_enqueue(options.queue)
     _refuse_limits(options, using)
     run = Handle(guarded(lambda: enqueue.put(name, options, given)).id, using)
-    transaction.on_commit(lambda: _process().submit(run.id, using), using=using)
+    transaction.on_commit(lambda: _process(using).submit(run.id, using), using=using)
     return run
 
 
@@ -93,7 +93,8 @@ def _is_limited(key: str | None, using: str) -> bool:
 class LocalExecutor:
     """This process as an executor, as long as something runs that it started."""
 
-    def __init__(self) -> None:
+    def __init__(self, using: str) -> None:
+        self.using = using
         self.pid = os.getpid()
         self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="durable-start")
         self._lock = threading.Lock()
@@ -189,13 +190,15 @@ _processes: list[LocalExecutor] = []
 _processes_lock = threading.Lock()
 
 
-def _process() -> LocalExecutor:
-    """The one of this process; a fork makes its own."""
+def _process(using: str) -> LocalExecutor:
+    """The one of this process for this database, where its lease is; a fork makes its own."""
     with _processes_lock:
-        if not _processes or _processes[-1].pid != os.getpid():
-            _processes[:] = [LocalExecutor()]
-            atexit.register(_processes[-1]._threads.shutdown)
-        return _processes[-1]
+        _processes[:] = [each for each in _processes if each.pid == os.getpid()]
+        found = next((each for each in _processes if each.using == using), None)
+        if found is None:
+            _processes.append(found := LocalExecutor(using))
+            atexit.register(found._threads.shutdown)
+        return found
 
 
 def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:

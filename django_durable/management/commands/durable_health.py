@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+from contextlib import nullcontext
 from datetime import timedelta
 from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
 from django_durable.health import problems
+from django_durable.management.databases import add_database_option, chosen
 from django_durable.management.moments import length
 
 
@@ -28,9 +30,11 @@ class Command(BaseCommand):
             "--app-version", metavar="NAME", help="all workers have to be of this one, as after a deploy"
         )
         parser.add_argument("--format", choices=["text", "json"], default="text")
+        add_database_option(parser, default="all")
 
     def handle(self, *args: Any, **options: Any) -> None:
-        found = problems(options["max_age"], options["app_version"])
+        with chosen(options["database"]) if options["database"] else nullcontext():
+            found = problems(options["max_age"], options["app_version"])
         if options["format"] == "json":
             self.stdout.write(json.dumps({"healthy": not found, "problems": found}))
         elif not found:

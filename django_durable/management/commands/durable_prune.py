@@ -12,6 +12,7 @@ from django_durable.durations import in_words
 from django_durable.maintenance.retention import Pruner
 from django_durable.management.choosing import status_named
 from django_durable.management.command import DurableCommand
+from django_durable.management.databases import add_database_option
 from django_durable.management.moments import length
 from django_durable.management.progress import ProgressBar
 from django_durable.models import WorkflowStatus
@@ -32,6 +33,7 @@ class Command(DurableCommand):
             "--status", type=status_named, action="append", metavar="STATUS", help="only these; repeatable"
         )
         parser.add_argument("--dry-run", action="store_true", help="only count them")
+        add_database_option(parser)
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         wanted = set(options["status"] or FINAL) & FINAL

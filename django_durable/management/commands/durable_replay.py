@@ -10,6 +10,7 @@ from django.core.management.base import CommandError, CommandParser
 
 from django_durable import control
 from django_durable.management.command import DurableCommand
+from django_durable.management.databases import add_database_option
 
 
 class Command(DurableCommand):
@@ -18,6 +19,7 @@ class Command(DurableCommand):
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument("id", help="id of the workflow")
         parser.add_argument("--format", choices=["text", "json"], default="text")
+        add_database_option(parser, default="that of the run")
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         found = control.replay(options["id"])

@@ -12,6 +12,7 @@ from django_durable import control
 from django_durable.exceptions import TransitionRefused
 from django_durable.management.choosing import SelectedRuns, add_filters, filters
 from django_durable.management.command import DurableCommand
+from django_durable.management.databases import add_database_option
 from django_durable.management.moments import ago
 from django_durable.management.one_run import facts, told
 from django_durable.management.progress import ProgressBar
@@ -19,6 +20,7 @@ from django_durable.management.run_document import read_document, run_document, 
 from django_durable.management.table import printable
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import LABELS, Status
+from django_durable.workflows import locate
 
 HEADS = ("workflow", "status", "queue", "age", "id")
 VERBS = {
@@ -60,6 +62,7 @@ class Command(DurableCommand):
         )
         of_import.add_argument("file", metavar="FILE", help="- for standard input")
         of_import.add_argument("--id", metavar="ID", help="under this id instead of its own")
+        add_database_option(*verbs.choices.values())
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         if options["verb"] in VERBS:
@@ -81,7 +84,7 @@ class Command(DurableCommand):
             self.stdout.write("No run fits.")
 
     def _show(self, using: str, options: dict[str, Any]) -> None:
-        run = WorkflowStatus.objects.using(using).filter(pk=options["id"]).first()
+        run = WorkflowStatus.objects.using(locate.database_of(options["id"])).filter(pk=options["id"]).first()
         if run is None:
             raise CommandError(f"there is no run {options['id']!r}")
         if options["format"] == "json":
@@ -94,7 +97,9 @@ class Command(DurableCommand):
         chosen = SelectedRuns(verb, options, using)
         total = len(chosen.ids) or chosen.rows().count()
         if options["dry_run"]:
-            self.stdout.write(f"{chosen.rows().count():,} would be {done}")
+            databases = set(locate.find(chosen.ids).values()) or {using}
+            count = sum(chosen.rows().using(alias).count() for alias in databases)
+            self.stdout.write(f"{count:,} would be {done}")
             return
         changed = 0
         with ProgressBar(total, self.stderr) as progress:
@@ -122,7 +127,7 @@ class Command(DurableCommand):
         return len(changed)
 
     def _export(self, using: str, options: dict[str, Any]) -> None:
-        run = WorkflowStatus.objects.using(using).filter(pk=options["id"]).first()
+        run = WorkflowStatus.objects.using(locate.database_of(options["id"])).filter(pk=options["id"]).first()
         if run is None:
             raise CommandError(f"there is no run {options['id']!r}")
         self.stdout.write(json.dumps(run_document(run), indent=1))

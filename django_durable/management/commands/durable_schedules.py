@@ -11,6 +11,7 @@ from django.core.management.base import CommandError, CommandParser
 from django_durable import schedules
 from django_durable.database.instants import aware
 from django_durable.management.command import DurableCommand
+from django_durable.management.databases import add_database_option
 from django_durable.management.moments import instant, shown
 from django_durable.management.progress import ProgressBar
 from django_durable.management.table import printable
@@ -49,6 +50,7 @@ class Command(DurableCommand):
         of_beat = verbs.add_parser("import-beat", help="take over the periodic tasks of django-celery-beat")
         for of_verb in (of_backfill, of_beat):
             of_verb.add_argument("--dry-run", action="store_true", help="only say what would be done")
+        add_database_option(*verbs.choices.values())
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         verb = options["verb"]

@@ -16,6 +16,7 @@ from django_durable.database.instants import aware
 from django_durable.find_failures import recent_failures
 from django_durable.find_queues import queues_at_work
 from django_durable.management.command import DurableCommand
+from django_durable.management.databases import add_database_option
 from django_durable.management.moments import ago, shown
 from django_durable.management.table import printable, table
 from django_durable.models import Executor, WorkflowStatus
@@ -44,6 +45,7 @@ class Command(DurableCommand):
             help="show it again every 2 s, or every S seconds, until Ctrl-C",
         )
         parser.add_argument("--format", choices=["text", "json"], default="text")
+        add_database_option(parser)
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         try:

@@ -12,7 +12,14 @@ from typing import Any
 from django.conf import settings as django_settings
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import BaseCommand, CommandError, CommandParser
-from django.db import DatabaseError, InterfaceError, OperationalError, ProgrammingError, connections
+from django.db import (
+    DEFAULT_DB_ALIAS,
+    DatabaseError,
+    InterfaceError,
+    OperationalError,
+    ProgrammingError,
+    connections,
+)
 
 from django_durable import logs
 from django_durable.conf import settings
@@ -146,7 +153,8 @@ class Command(BaseCommand):
             await_migrations(using, self.requests)
         with suppress(DatabaseError, InterfaceError):  # away, or without the right to look
             if missing := missing_migrations(using):
-                raise CommandError(NOT_MIGRATED.format(using, missing[0]))
+                option = "" if using == DEFAULT_DB_ALIAS else f" --database {using}"
+                raise CommandError(NOT_MIGRATED.format(using, missing[0], option))
         if connections[using].in_atomic_block:
             self.stderr.write(self.style.WARNING(UNSEEN.format(using)))
         if self.unchecked:
