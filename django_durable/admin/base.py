@@ -15,6 +15,7 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext
 
+from django_durable.admin.databases import in_requested_database
 from django_durable.database import statements
 
 if TYPE_CHECKING:
@@ -32,6 +33,14 @@ class DurableAdmin(Admin):
     @property
     def using(self) -> str:
         return statements.alias()
+
+    @property
+    def urls(self) -> list[Any]:
+        patterns = self.get_urls()
+        for pattern in patterns:
+            if pattern.callback is not None:  # an include() has none
+                pattern.callback = in_requested_database(self, pattern.callback)
+        return patterns
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Any]:
         return super().get_queryset(request).using(self.using)

@@ -18,10 +18,11 @@ from django_durable import step, workflow
 from django_durable.admin.chosen_runs import ChosenRuns
 from django_durable.admin.commands import BATCH, COMMANDS, CommandInput, by_status, carry_out
 from django_durable.claims.able_workers import AbleWorkers
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.ids_and_keys import PRIORITIES
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.step import StepOutput
+from django_durable.runs import enqueue
 from django_durable.statuses import FINAL
 from django_durable.workflows.handle import Handle
 
@@ -57,7 +58,10 @@ def start(command: str, chosen: ChosenRuns, order: CommandInput, count: int) -> 
     change = f"{COMMANDS[command].label}: {chosen.in_words(using)}"
     words = {"change": change, "count": count, "by": order.by}
     line = change_runs.using(queue=_queue(using), priority=PRIORITIES[-1], attributes=words)
-    return line.enqueue(command, dict(chosen.filters), chosen.at, order.by, order.from_step)
+    given = enqueue.encoded(NAME, ((command, dict(chosen.filters), chosen.at, order.by, order.from_step), {}))
+    # not routed: the change acts on the database that it runs in, which must be the one that was shown
+    run = enqueue.put(NAME, line.options, given, using=using, makes_queue=routing.has_several())
+    return Handle(run.id, using)
 
 
 @workflow(name=NAME)
@@ -110,4 +114,6 @@ def _queue(using: str) -> str:
     names = list(Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True))
     workers = AbleWorkers(using)
     served = [name for name in sorted(names, key=lambda name: name != DEFAULT_QUEUE) if workers.serving(name)]
-    return served[0] if served else DEFAULT_QUEUE
+    if served:
+        return served[0]
+    return DEFAULT_QUEUE if routing.holds_queue(using, DEFAULT_QUEUE) or not names else names[0]

@@ -11,7 +11,15 @@ from django.utils.html import format_html
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.safestring import SafeString
 
+from django_durable.database import routing
 from django_durable.models import WorkflowStatus
+
+DATABASE = "database"  # the query parameter that names the database of a page
+
+
+def with_query(address: str, query: str) -> str:
+    """Append encoded parameters to an address, which may have some already."""
+    return f"{address}{'&' if '?' in address else '?'}{query}"
 
 
 class Links:
@@ -30,6 +38,8 @@ class Links:
             address = reverse(name, args=[quote(str(key)) for key in keys], current_app=self.site)
         if not keys:
             self._lists[name] = address
+        if alias := routing.pinned():
+            query = {**query, DATABASE: alias}
         return f"{address}?{urlencode(query)}" if query else address
 
     def runs(self, **filters: object) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from django import forms
 from django.contrib import admin, messages
 from django.contrib.admin.utils import unquote
 from django.db import models
@@ -23,6 +24,7 @@ from django_durable.admin.links import Links, back
 from django_durable.admin.reasons import ReasonsOnPage
 from django_durable.admin.rights import may, require
 from django_durable.claims.why_waiting import left_behind, why_queue_waits
+from django_durable.database import routing
 from django_durable.durations import in_words
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.queue import COUNTS
@@ -53,8 +55,19 @@ def _action(name: str) -> Any:
     return act
 
 
+class QueueForm(forms.ModelForm):  # type: ignore[type-arg]
+    def clean_name(self) -> str:
+        """A queue in the wrong database would never get a run."""
+        name: str = self.cleaned_data["name"]
+        if not routing.holds_queue(routing.current(), name):
+            text = _("This queue is routed to the database %(alias)s. Switch to it and add the queue there.")
+            raise forms.ValidationError(text, params={"alias": routing.routed(name)})
+        return name
+
+
 @admin.register(Queue)
 class QueueAdmin(DurableAdmin):
+    form = QueueForm
     list_display = ["name", "state", "limits", "partition_limits", "order", "owner"]
     search_fields = ["name"]
     formfield_overrides = {

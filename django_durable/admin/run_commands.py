@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy
 from django_durable import api
 from django_durable.admin.base import log
 from django_durable.admin.commands import COMMANDS
-from django_durable.admin.links import Links
+from django_durable.admin.links import Links, with_query
 from django_durable.admin.rights import require
 from django_durable.database import statements
 from django_durable.exceptions import DurableError
@@ -145,7 +145,7 @@ class RunCommands:
         filters = self.request.GET.get("list")
         if filters is None:
             return redirect(self.links.run(self.run.pk))
-        return redirect(f"{self.links.runs()}?{filters}")
+        return redirect(with_query(self.links.runs(), filters))
 
 
 def cannot_run_again(run: WorkflowStatus) -> str:

@@ -21,7 +21,7 @@ from django_durable.admin.chosen_runs import FILTERS
 from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, told
 from django_durable.admin.confirm_page import ConfirmPage
 from django_durable.admin.display import length, moment, short
-from django_durable.admin.links import Links
+from django_durable.admin.links import Links, with_query
 from django_durable.admin.list_rows import ListRows, why
 from django_durable.admin.lists import RUN_FILTERS, BoundedList, BoundedPaginator
 from django_durable.admin.payloads import LONGEST_RECORD, Payload
@@ -68,7 +68,7 @@ def _action(command: RunCommand) -> Any:
         if request.POST.get("select_across") == "1":
             links = Links(model_admin.admin_site.name)
             address = links.to("workflowstatus", command.name, page="ask")
-            return redirect(f"{address}?{request.GET.urlencode()}")
+            return redirect(with_query(address, request.GET.urlencode()))
         ids = list(runs.order_by("created_at", "pk").values_list("pk", flat=True))
         model_admin.give(request, command, ids)
         return None
@@ -163,7 +163,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         links = Links(self.admin_site.name)
         filters = request.GET.urlencode()
         offered = [
-            (command.label, f"{links.to('workflowstatus', command.name, page='ask')}?{filters}")
+            (command.label, with_query(links.to("workflowstatus", command.name, page="ask"), filters))
             for command in COMMANDS.values()
             if may(request, command.permission) and command.fits_list(request.GET.get("status"))
         ]

@@ -6,7 +6,10 @@ from typing import Any
 
 from django import template
 
+from django_durable.admin.databases import requested_database, switch
+from django_durable.admin.links import DATABASE
 from django_durable.admin.overview import overview
+from django_durable.database import routing
 
 register = template.Library()
 
@@ -14,4 +17,12 @@ register = template.Library()
 @register.simple_tag(takes_context=True)
 def durable_overview(context: dict[str, Any]) -> dict[str, Any]:
     """The parts of the page that this user may see."""
-    return overview(context["request"])
+    request = context["request"]
+    if not routing.has_several():
+        return overview(request) | {"database": None}
+    alias = requested_database(request)
+    with routing.DatabaseScope(alias, pinned=True):
+        shown = overview(request) | {"database": alias, "databases": switch(request.path)}
+    if DATABASE not in request.GET:
+        shown["refresh"] = 0  # it could bring in the buttons of a database that another tab chose
+    return shown
