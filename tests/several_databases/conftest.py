@@ -1,0 +1,42 @@
+"""A second database, which Django knows only while the tests of this folder run."""
+
+from __future__ import annotations
+
+import os
+from copy import deepcopy
+
+import psycopg
+import pytest
+from django.core.management import call_command
+from django.db import connections
+
+from django_durable.models import Queue
+from tests.several_databases.project import ROUTERS, SETTING
+
+
+@pytest.fixture(scope="session")
+def second_name():
+    name = f"second_{os.getpid()}"
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
+        server.execute(f"CREATE DATABASE {name}")
+    yield name
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
+        server.execute(f"DROP DATABASE {name} WITH (FORCE)")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _second_alias(second_name, django_db_setup, django_db_blocker):
+    connections.settings["second"] = {**deepcopy(connections.settings["default"]), "NAME": second_name}
+    with django_db_blocker.unblock():
+        call_command("migrate", database="second", verbosity=0)
+    yield
+    connections["second"].close()
+    del connections["second"], connections.settings["second"]
+
+
+@pytest.fixture(autouse=True)
+def _routed(db, settings):
+    settings.DURABLE, settings.DATABASE_ROUTERS = SETTING, ROUTERS
+    Queue.objects.using("second").all().delete()
+    for name in ("default", "bulk", "mail"):
+        Queue.objects.set(name)

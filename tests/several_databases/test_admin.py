@@ -1,0 +1,99 @@
+"""One admin shows each database, and a form acts on the one that its page showed."""
+
+from __future__ import annotations
+
+import re
+from html import unescape
+from urllib.parse import parse_qs, urljoin, urlsplit
+
+import pytest
+
+from django_durable import control
+from django_durable.models import Limit, Queue
+from django_durable.testing import drain
+from tests.several_databases.project import double, listener
+
+pytestmark = pytest.mark.django_db(databases=["default", "second"])
+ADMIN = "/admin/durable/"
+RUNS = f"{ADMIN}workflowstatus/"
+
+
+def post_targets(html, url):
+    forms = [tag for tag in re.findall(r"<form[^>]*>", html) if '"post"' in tag and "logout" not in tag]
+    actions = ["".join(re.findall(r'action="([^"]*)"', tag)) for tag in forms]
+    return [urljoin(url, unescape(each)) for each in actions + re.findall(r'formaction="([^"]*)"', html)]
+
+
+@pytest.mark.parametrize(
+    "page",
+    [
+        "?",
+        "workflowstatus/?",
+        "workflowstatus/far/change/?",
+        "workflowstatus/far/again/?",
+        "workflowstatus/ask/cancel/?queue=bulk&",
+        "queue/bulk/change/?_changelist_filters=q%3Db&",
+        "queue/bulk/delete/?",
+        "schedule/add/?",
+        "executor/?",
+    ],
+)
+def test_a_page_shows_its_database_and_each_of_its_forms_names_it(admin_client, page):
+    listener.using(id="far").enqueue()
+    drain()
+    double.enqueue(1)
+    control.pause("bulk")
+    url = f"{ADMIN}{page}database=second"
+    html = admin_client.get(url).text
+    assert 'aria-current="true">second<' in html
+    for target in post_targets(html, url):
+        assert parse_qs(urlsplit(target).query)["database"] == ["second"]
+
+
+def test_a_button_acts_on_the_database_of_its_page_after_another_tab_has_switched(admin_client):
+    near, far = (double.using(id="same", queue=queue).enqueue(1) for queue in ("mail", "bulk"))
+    url = f"{RUNS}same/change/?database=second"
+    [cancel] = [each for each in post_targets(admin_client.get(url).text, url) if "/cancel/" in each]
+    admin_client.get(f"{RUNS}?database=default")
+    assert admin_client.post(cancel.partition("?")[0]).status_code == 400
+    admin_client.post(cancel)
+    assert (near.status, far.status) == ("ENQUEUED", "CANCELLED")
+
+
+def test_a_change_of_many_runs_is_carried_out_in_the_database_that_was_shown(admin_client, monkeypatch):
+    monkeypatch.setattr("django_durable.admin.confirm_page.AT_ONCE", 0)
+    near, far = (double.using(delay=3600, queue=queue).enqueue(1) for queue in ("mail", "bulk"))
+    url = f"{RUNS}ask/cancel/?status=DELAYED&database=second"
+    admin_client.post(*post_targets(admin_client.get(url).text, url))
+    assert drain() == 1
+    assert (near.status, far.status) == ("DELAYED", "CANCELLED")
+
+
+def test_a_link_without_a_database_stays_in_that_of_its_page(admin_client):
+    assert admin_client.get(RUNS).url == f"{RUNS}?database=default"
+    linked = admin_client.get(f"{RUNS}?q=a", headers={"Referer": f"{RUNS}?database=second"})
+    assert linked.url == f"{RUNS}?q=a&database=second"
+    assert admin_client.get(RUNS).url == f"{RUNS}?database=second"
+
+
+def test_a_link_to_a_run_finds_its_database(admin_client):
+    assert admin_client.get(f"{RUNS}{double.enqueue(1).id}/change/").url.endswith("?database=second")
+
+
+def test_an_unknown_database_is_not_found_and_a_visitor_has_to_log_in(admin_client, client):
+    assert admin_client.get(f"{RUNS}?database=third").status_code == 404
+    assert client.get(f"{RUNS}?database=third").url.startswith("/admin/login/")
+
+
+def test_a_key_is_unique_within_the_database_that_is_shown(admin_client):
+    Limit.objects.set("stripe", max_running=1)
+    url = f"{ADMIN}limit/add/?database=second"
+    admin_client.post(url, {"key": "stripe", "max_running": 2})
+    assert "already exists" in admin_client.post(url, {"key": "stripe", "max_running": 3}).text
+    assert [Limit.objects.using(alias).get().max_running for alias in ("default", "second")] == [1, 2]
+
+
+def test_a_queue_cannot_be_added_to_another_database_than_its_own(admin_client):
+    page = admin_client.post(f"{ADMIN}queue/add/?database=default", {"name": "bulk-2"})
+    assert "routed to the database second" in page.text
+    assert not Queue.objects.filter(pk="bulk-2").exists()

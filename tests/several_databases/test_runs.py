@@ -1,0 +1,193 @@
+"""Runs live in the database of their queue, and are found there."""
+
+from __future__ import annotations
+
+import pytest
+from asgiref.sync import async_to_sync
+from django.db import transaction
+
+import django_durable as durable
+from django_durable import control, step, workflow
+from django_durable.exceptions import InsideWorkflow, InvalidOption, WorkflowNotFound, WrongDatabase
+from django_durable.models import Limit, Message, Queue, WorkflowStatus
+from django_durable.tasks import task
+from django_durable.testing import drain, enqueued, shift
+from django_durable.views import RunView
+from tests.several_databases.project import double, listener
+
+pytestmark = pytest.mark.django_db(databases=["default", "second"])
+in_main = double.using(queue="mail")
+
+
+def ids_in(alias):
+    return set(WorkflowStatus.objects.using(alias).values_list("pk", flat=True))
+
+
+def test_each_way_to_enqueue_follows_the_router():
+    near = in_main.enqueue(1)
+    far = [double.enqueue(1), *double.enqueue_many([((1,), {})]), double.debounce("key", 600).enqueue(1)]
+    with control.use_database("default"):
+        far.append(async_to_sync(double.aenqueue)(1))
+    assert (ids_in("default"), ids_in("second")) == ({near.id}, {run.id for run in far})
+    assert len(enqueued(double)) == 5
+    shift(600)
+    assert drain() == 5
+
+
+def test_an_enqueue_rolls_back_with_a_transaction_of_its_database():
+    with transaction.atomic(using="second"):
+        double.enqueue(1)
+        transaction.set_rollback(True, using="second")
+    assert enqueued() == []
+
+
+def test_a_handle_asks_no_other_database(django_assert_num_queries):
+    with django_assert_num_queries(0):
+        run = listener.enqueue()
+        durable.send(run, 1)
+        durable.get_event(run, "state")
+        control.cancel(run)
+        assert run.status == "CANCELLED"
+
+
+def test_with_one_database_an_id_needs_no_lookup(settings, django_assert_num_queries):
+    settings.DURABLE = {}
+    with django_assert_num_queries(2):
+        assert control.handle(in_main.enqueue(1).id).status == "ENQUEUED"
+
+
+def test_a_run_is_found_by_its_id(rf):
+    run_id = listener.enqueue().id
+    assert control.why_waiting(run_id)
+    durable.send(run_id, "tea")
+    drain("bulk")
+    assert durable.retrieve(run_id).result() == "tea"
+    assert durable.get_event(run_id, "state") == control.events(run_id)["state"] == "listening"
+    assert list(durable.read_stream(run_id, "log")) == ["hello"]
+    assert control.steps(run_id)
+    assert control.replay(run_id).fits
+    assert RunView.as_view(may_see=lambda *_: True)(rf.get("/"), run_id=run_id).status_code == 200
+    with pytest.raises(WorkflowNotFound):
+        durable.retrieve("nobody\0")
+
+
+def test_async_code_finds_a_run_by_its_id():
+    async def view(run_id):
+        await durable.asend(run_id, 1)
+        await control.asteps(run_id)
+        await control.handle(run_id).acancel()
+        assert [value async for value in durable.aread_stream(run_id, "log")] == []
+        return await control.handle(run_id).afork()
+
+    assert async_to_sync(view)(double.enqueue(1).id).id in ids_in("second")
+
+
+def add(one, other):
+    return one + other
+
+
+def test_the_result_of_a_task_is_found(settings, monkeypatch):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "QUEUES": []}}
+    monkeypatch.setitem(globals(), "add", task(queue_name="bulk")(add))
+    result = add.enqueue(1, 2)
+    drain()
+    result.refresh()
+    assert (result.return_value, ids_in("second")) == (3, {result.id})
+
+
+def test_handles_of_one_id_in_two_databases_stay_apart():
+    far = double.using(id="same").enqueue(1)
+    drain()
+    near = in_main.using(id="same").enqueue(2)
+    drain()
+    assert durable.gather(far, near, "same") == [2, 4, 4]
+
+
+def test_wait_first_compares_all_databases():
+    near, far = in_main.enqueue(1), double.enqueue(1)
+    drain("bulk")
+    assert durable.wait_first(near.id, far.id) == far
+    drain()
+    assert durable.wait_first(near.id, far.id) == far
+
+
+def test_a_verb_for_runs_of_two_databases_skips_those_that_it_cannot_change():
+    near, far = in_main.enqueue(1), double.enqueue(1)
+    near.cancel()
+    assert control.cancel([near.id, far.id]) == [far.id]
+    assert control.resume([near.id, far.id]) == [near.id, far.id]
+    with pytest.raises(InvalidOption, match="one original"):
+        control.fork([near, far], new_id="copy")
+    with pytest.raises(WrongDatabase, match="cannot move"):
+        far.resume(queue="mail")
+
+
+def test_no_database_gets_a_message_if_one_receiver_is_missing():
+    near, gone = in_main.enqueue(1), double.enqueue(1)
+    gone.cancel()
+    gone.delete()
+    with pytest.raises(WorkflowNotFound):
+        durable.send_many([near, gone], "tea")
+    assert not Message.objects.exists()
+
+
+def test_use_database_confines_lists_lookups_and_limits():
+    near, far = in_main.enqueue(1), double.enqueue(1)
+    with control.use_database("second"):
+        assert [run.pk for run in control.list_workflows()] == [far.id]
+        Limit.objects.set("stripe", max_running=1)
+        with pytest.raises(WorkflowNotFound):
+            control.cancel(near.id)
+    assert [run.pk for run in control.list_workflows()] == [near.id]
+    assert not Limit.objects.exists()
+    with pytest.raises(InvalidOption, match="Choose from default, second"):
+        control.use_database("third")
+
+
+def test_queues_are_found_by_name():
+    double.enqueue(1)
+    assert control.pause(["bulk", "mail"]) == 2
+    assert Queue.objects.using("second").get().paused_at
+    assert "paused" in " ".join(map(str, control.why_queue_waits("bulk")))
+
+
+@pytest.mark.parametrize(
+    ("call", "error"),
+    [
+        (lambda other: in_main(1), WrongDatabase),
+        (lambda other: in_main.enqueue_many([((1,), {})]), WrongDatabase),
+        (lambda other: in_main.debounce("key", 1).enqueue(1), WrongDatabase),
+        (lambda other: durable.send(other, 1), WorkflowNotFound),
+        (lambda other: durable.get_event(other, "state"), WorkflowNotFound),
+        (lambda other: control.handle(other).result(), WorkflowNotFound),
+        (durable.retrieve, WorkflowNotFound),
+        (control.cancel, WorkflowNotFound),
+        (lambda other: control.use_database("default"), InsideWorkflow),
+    ],
+)
+def test_a_body_that_reaches_into_another_database_is_told_to_use_a_step(call, error):
+    @workflow(name="reaches", queue="bulk")
+    def reaches(other):
+        call(other)
+
+    other = in_main.enqueue(1)
+    run = reaches.enqueue(other.id)
+    drain("bulk")
+    with pytest.raises(error, match="a step"):
+        run.result()
+    assert (ids_in("default"), other.status) == ({other.id}, "ENQUEUED")
+
+
+def test_a_step_enqueues_and_sends_to_another_database():
+    @step
+    def hand_over():
+        listener.using(queue="mail", id="handed").enqueue()
+        durable.send("handed", "tea")
+
+    @workflow(name="hands_over", queue="bulk")
+    def hands_over():
+        hand_over()
+
+    hands_over.enqueue()
+    drain()
+    assert (ids_in("default"), durable.retrieve("handed").result()) == ({"handed"}, "tea")
