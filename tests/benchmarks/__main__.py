@@ -8,7 +8,7 @@ import sys
 from importlib import import_module
 from pathlib import Path
 
-BENCHMARKS = ("admin", "agents", "claim", "load", "pinned", "schedules", "sleepers", "workflows")
+BENCHMARKS = ("admin", "agents", "claim", "load", "pinned", "schedules", "servers", "sleepers", "workflows")
 ROOT = Path(__file__).resolve().parents[2]
 
 
@@ -19,6 +19,9 @@ def main() -> None:
 
     os.environ["DATABASE_URL"] = server.start(given.postgres)
     os.environ["DJANGO_SETTINGS_MODULE"] = "tests.settings"
+    if given.benchmark == "servers":
+        os.environ["SECOND_DATABASE_URL"] = server.start(given.postgres)
+        os.environ["DJANGO_SETTINGS_MODULE"] = "tests.benchmarks.servers_settings"
     set_up()
     benchmark = import_module(f"tests.benchmarks.{given.benchmark}")
     sizes: dict[str, object] = {"sizes": (given.rows,)} if given.rows else {}
