@@ -7,6 +7,7 @@ row took more than a few milliseconds. The setting can also force or forbid curs
 
 from __future__ import annotations
 
+import math
 import random
 import time
 from collections import defaultdict
@@ -24,6 +25,7 @@ COSTLY = 0.003  # seconds; cursors are worth their upkeep when a read takes long
 MOST_PLACES = 20_000  # cursors per queue; with more, one full pass takes a third of a second
 SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
 REFUSAL = 60.0  # seconds of back-off before cursors are tried again where they did not help
+CLEARLY = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
 LOOK_SERVES = 0.02  # seconds for which the first claim after a poll can reuse its result
 JITTER = 0.25  # keeps workers from reading in step; only shortens the interval, so that it stays a bound
 PASSES_SPARED = 30  # multiplies the interval of full passes: polls find all rows but those edited by hand
@@ -179,6 +181,7 @@ class CursorChoice:
         self._cold: dict[str, float] = {}  # the sum of these times when cursors were turned on
         self._worse: dict[str, int] = {}
         self._refused_until: dict[str, float] = {}
+        self._warm: dict[str, float] = {}  # the time of a claim when cursors were given up as slower
 
     def includes(self, queue: str) -> bool:
         mode = settings().cursors
@@ -188,7 +191,11 @@ class CursorChoice:
 
     def note_cold(self, queue: str, seconds: float, what: str = "claim") -> None:
         self._last.setdefault(queue, {})[what] = seconds
-        if seconds <= COSTLY or time.monotonic() < self._refused_until.get(queue, 0.0):
+        costly = COSTLY
+        if time.monotonic() < self._refused_until.get(queue, 0.0):
+            # dead rows pile up during the back-off, so cursors that were slower may soon be much faster
+            costly = CLEARLY * self._warm.get(queue, math.inf)
+        if seconds <= costly:
             self._slow.pop((queue, what), None)
             return
         slow = self._slow.setdefault((queue, what), [])
@@ -206,9 +213,11 @@ class CursorChoice:
         if self._worse[queue] < SLOW_READS:
             return False
         self.refuse(queue)
+        self._warm[queue] = seconds
         return True
 
     def refuse(self, queue: str) -> None:
         self._cold.pop(queue, None)
+        self._warm.pop(queue, None)
         self._worse.pop(queue, None)
         self._refused_until[queue] = time.monotonic() + REFUSAL

@@ -66,6 +66,18 @@ def test_reads_worse_than_the_best_of_the_slow_ones_end_it_for_a_while(engaged, 
     assert engaged.includes("q")
 
 
+@pytest.mark.parametrize("are_too_many", [False, True])
+def test_cursors_that_were_slower_come_back_as_soon_as_dead_rows_make_them_faster(engaged, are_too_many):
+    for _ in range(SLOW_READS):
+        engaged.note_warm("q", SLOW * 1.01)
+    if are_too_many:
+        engaged.refuse("q")
+    for _ in range(SLOW_READS):
+        assert not engaged.includes("q")
+        engaged.note_cold("q", SLOW * 2)
+    assert engaged.includes("q") is not are_too_many
+
+
 def test_a_claim_is_not_measured_by_the_question_alone(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
     engagement = CursorChoice()
