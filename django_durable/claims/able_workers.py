@@ -11,6 +11,7 @@ from django.utils.translation import ngettext
 
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.waiting_reasons import Cause, Reason
+from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 
@@ -21,6 +22,7 @@ class AbleWorkers:
     """A snapshot of the registered workers, and of which ones hold a valid lease."""
 
     def __init__(self, using: str) -> None:
+        self.using = using
         workers: list[Any] = list(Executor.objects.using(using).annotate(clock=ClockTimestamp()))
         self.registered = {worker.pk: worker for worker in workers}
         self.alive = [worker for worker in workers if worker.lease_expires_at > worker.clock]
@@ -57,6 +59,8 @@ class AbleWorkers:
         else:
             text = _("No worker is alive.")
             todo = _("start a worker: manage.py run_queues.")
+            if self.using != routing.main():
+                todo = todo.replace("run_queues", f"run_queues --database {self.using}")
         return Reason(cause=Cause.NO_WORKER, text=text, todo=todo, queue=queue)
 
     def _other_versions(self, run: WorkflowStatus, serving: Sequence[Executor]) -> Reason:

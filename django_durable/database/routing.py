@@ -54,6 +54,11 @@ def aliases() -> list[str]:
     return list(dict.fromkeys((main(), *settings().extra_databases)))
 
 
+def for_listening(using: str) -> str:
+    """The alias on which a worker of this database listens: LISTEN_DATABASE belongs to the main one."""
+    return using if using in aliases()[1:] else settings().listen_database or using
+
+
 def current() -> str:
     """The database of the surrounding scope, or else the main one."""
     scope = _scope.get()

@@ -99,7 +99,7 @@ def worker_options(given: Mapping[str, Any]) -> WorkerOptions:
         burst=given["burst"],
         max_tasks=given["max_tasks"],
         max_memory=given["max_memory"],
-        listens=can_listen(using) and not given["no_listen"],
+        listens=own.notify and not given["no_listen"],
         maintains=not given["no_maintenance"],
         schedules=not given["no_scheduler"],
         worker_id=given["worker_id"] or "",
@@ -115,12 +115,6 @@ def database_of_queues(queues: Iterable[str]) -> str:
         places = ", ".join(f"{queue!r} is in {alias!r}" for queue, alias in databases.items())
         raise ImproperlyConfigured(f"A worker serves one database, but {places}. Start a worker for each.")
     return next(iter(databases.values()), routing.current())
-
-
-def can_listen(using: str) -> bool:
-    """Whether notices reach a worker of this database: LISTEN_DATABASE carries those of the main one only."""
-    own = settings()
-    return own.notify and not (own.listen_database and using in routing.aliases()[1:])
 
 
 def child_arguments(given: Mapping[str, Any], number: int) -> list[str]:

@@ -10,7 +10,7 @@ from typing import Any
 from django.db import connections
 
 from django_durable.conf import settings
-from django_durable.worker.command_line import WorkerOptions, can_listen, database_of_queues
+from django_durable.worker.command_line import WorkerOptions, database_of_queues
 from django_durable.worker.shutdown import StopRequests
 
 GRACE = 10.0  # seconds beyond the shutdown timeout
@@ -23,11 +23,7 @@ class BackgroundWorker:
     def __init__(self, *, database: str | None = None, **options: Any) -> None:
         using = database or database_of_queues(options.get("queues", ()))
         own = settings()
-        defaults = {
-            "poll_interval": own.poll_interval,
-            "listens": can_listen(using),
-            "shutdown_timeout": 20.0,
-        }
+        defaults = {"poll_interval": own.poll_interval, "listens": own.notify, "shutdown_timeout": 20.0}
         self.options = WorkerOptions(using=using, **{**defaults, **options})
         self._requests = StopRequests()
         self._thread: threading.Thread | None = None

@@ -17,6 +17,7 @@ from functools import partial
 
 from django_durable.claimed_run import Deferred, Outcome, Run, Waiting
 from django_durable.conf import Settings
+from django_durable.database import routing
 from django_durable.database.notices import give_notice
 from django_durable.maintenance.retention import Pruner
 from django_durable.worker.background_loop import LONGEST_PAUSE, Job, JobThread
@@ -53,7 +54,7 @@ class WorkerThreads:
         self.settings = settings
         self.using = options.using
         self.wakeup = wakeup
-        self.listener = Listener(settings.listen_database or self.using, on_notice=self._noticed)
+        self.listener = Listener(routing.for_listening(self.using), on_notice=self._noticed)
         self.writer = ResultWriter(self.using, wake=self._wake_poller)
         self.returns: ReturnedRuns = ReturnedRuns(self.using, wake=lambda: self._wake("poller", self.returns))
         self.slots = self._slots()

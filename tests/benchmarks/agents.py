@@ -1,9 +1,8 @@
 """A thousand async runs on one worker with its defaults, each of three steps that await 5 s in all.
 
 They wait for others, as runs do that call language models. With BENCH_ORM=1 each step asks the database too.
-With --scripted they are agents of pydantic-ai: three requests to a scripted model, and two tools. They run
-again on a worker with 250 slots. If the package dbos is installed, the same agents run on its integration
-afterwards.
+With --scripted they are agents of pydantic-ai: three requests to a scripted model, and two tools. If the
+package dbos is installed, the same agents run on its integration afterwards.
 """
 
 from __future__ import annotations
@@ -26,7 +25,6 @@ from tests.benchmarks.crew import ROOT, rss_mb, threads, until, workers
 from tests.benchmarks.report import Report
 
 RUNS = 1_000
-SLOTS = (1_000, 250)  # the default, and what keeps memory low
 LONGEST = 200.0
 GLANCE = 0.1
 UNITS = {"seconds": "s", "threads": "threads", "connections": "connections", "rss_mb": "MiB"}
@@ -37,9 +35,8 @@ def run(quick: bool, only: Sequence[str], *, scripted: bool = False) -> Report:
     body = _scripted() if scripted else agent
     runs = RUNS // (10 if quick else 1)
     Queue.objects.get_or_create(name="default")
-    for slots in SLOTS if scripted else SLOTS[:1]:
-        for measure, value in _on_a_worker(body, runs, slots).items():
-            report.add(measure, value, UNITS[measure], runs=runs, async_slots=slots)
+    for measure, value in _on_a_worker(body, runs).items():
+        report.add(measure, value, UNITS[measure], runs=runs)
     if scripted:
         from tests.benchmarks.scripted_agents import run_without_durability
 
@@ -50,9 +47,9 @@ def run(quick: bool, only: Sequence[str], *, scripted: bool = False) -> Report:
     return report
 
 
-def _on_a_worker(body: Any, runs: int, slots: int) -> dict[str, float]:
+def _on_a_worker(body: Any, runs: int) -> dict[str, float]:
     before = _ended()
-    with workers(1, "--async-slots", str(slots)) as (worker,):
+    with workers(1) as (worker,):
         until(lambda: _ask("SELECT count(*) FROM durable_executor WHERE lease_expires_at > now()") == 1, 60)
         began: datetime = _ask("SELECT clock_timestamp()")
         body.enqueue_many([((), {})] * runs)

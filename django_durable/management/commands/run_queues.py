@@ -22,7 +22,7 @@ from django.db import (
 )
 
 from django_durable import logs
-from django_durable.conf import settings
+from django_durable.database import routing
 from django_durable.database.error_codes import code_of
 from django_durable.management.databases import require_postgres
 from django_durable.management.missing_migrations import NOT_MIGRATED, missing_migrations
@@ -145,7 +145,7 @@ class Command(BaseCommand):
 
         With `waits`, so is a `migrate` that was started at the same time.
         """
-        for alias in dict.fromkeys((using, settings().listen_database or using)):
+        for alias in dict.fromkeys((using, routing.for_listening(using))):
             require_postgres(alias)
             if reason := refused_for_good(alias):
                 raise CommandError(f"the database {alias!r} cannot be used as it is configured: {reason}")
