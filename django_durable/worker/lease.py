@@ -1,8 +1,8 @@
-"""This process as an executor: registered, trusted as long as its lease runs, renewed several times a lease.
+"""Registers this process as an executor, and keeps its lease.
 
-The lease in the row is by the database's clock. How long it is trusted here is measured on this machine's
-monotonic clock from before the renewal was sent, so nothing is claimed on a lease that may have ended.
-It is a thread: native code that holds the interpreter for longer than a lease loses it.
+The lease in the row runs by the database's clock. This process trusts it by its own monotonic clock, counted
+from before the renewal was sent, so it claims nothing on a lease that may have ended. A thread renews it:
+native code that holds the interpreter for longer than a lease loses it.
 """
 
 from __future__ import annotations
@@ -37,8 +37,45 @@ LAPSED = "the lease was not renewed in time: nothing is claimed, and others may 
 logger = logging.getLogger("django_durable.worker")
 
 
+class Lease:
+    """The lease of a worker, or of a process that calls `start()`."""
+
+    def __init__(self, registration: Registration, log: logging.Logger = logger) -> None:
+        self.registration = registration
+        self.executor: UUID | None = None
+        self._log = log
+        self.trusted_until = 0.0
+
+    @property
+    def is_trusted(self) -> bool:
+        return time.monotonic() < self.trusted_until
+
+    def keep(self) -> UUID:
+        """Renew the lease. Register a new executor if there is none, or if others took it for lost."""
+        began, former = time.monotonic(), self.executor
+        if former is not None and self.registration.renew(former):
+            executor = former
+        else:
+            self.trusted_until = 0.0
+            executor = uuid4()
+            self.registration.register(executor)
+            self.executor = executor
+            if former is not None:
+                extra = {"event": "executor_lost", "executor": str(former), "successor": str(executor)}
+                self._log.error(LOST, former, executor, extra=extra)
+                executor_lost.send_robust(Executor, executor=former, successor=executor)
+        self.trusted_until = began + self.registration.lease * (1 - MARGIN)
+        return executor
+
+    def end(self) -> None:
+        """Remove the executor. If it still owns runs, end its lease so that others recover them at once."""
+        executor, self.executor, self.trusted_until = self.executor, None, 0.0
+        if executor is not None and not forget(executor, self.registration.using):
+            self.registration.withdraw(executor)
+
+
 class Heartbeat(Job):
-    """Registers, then renews. An executor that others took for lost is followed by a new one."""
+    """Keeps the lease of a worker, and touches its heartbeat file."""
 
     name = "heartbeat"
 
@@ -56,67 +93,43 @@ class Heartbeat(Job):
         self.on_change = on_change
         self.on_worker_count = on_worker_count
         self.is_stuck = is_stuck
-        self._id: UUID | None = None
-        self._renewals = 0
-        self._trusted_until = 0.0
-        self._is_lapse_told = False
+        self._lease = Lease(registration)
+        self._is_lapse_logged = False
 
     @property
     def executor(self) -> UUID | None:
         """The id to claim under; None while the lease may have ended."""
-        return self._id if time.monotonic() < self._trusted_until else None
+        return self._lease.executor if self._lease.is_trusted else None
 
     def tick(self) -> float:
-        began = time.monotonic()
-        self._tell_lapse(began)
-        if self._id is None or not self.registration.renew(self._id):
-            self._become_another(self._id)
-        self._trust(began)
-        self.on_worker_count(Executor.objects.using(self.registration.using).alive().count())
-        return max(0.0, self._interval() - (time.monotonic() - began))
-
-    def finish(self) -> None:
-        """Leave the fleet: whatever this process still owned is free to be taken at once."""
-        executor_id, self._id = self._id, None
-        if executor_id is not None and not forget(executor_id, self.registration.using):
-            self.registration.withdraw(executor_id)
-
-    def _interval(self) -> float:
-        """The first renewal comes early: it proves that renewing works while there is time to try again."""
-        interval = self.registration.lease / HEARTBEATS_PER_LEASE
-        return interval / 2 if self._renewals <= 1 else interval
-
-    def _become_another(self, former: UUID | None) -> None:
-        self._trusted_until = 0.0
-        new = uuid4()
-        self.registration.register(new)
-        self._id = new
-        self._renewals = 0
-        if former is None:
-            logger.info("registered as executor %s", new, extra={"event": "registered", "executor": str(new)})
-        else:
-            extra = {"event": "executor_lost", "executor": str(former), "successor": str(new)}
-            logger.error(LOST, former, new, extra=extra)
-            executor_lost.send_robust(Executor, executor=former, successor=new)
-
-    def _trust(self, since: float) -> None:
-        was_trusted = self.executor is not None
-        self._renewals += 1
-        self._trusted_until = since + self.registration.lease * (1 - MARGIN)
-        if self._is_lapse_told:
-            self._is_lapse_told = False
-            extra = {"event": "lease_renewed", "executor": str(self._id)}
-            logger.info("the lease is renewed again", extra=extra)
-        if not was_trusted:
+        began, former = time.monotonic(), self._lease.executor
+        if former is not None and not self._lease.is_trusted and not self._is_lapse_logged:
+            self._is_lapse_logged = True
+            logger.warning(LAPSED, extra={"event": "lease_lapsed", "executor": str(former)})
+        trusted_until = self._lease.trusted_until
+        executor = self._lease.keep()
+        self._log_renewal(executor, is_first=former is None)
+        if executor != former or time.monotonic() >= trusted_until:
             self.on_change()
         if self.beat_file is not None and not self.is_stuck():
             with suppress(OSError):
                 self.beat_file.touch()
+        self.on_worker_count(Executor.objects.using(self.registration.using).alive().count())
+        interval = self.registration.lease / HEARTBEATS_PER_LEASE
+        if executor != former:  # an early renewal proves that it works while there is time to try again
+            interval /= 2
+        return max(0.0, interval - (time.monotonic() - began))
 
-    def _tell_lapse(self, now: float) -> None:
-        if self._id is not None and now >= self._trusted_until and not self._is_lapse_told:
-            self._is_lapse_told = True
-            logger.warning(LAPSED, extra={"event": "lease_lapsed", "executor": str(self._id)})
+    def finish(self) -> None:
+        self._lease.end()
+
+    def _log_renewal(self, executor: UUID, *, is_first: bool) -> None:
+        extra = {"executor": str(executor)}
+        if is_first:
+            logger.info("registered as executor %s", executor, extra={"event": "registered", **extra})
+        if self._is_lapse_logged:
+            self._is_lapse_logged = False
+            logger.info("the lease is renewed again", extra={"event": "lease_renewed", **extra})
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -129,11 +142,12 @@ class Registration:
     app_version: str | None = None
     queues: tuple[str, ...] = ()
     excluded_queues: tuple[str, ...] = ()
+    is_worker: bool = True  # only a worker makes its version the newest
 
     def register(self, executor_id: UUID) -> None:
         """Write the row, and the version's if this process is the first of it; both start now."""
         with transaction.atomic(using=self.using):
-            if self.app_version is not None:
+            if self.is_worker and self.app_version is not None:
                 version = AppVersion(
                     name=self.app_version, registered_at=ClockTimestamp(), promoted_at=ClockTimestamp()
                 )

@@ -11,15 +11,12 @@ import atexit
 import contextvars
 import logging
 import os
-import socket
 import threading
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
-from datetime import timedelta
-from functools import partial
-from uuid import UUID, uuid4
+from uuid import UUID
 
 from django.db import Error, connections, transaction
 
@@ -28,17 +25,16 @@ from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.conf import settings
 from django_durable.database import routing
 from django_durable.database.outages import through_outages
-from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.exceptions import InsideWorkflow, InvalidOption
 from django_durable.maintenance.deadlines import Deadlines
-from django_durable.models import DEFAULT_QUEUE, Executor, Limit, Queue, WorkflowStatus
+from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
 from django_durable.models.transition_signal import announce_claims, hears_of_claims
 from django_durable.options import Options
 from django_durable.runs import enqueue
 from django_durable.runs.enqueue import Call
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.runs.step_record import Ending
-from django_durable.signals import executor_lost
+from django_durable.worker.lease import Lease, Registration
 from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import current
 from django_durable.workflows.handle import Handle
@@ -47,12 +43,7 @@ from django_durable.workflows.runner import Runner
 
 THREADS = 32
 LATE = 0.01  # seconds after a deadline by this clock, by which it has passed by the database's too
-TRUSTED = 0.9  # of the lease, counted from before it was asked for
 SET_ASIDE = 5.0  # seconds for a run whose execution ended in a way that is not an outcome
-LOST = (
-    "executor %s of start() was taken for lost and its workflows were given to others; it goes on as %s. "
-    "Was the process stopped, or starved, for longer than DURABLE['LEASE']?"
-)
 
 logger = logging.getLogger("django_durable.start")
 
@@ -66,7 +57,7 @@ def start(name: str, options: Options, call: Call) -> Handle:
     given, using = enqueue.encoded(name, call), routing.for_enqueue(options.queue)
     _refuse_limits(options, using)
     run = Handle(guarded(lambda: enqueue.put(name, options, given)).id, using)
-    transaction.on_commit(lambda: _process(using).submit(run.id, using), using=using)
+    transaction.on_commit(lambda: _process(using).submit(run.id), using=using)
     return run
 
 
@@ -99,22 +90,21 @@ class LocalExecutor:
         self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="durable-start")
         self._lock = threading.Lock()
         self._running = 0
-        self._executor: UUID | None = None
-        self._trusted_until = 0.0  # by the monotonic clock; then the row may be gone
+        self._lease = self._new_lease()
         self._idle = threading.Event()
 
-    def submit(self, workflow_id: str, using: str) -> None:
-        self._threads.submit(self._run, workflow_id, using)
+    def submit(self, workflow_id: str) -> None:
+        self._threads.submit(self._run, workflow_id, self.using)
 
     def _run(self, workflow_id: str, using: str) -> None:
         try:
-            executor = self._enter(using)
+            executor = self._enter()
             try:
                 for run in _claim(workflow_id, executor, using):
                     with _deadline_kept(run, using):
                         _execute(run, using)
             finally:
-                self._leave(using)
+                self._leave()
         except BaseException as error:  # nobody asks the thread how it ended
             extra = {"event": "start_error", "workflow_id": workflow_id}
             logger.critical(
@@ -123,67 +113,47 @@ class LocalExecutor:
         finally:
             connections[using].close()
 
-    def _enter(self, using: str) -> UUID:
-        with self._lock:
-            if self._executor is None:
-                self._executor = self._register(using)
-                self._idle = threading.Event()
-                keeper = threading.Thread(
-                    target=self._keep, args=(self._idle, using), daemon=True, name="durable-lease"
-                )
-                keeper.start()
-            elif time.monotonic() >= self._trusted_until and not self._renew(self._executor, using):
-                self._become_another(using)
-            self._running += 1
-            return self._executor
+    def _new_lease(self) -> Lease:
+        own = settings()
+        row = Registration(using=self.using, lease=own.lease, app_version=own.app_version, is_worker=False)
+        return Lease(row, logger)
 
-    def _leave(self, using: str) -> None:
+    def _enter(self) -> UUID:
+        with self._lock:
+            if not self._running:
+                self._lease = self._new_lease()
+            executor = self._lease.executor
+            if executor is None or not self._lease.is_trusted:
+                executor = self._lease.keep()
+            if not self._running:
+                self._idle = threading.Event()
+                threading.Thread(
+                    target=self._keep, args=[self._idle], daemon=True, name="durable-lease"
+                ).start()
+            self._running += 1
+            return executor
+
+    def _leave(self) -> None:
         with self._lock:
             self._running -= 1
-            if not self._running and self._executor is not None:
+            if not self._running:
                 self._idle.set()
-                executor, self._executor = self._executor, None
-                Executor.objects.using(using).filter(pk=executor).delete()
+                self._lease.end()
 
-    def _keep(self, idle: threading.Event, using: str) -> None:
+    def _keep(self, idle: threading.Event) -> None:
         while not idle.wait(settings().heartbeat_interval):
             try:
-                self._keep_lease(using)
+                through_outages(self._renew, self.using)
             except Error as error:  # conflicts without end; it is tried with the next heartbeat
                 logger.error(
                     "the lease of start() was not renewed: %s", error, extra={"event": "lease_error"}
                 )
-        connections[using].close()
+        connections[self.using].close()
 
-    def _keep_lease(self, using: str) -> None:
-        executor = self._executor
-        if executor is None or through_outages(partial(self._renew, executor, using), using):
-            return
+    def _renew(self) -> None:
         with self._lock:
-            if self._executor == executor:
-                through_outages(partial(self._become_another, using), using)
-
-    def _become_another(self, using: str) -> None:
-        lost, self._executor = self._executor, self._register(using)
-        extra = {"event": "executor_lost", "executor": str(lost), "successor": str(self._executor)}
-        logger.error(LOST, lost, self._executor, extra=extra)
-        executor_lost.send_robust(Executor, executor=lost, successor=self._executor)
-
-    def _register(self, using: str) -> UUID:
-        began = time.monotonic()
-        executor = _register(using)
-        self._trust(began)
-        return executor
-
-    def _renew(self, executor: UUID, using: str) -> bool:
-        began = time.monotonic()
-        is_held = Executor.objects.using(using).renew(executor, timedelta(seconds=settings().lease))
-        if is_held:
-            self._trust(began)
-        return is_held
-
-    def _trust(self, since: float) -> None:
-        self._trusted_until = since + settings().lease * TRUSTED
+            if self._running:
+                self._lease.keep()
 
 
 _processes: list[LocalExecutor] = []
@@ -248,17 +218,3 @@ def _end_overdue(using: str) -> None:
         through_outages(Deadlines(using).run_once, using)
     finally:
         connections[using].close()
-
-
-def _register(using: str) -> UUID:
-    executor = Executor(
-        id=uuid4(),
-        hostname=socket.gethostname(),
-        pid=os.getpid(),
-        app_version=settings().app_version,
-        started_at=ClockTimestamp(),
-        heartbeat_at=ClockTimestamp(),
-        lease_expires_at=ClockTimestamp() + Seconds(timedelta(seconds=settings().lease)),
-    )
-    executor.save(using=using, force_insert=True)
-    return executor.id

@@ -14,7 +14,6 @@ from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, InvalidOption, NotSerializable, WorkflowCancelled
 from django_durable.maintenance.crashed_workers import forget
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
-from django_durable.models.executor import ExecutorQuerySet
 from django_durable.registry import workflows
 from django_durable.statuses import Status
 from django_durable.worker import run_in_this_process
@@ -149,7 +148,7 @@ class Frozen:
         assert self.held.wait(10)
         (self.process,) = run_in_this_process._processes
         self.lost = Executor.objects.get().id
-        self.process._trusted_until = 0.0
+        self.process._lease.trusted_until = 0.0
         lost = {"executor": self.lost, "batch": 10, "max_claims": 101, "refused": []}
         statements.fetch("update_runs_of_crashed", lost, "default")
         assert forget(self.lost, "default")
@@ -190,8 +189,8 @@ def test_a_lease_that_cannot_be_renewed_is_followed_by_another(frozen):
         def wait(self, timeout=None):
             return self.is_set() or self.set()
 
-    frozen.process._keep(OneBeat(), "default")
-    assert Executor.objects.get().id == frozen.process._executor != frozen.lost
+    frozen.process._keep(OneBeat())
+    assert Executor.objects.get().id == frozen.process._lease.executor != frozen.lost
     frozen.end()
     assert not Executor.objects.exists()
 
@@ -201,15 +200,15 @@ def test_a_process_whose_row_could_not_be_deleted_registers_anew(declare, monkey
     def returns():
         return 1
 
-    def refuse(rows):
+    def refuse(executor, using):
         monkeypatch.undo()
         raise OperationalError("not now")
 
-    monkeypatch.setattr(ExecutorQuerySet, "delete", refuse)
+    monkeypatch.setattr("django_durable.worker.lease.forget", refuse)
     returns.start().result(timeout=10)
     run_in_this_process._processes[0]._threads.shutdown()
     assert "not now" in caplog.text
-    assert run_in_this_process._processes[0]._executor is None
+    assert run_in_this_process._processes[0]._lease.executor is None
 
 
 def test_a_started_run_that_waits_long_leaves_the_process(declare):
