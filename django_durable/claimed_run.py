@@ -50,15 +50,15 @@ class Run(NamedTuple):
 
     @property
     def created_at(self) -> datetime:
-        return _instant(self.created_us)
+        return from_microseconds(self.created_us)
 
     @property
     def started_at(self) -> datetime:
-        return _instant(self.started_us)
+        return from_microseconds(self.started_us)
 
     @property
     def deadline(self) -> datetime | None:
-        return None if self.deadline_us is None else _instant(self.deadline_us)
+        return None if self.deadline_us is None else from_microseconds(self.deadline_us)
 
 
 def microseconds(instant: datetime) -> int:
@@ -66,7 +66,7 @@ def microseconds(instant: datetime) -> int:
     return (instant - EPOCH) // timedelta(microseconds=1)
 
 
-def _instant(us: int) -> datetime:
+def from_microseconds(us: int) -> datetime:
     return EPOCH + timedelta(microseconds=us)
 
 

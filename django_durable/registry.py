@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from difflib import get_close_matches
 from functools import lru_cache
-from typing import Any, ClassVar, Generic, Protocol, TypeVar
+from typing import Any, ClassVar
 
 from django_durable.exceptions.errors import (
     DuplicateDeclaration,
@@ -36,6 +36,7 @@ def _misfit(function: Callable[..., Any], count: int, names: tuple[str, ...]) ->
     return ""
 
 
+@lru_cache(maxsize=1024)
 def _positional(function: Callable[..., Any]) -> tuple[str, ...]:
     """Names of what may be passed by position, in order."""
     return tuple(each.name for each in _signature(function).parameters.values() if each.kind in BY_POSITION)
@@ -235,26 +236,14 @@ class WorkflowDeclaration:
         return f"; options of a run go through using(), as in .using({shown}).enqueue(…)"
 
 
-class Named(Protocol):
-    @property
-    def name(self) -> str: ...
-    @property
-    def aliases(self) -> Iterable[str]: ...
-    @property
-    def origin(self) -> str: ...
-
-
-D = TypeVar("D", bound=Named)
-
-
-class Registry(Generic[D]):
+class Registry:
     """A declaration may be registered again from the same place: a module reload is no conflict."""
 
     def __init__(self) -> None:
-        self._declared: dict[str, D] = {}
-        self.find: Callable[[str], D | None] = lambda name: None  # what is declared elsewhere, by its name
+        self._declared: dict[str, WorkflowDeclaration] = {}
+        self.find: Callable[[str], WorkflowDeclaration | None] = lambda name: None  # declared elsewhere
 
-    def add(self, declaration: D) -> None:
+    def add(self, declaration: WorkflowDeclaration) -> None:
         names = (declaration.name, *declaration.aliases)
         for name in names:
             self._refuse_other_owner(name, declaration)
@@ -267,7 +256,7 @@ class Registry(Generic[D]):
             self.add(found)
         return name in self._declared
 
-    def get(self, name: str) -> D:
+    def get(self, name: str) -> WorkflowDeclaration:
         if not self.knows(name):
             raise UnknownWorkflow(name, self.meant_by(name))
         return self._declared[name]
@@ -278,16 +267,16 @@ class Registry(Generic[D]):
         close = get_close_matches(name, self._declared, n=1) or get_close_matches(name, short, n=1)
         return short.get(close[0], close[0]) if close else None
 
-    def remove(self, declaration: D) -> None:
+    def remove(self, declaration: WorkflowDeclaration) -> None:
         self._declared = {name: each for name, each in self._declared.items() if each is not declaration}
 
     def __contains__(self, name: str) -> bool:
         return name in self._declared
 
-    def __iter__(self) -> Iterator[D]:
+    def __iter__(self) -> Iterator[WorkflowDeclaration]:
         return iter({id(declaration): declaration for declaration in self._declared.values()}.values())
 
-    def _refuse_other_owner(self, name: str, declaration: D) -> None:
+    def _refuse_other_owner(self, name: str, declaration: WorkflowDeclaration) -> None:
         owner = self._declared.get(name)
         if owner is not None and owner.origin != declaration.origin:
             raise DuplicateDeclaration(
@@ -296,5 +285,5 @@ class Registry(Generic[D]):
             )
 
 
-workflows: Registry[WorkflowDeclaration] = Registry()
+workflows: Registry = Registry()
 schedulable_tasks: set[str] = set()  # their paths, by which `workflows` finds them once the models are loaded

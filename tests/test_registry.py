@@ -18,7 +18,7 @@ class Declared(NamedTuple):
 
 @pytest.fixture
 def registry():
-    return Registry[Declared]()
+    return Registry()
 
 
 def test_a_function_is_found_by_its_name_and_its_former_names(registry):

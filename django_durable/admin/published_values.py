@@ -13,7 +13,7 @@ from django_durable.admin.payloads import Payload
 from django_durable.models import Message
 from django_durable.models.event import Event
 from django_durable.models.stream import StreamEntry
-from django_durable.runs import dropped_arguments
+from django_durable.runs import duplicates
 from django_durable.workflows.events import SET_EVENT
 from django_durable.workflows.messages import RECV
 from django_durable.workflows.streams import WRITE
@@ -70,7 +70,7 @@ class PublishedValues:
 
 
 def _is_dropped(topic: str) -> bool:
-    return topic == dropped_arguments.TOPIC
+    return topic == duplicates.DROPPED_ARGUMENTS
 
 
 def _sent(topic: str) -> str:

@@ -11,13 +11,13 @@ from typing import Any, NamedTuple, NoReturn
 
 from django.db import connections, transaction
 
+from django_durable.claimed_run import from_microseconds
 from django_durable.conf import settings
 from django_durable.database import routing, statements
 from django_durable.database.bulk_rows import portions, text_array
 from django_durable.database.notices import is_notice_due
 from django_durable.exceptions.errors import (
     ConflictingWorkflow,
-    Deduplicated,
     InvalidOption,
     PayloadTooLarge,
     WorkflowIDInUse,
@@ -28,10 +28,9 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.options import Options
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
-from django_durable.runs import dropped_arguments, request_context
+from django_durable.runs import duplicates, request_context
 from django_durable.runs.new_ids import free_ids, own_id, uuid7
 from django_durable.signals import workflow_enqueued
-from django_durable.statuses import ACTIVE
 
 NONE = text_array(())
 INSERT_TRIES = 3
@@ -111,8 +110,8 @@ def put(
     for _ in range(INSERT_TRIES):
         inserted = _insert(params, [(workflow_id, given)], using, makes_queue=makes_queue)
         if inserted:
-            return EnqueueResult(workflow_id, inserted[workflow_id])
-        existing = _existing(name, workflow_id, options, params["queue"], using, given=given)
+            return EnqueueResult(workflow_id, from_microseconds(inserted[workflow_id]))
+        existing = duplicates.find_existing(name, workflow_id, options, params["queue"], using, given=given)
         if existing is not None:
             return EnqueueResult(existing, None)
     raise RuntimeError(
@@ -156,25 +155,30 @@ def insert_many(name: str, options: Options, calls: Sequence[tuple[str, Call]], 
     """Insert runs with these ids, all or none; raises WorkflowIDInUse if one of them is taken."""
     using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     params = _params(name, options, parent)
+    known = workflows.get(name) if name in workflows else None
+    names = known.parameters if known else ()
+    fill_keys = known.options_of if known and known.fills_keys else None
     rows = [
-        (workflow_id, encoded(name, call), *_own_keys(name, options, call)) for workflow_id, call in calls
+        (
+            workflow_id,
+            serializer.encode_call(*call, names),
+            fill_keys(options, *call) if fill_keys else options,
+        )
+        for workflow_id, call in calls
     ]
     batches = list(portions(rows, lambda row: len(row[1])))
     with transaction.atomic(using=using, savepoint=False) if len(batches) > 1 else nullcontext():
         for batch in batches:
-            ids, inputs, limit_keys, partition_keys = map(list, zip(*batch, strict=True))
-            keys = {"limit_keys": limit_keys, "partition_keys": partition_keys}
+            ids, inputs, own = zip(*batch, strict=True)
+            keys = {
+                "limit_keys": text_array(each.limit_key for each in own),
+                "partition_keys": text_array(each.partition_key for each in own),
+            }
             inserted = _insert({**params, **keys}, list(zip(ids, inputs, strict=True)), using)
             for workflow_id in ids:
                 if workflow_id not in inserted:
                     raise WorkflowIDInUse(workflow_id)
     return [row[0] for row in rows]
-
-
-def _own_keys(name: str, options: Options, call: Call) -> tuple[str | None, str | None]:
-    """Limit key and partition key of one call, where the arguments fill them."""
-    own = workflows.get(name).options_of(options, *call) if name in workflows else options
-    return own.limit_key, own.partition_key
 
 
 def encoded(name: str, call: Call) -> str:
@@ -188,12 +192,12 @@ def refuse_shared_identity() -> NoReturn:
 
 def _insert(
     params: dict[str, Any], rows: Sequence[tuple[str, str]], using: str, *, makes_queue: bool = False
-) -> dict[str, datetime]:
-    """When each was inserted, by id; an id that is taken is left out."""
+) -> dict[str, int]:
+    """Insert the runs whose ids are free. Returns their ids, with the time in microseconds since 1970."""
     ids, inputs = zip(*rows, strict=True)
     own = {"ids": text_array(ids), "inputs": text_array(inputs), "notify": is_notice_due()}
     answer = statements.fetch("insert_runs", {**params, **own}, using)
-    inserted: dict[str, datetime] = {row[0]: row[1] for row in answer}
+    inserted: dict[str, int] = {row[0]: row[1] for row in answer}
     queue_exists = all(row[2] for row in answer)
     if not queue_exists and makes_queue:
         make_missing(using)  # with its limits, if the settings declare it
@@ -255,42 +259,3 @@ def _warn_of_other_transaction(using: str) -> None:
         if other.in_atomic_block and not routing.is_executing_in(other.alias):
             logger.warning(OTHER_TRANSACTION, other.alias, using)
             return
-
-
-def _existing(
-    name: str, workflow_id: str, options: Options, queue: str, using: str, *, given: str
-) -> str | None:
-    runs = WorkflowStatus.objects.using(using)
-    taken = runs.filter(pk=workflow_id).values_list("name", "input").first()
-    if taken is not None:
-        _check_same_id(name, taken[0], workflow_id, options)
-        if taken[1] != given:
-            dropped_arguments.tell(workflow_id, given, using)
-        return workflow_id
-    live = runs.filter(
-        queue=queue,
-        deduplication_id=options.deduplication_id,
-        deduplication_id__isnull=False,
-        status__in=ACTIVE,
-    )
-    holder: str | None = live.values_list("id", flat=True).first()
-    if holder is not None and options.on_duplicate == "reject":
-        raise Deduplicated(queue, str(options.deduplication_id), holder)
-    return holder  # None: it ended between the insert and this look
-
-
-def _is_function(name: str, taken: str) -> bool:
-    """Whether both name one function, be it by aliases of it."""
-    return _own_name(taken) == _own_name(name)
-
-
-def _own_name(name: str) -> str:
-    """The name of today of a function that is known here."""
-    return workflows.get(name).name if name in workflows else name
-
-
-def _check_same_id(name: str, taken: str, workflow_id: str, options: Options) -> None:
-    if not _is_function(name, taken):
-        raise ConflictingWorkflow(workflow_id, taken, name)
-    if options.on_conflict == "reject":
-        raise WorkflowIDInUse(workflow_id)

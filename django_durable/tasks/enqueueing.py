@@ -16,7 +16,7 @@ from django_durable.tasks.contract import (
     task_enqueued,
 )
 from django_durable.tasks.execution import TaskDeclaration
-from django_durable.tasks.results import header
+from django_durable.tasks.results import as_django_reads, header
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import current
 from django_durable.workflows.ownership import guarded
@@ -60,7 +60,7 @@ def _told(
         task=task,
         id=enqueued.id,
         status=TaskResultStatus.READY,
-        enqueued_at=enqueued.created_at,
+        enqueued_at=as_django_reads(enqueued.created_at),
         started_at=None,
         finished_at=None,
         last_attempted_at=None,

@@ -52,9 +52,9 @@ def result_of(run: WorkflowStatus) -> TaskResult[..., Any]:
         id=run.id,
         status=STATUSES[run.status],
         enqueued_at=run.created_at,
-        started_at=_in_use(starts[0]) if starts else run.started_at,
+        started_at=as_django_reads(starts[0]) if starts else run.started_at,
         finished_at=run.completed_at,
-        last_attempted_at=run.started_at or (_in_use(starts[-1]) if starts else None),
+        last_attempted_at=run.started_at or (as_django_reads(starts[-1]) if starts else None),
         args=list(args),
         kwargs=kwargs,
         backend=task.backend,
@@ -73,10 +73,10 @@ def result_of_first_attempt(run: Run, args: list[Any], kwargs: dict[str, Any]) -
         task=task,
         id=run.id,
         status=TaskResultStatus.RUNNING,
-        enqueued_at=_in_use(run.created_at),
-        started_at=_in_use(run.started_at),
+        enqueued_at=as_django_reads(run.created_at),
+        started_at=as_django_reads(run.started_at),
         finished_at=None,
-        last_attempted_at=_in_use(run.started_at),
+        last_attempted_at=as_django_reads(run.started_at),
         args=args,
         kwargs=kwargs,
         backend=task.backend,
@@ -123,6 +123,6 @@ def _task_of(name: str, queue: str, priority: int, headers: str | dict[str, Any]
     return task
 
 
-def _in_use(instant: datetime) -> datetime:
+def as_django_reads(instant: datetime) -> datetime:
     """As Django reads instants: naive where USE_TZ is off."""
     return instant if settings.USE_TZ else timezone.make_naive(instant, timezone.get_default_timezone())

@@ -18,7 +18,7 @@ from django_durable.models.schedule import Schedule
 from django_durable.models.step import StepOutput
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.recorded_exceptions import describe
-from django_durable.runs import dropped_arguments
+from django_durable.runs import duplicates
 from django_durable.statuses import LABELS, PARKED, Status, allows
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
@@ -275,7 +275,7 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
         )
         StepFactory(workflow=run, step=1, name=EVIL, output=EVIL, child=EVIL)
         StepFactory(workflow=run, step=2, name=EVIL, output=None, error=describe(kind(EVIL)))
-        for topic in (EVIL, dropped_arguments.TOPIC):
+        for topic in (EVIL, duplicates.DROPPED_ARGUMENTS):
             run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=ClockTimestamp())
         of_run = ("change", "history", "again")
         urls = [reverse(f"admin:durable_workflowstatus_{name}", args=[run.pk]) for name in of_run]

@@ -5,7 +5,7 @@
 -- Listening workers hear of it by the same statement.
 --   rides on   durable_workflow_status_pkey and durable_deduplication, to find conflicts
 --   locks      the rows it inserts; with a notice the notice queue, at commit
---   returns    the ids that were inserted, when that was, and whether their queue exists
+--   returns    the ids that were inserted, when that was in microseconds (Django parses instants slowly), and whether their queue exists
 INSERT INTO durable_workflow_status (
     id, name, status, queue, priority, seq, line, group_line, enqueued_xid,
     partition_key, limit_key, deduplication_id, app_version, attempt, max_attempts, claims,
@@ -55,5 +55,6 @@ FROM (
 ) AS placed
 ON CONFLICT DO NOTHING
 RETURNING
-    id, created_at, EXISTS (SELECT FROM durable_queue AS q WHERE q.name = %(queue)s),
+    id, (extract(epoch FROM created_at) * 1000000)::bigint,
+    EXISTS (SELECT FROM durable_queue AS q WHERE q.name = %(queue)s),
     (SELECT pg_notify('durable_line', '') WHERE %(notify)s::boolean)

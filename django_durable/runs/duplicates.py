@@ -1,0 +1,72 @@
+"""Handles an enqueue whose id or deduplication id is taken."""
+
+from __future__ import annotations
+
+import logging
+
+from django_durable.database.statements import ClockTimestamp
+from django_durable.exceptions import ConflictingWorkflow, Deduplicated, WorkflowIDInUse
+from django_durable.models.message import Message
+from django_durable.models.workflow import WorkflowStatus
+from django_durable.options import Options
+from django_durable.registry import workflows
+from django_durable.statuses import ACTIVE
+
+DROPPED_ARGUMENTS = "durable.dropped_arguments"  # the topic of messages that nobody receives
+MOST = 3  # of a run; a call that is repeated adds none
+LONGEST = 20_000  # characters
+SAID = (
+    "workflow %r exists with other arguments, and keeps them; those of this call are dropped. Choose another "
+    "id, or pass on_conflict='reject' to using() to get an error"
+)
+
+logger = logging.getLogger("django_durable.enqueue")
+
+
+def find_existing(
+    name: str, workflow_id: str, options: Options, queue: str, using: str, *, given: str
+) -> str | None:
+    """Return the id of the run that kept an insert from adding one, or raise what the options ask for."""
+    runs = WorkflowStatus.objects.using(using)
+    taken = runs.filter(pk=workflow_id).values_list("name", "input").first()
+    if taken is not None:
+        _check_same_id(name, taken[0], workflow_id, options)
+        if taken[1] != given:
+            _keep_dropped_arguments(workflow_id, given, using)
+        return workflow_id
+    live = runs.filter(
+        queue=queue,
+        deduplication_id=options.deduplication_id,
+        deduplication_id__isnull=False,
+        status__in=ACTIVE,
+    )
+    holder: str | None = live.values_list("id", flat=True).first()
+    if holder is not None and options.on_duplicate == "reject":
+        raise Deduplicated(queue, str(options.deduplication_id), holder)
+    return holder  # None: it ended between the insert and this look
+
+
+def _own_name(name: str) -> str:
+    """The name of today of a function that is known here."""
+    return workflows.get(name).name if name in workflows else name
+
+
+def _check_same_id(name: str, taken: str, workflow_id: str, options: Options) -> None:
+    if _own_name(name) != _own_name(taken):
+        raise ConflictingWorkflow(workflow_id, taken, name)
+    if options.on_conflict == "reject":
+        raise WorkflowIDInUse(workflow_id)
+
+
+def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
+    """Log that the run has other arguments, and keep these for the run's page in the admin."""
+    logger.warning(SAID, workflow_id)
+    messages = Message.objects.using(using).filter(workflow_id=workflow_id, topic=DROPPED_ARGUMENTS)
+    known = list(messages.values_list("payload", flat=True)[:MOST])
+    if len(known) < MOST and given[:LONGEST] not in known:
+        messages.create(
+            workflow_id=workflow_id,
+            topic=DROPPED_ARGUMENTS,
+            payload=given[:LONGEST],
+            sent_at=ClockTimestamp(),
+        )
