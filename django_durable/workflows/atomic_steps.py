@@ -7,13 +7,14 @@ from typing import Any
 from django.db import transaction
 
 from django_durable.database.outages import is_outage, through_outages
-from django_durable.database.transactions import Conflicts
+from django_durable.database.transactions import Conflicts, read_committed
 from django_durable.exceptions import ControlFlow, NotSerializable, PayloadTooLarge
 from django_durable.payloads import serializer
+from django_durable.runs.ownership import lock_own_run
 from django_durable.runs.save_results import CommittedBefore, write_checkpoint
 from django_durable.runs.step_record import Checkpoint
 from django_durable.workflows.context import WorkflowContext
-from django_durable.workflows.history import read_step
+from django_durable.workflows.history import has_step, read_step
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.replay import Operation, Pause, as_replayed, replayed
 from django_durable.workflows.sleep import rest, rest_if_lost
@@ -31,6 +32,7 @@ class AtomicStep:
         self.body = body
         # what refused the result: another try would give the same
         self.unstorable: BaseException | None = None
+        self.reached_commit = False
 
     def run(self) -> Operation:
         """How the step ended, and whether its checkpoint is committed (a failure's is not)."""
@@ -45,10 +47,12 @@ class AtomicStep:
                 raise
             except BaseException as error:
                 failure = error
-            if is_outage(failure, self.context.using) and (
-                yield from rest_if_lost(self.context, lost, failure)
-            ):
-                continue
+            if is_outage(failure, self.context.using):
+                again = yield from rest_if_lost(self.context, lost, failure)
+                if self.reached_commit and through_outages(self._is_recorded, self.context.using):
+                    return self._found(), True
+                if again:
+                    continue
             if (pause := conflicts.pause(failure)) is not None:
                 yield Pause(pause)
             else:
@@ -65,7 +69,15 @@ class AtomicStep:
             self.context.refuse_given_up(self.attempts.number or 0)
             ended = self.attempts.succeeded(value)
             output = self._record(ended)
+            self.reached_commit = True
         return ended._replace(value=as_replayed(value, output, self.context.run.serialization))
+
+    def _is_recorded(self) -> bool:
+        """Whether a commit without an answer took effect; the lock waits for one that is still under way."""
+        using = self.context.using
+        with read_committed(using), transaction.atomic(using=using):
+            lock_own_run(self.context.fence, using)
+            return has_step(self.context.run.id, self.attempts.number or 0, using)
 
     def _found(self) -> StepOutcome:
         """How an earlier try ended that was committed although its answer got lost."""

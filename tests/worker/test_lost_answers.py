@@ -49,9 +49,24 @@ def test_an_atomic_step_whose_commit_was_not_answered_is_not_done_twice(drain):
     run = body.enqueue()
     drain()
     assert run.result() == 1
-    assert len(tries) == 2
+    assert len(tries) == 1
     assert Ledger.objects.filter(run_id=run.id).count() == 1
     assert run.status == Status.SUCCESS
+
+
+def test_an_atomic_step_whose_commit_was_not_answered_does_not_fail_on_its_own_row(drain):
+    @step(atomic=True)
+    def book() -> int:
+        transaction.on_commit(cut_own_connection)
+        return Ledger.objects.create(pk=7, run_id=str(workflow_id()), step="book").pk
+
+    @workflow(name="test.book_unique")
+    def body() -> int:
+        return book()
+
+    run = body.enqueue()
+    drain()
+    assert run.result() == 7
 
 
 def test_an_atomic_step_that_lost_its_connection_before_the_commit_is_done_anew(drain):
@@ -154,6 +169,25 @@ def test_a_commit_that_is_still_under_way_when_its_client_tries_again_is_not_dou
         drain.run(claimed[run.id])
     assert run.result() == "told"
     assert Message.objects.filter(workflow_id=receiver.id).count() == 1
+
+
+def test_an_atomic_step_is_not_called_again_while_its_commit_is_still_under_way(drain):
+    tries = []
+
+    @step(atomic=True)
+    def book() -> None:
+        tries.append(1)
+
+    @workflow(name="test.book_slowly")
+    def body() -> None:
+        book()
+
+    run = body.enqueue()
+    (claimed,) = drain.claim()
+    with SlowCommit():
+        drain.run(claimed)
+    assert run.status == Status.SUCCESS
+    assert len(tries) == 1
 
 
 def test_a_verb_that_was_done_before_its_answer_got_lost_is_no_refusal(drain):
