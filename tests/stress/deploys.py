@@ -25,7 +25,10 @@ LONGEST = 60.0  # seconds after the last deploy until all runs have ended
 
 def main() -> int:
     with server_and_record() as record:
+        from tests.benchmarks.crew import until
+
         crew = [start(0) for _ in range(WORKERS)]
+        until(lambda: all(is_at_work(worker.pid) for worker in crew), 60)  # TERM would kill one that loads
         stop = threading.Event()
         load = threading.Thread(target=enqueue_until, args=(stop,))
         load.start()
