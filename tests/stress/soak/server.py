@@ -1,0 +1,53 @@
+"""The PostgreSQL of one soak run, and the ways to disrupt it."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import tempfile
+from pathlib import Path
+
+import psycopg
+
+from example_project import devdb
+
+DBNAME = "soak"
+# Only the server crashes, not the machine: what it has written survives without fsync.
+SETTINGS = {"fsync": "off", "synchronous_commit": "on", "max_connections": "200"}
+TERMINATE = """
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+WHERE datname = %s AND backend_type = 'client backend' AND random() <= %s
+"""
+
+
+class SoakServer(devdb.Server):
+    """Starts at once. It is stopped and deleted when this process ends, however that happens."""
+
+    def __init__(self) -> None:
+        root = Path(tempfile.mkdtemp(prefix="soak-server-")).resolve()
+        os.chmod(root, 0o711)  # as root, the server's account has to pass
+        self.address = devdb.url(root, dbname=DBNAME, ephemeral=True)
+        super().__init__(root)
+        self.stop()  # an ephemeral server starts without synchronous commits
+        self.bring_up()
+
+    def bring_up(self) -> None:
+        self.start(DBNAME, SETTINGS)
+
+    def crash(self) -> None:
+        self._run("pg_ctl", "stop", "-w", "-s", "-m", "immediate", "-D", self.data)
+
+    def terminate_backends(self, share: float) -> None:
+        self._execute(TERMINATE, DBNAME, share)
+
+    def allow_connections(self, allow: bool) -> None:
+        self._execute(f"ALTER DATABASE {DBNAME} ALLOW_CONNECTIONS {allow}")
+
+    def save(self, folder: Path) -> None:
+        """Keep the log and the tables, to find the cause of a fault."""
+        shutil.copy(self.data / "server.log", folder)
+        (folder / "database.sql").write_text(self._run("pg_dump", *self._client(), DBNAME))
+
+    def _execute(self, statement: str, *parameters: object) -> None:
+        with psycopg.connect(self.url("postgres"), autocommit=True) as outside:
+            outside.execute(statement, parameters)

@@ -1,0 +1,10 @@
+"""The tests' host project as a soak run and its workers see it."""
+
+from __future__ import annotations
+
+from tests.settings import *  # noqa: F403 (settings are read by name)
+from tests.stress.soak import bodies as bodies  # declared by being imported
+from tests.stress.soak import plan
+
+DATABASES["default"]["CONN_MAX_AGE"] = 60  # noqa: F405 (as any project in production has it)
+DURABLE = {"LEASE": plan.LEASE, "SUSPEND_AFTER": 0.5, "QUEUES": plan.QUEUES}
