@@ -11,9 +11,9 @@ import math
 import time
 from collections.abc import Callable, Sized
 
-ALWAYS = 250  # runs that a loop takes however busy it is
+ALWAYS = 150  # runs that a loop takes however busy it is
 MORE = 50  # further runs after each sample, while it is not busy
-BUSY = 0.6  # the part of its time that a busy loop works
+BUSY = 0.75  # the part of its time that a busy loop works
 SAMPLE = 0.02  # seconds
 MEMORY = 2.0  # seconds in which a sample loses most of its weight
 

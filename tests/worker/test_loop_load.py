@@ -65,13 +65,13 @@ def test_a_loop_that_computes_or_lags_only_replaces_runs_that_ended(loop, busy):
     assert loop.load.room == 3
 
 
-def test_a_loop_that_was_busy_for_long_takes_more_after_a_second_of_rest(loop):
+def test_a_loop_that_was_busy_for_long_takes_more_after_a_short_rest(loop):
     for _ in range(1000):
         loop.passes(cpu=SAMPLE)
     began = loop.now
     while not loop.wakes:
         loop.passes()
-    assert loop.now - began == pytest.approx(1.0, abs=0.1)
+    assert loop.now - began == pytest.approx(0.6, abs=0.1)
 
 
 @pytest.mark.django_db(transaction=True)
