@@ -1,4 +1,4 @@
-"""What code calls from anywhere: inside workflows, in views, in shells.
+"""The public functions, for use in workflows, views and shells.
 
 Each durable call has a twin for async code with the prefix `a`; an async body may use only the twins.
 """
@@ -56,7 +56,7 @@ def send_many(
     *,
     idempotency_key: str | None = None,
 ) -> None:
-    """Send one message to many runs: all get it, or none."""
+    """Send one message to many runs; within each database, all get it or none."""
     from django_durable.workflows import messages
     from django_durable.workflows.handle import addresses_of
 

@@ -1,4 +1,4 @@
-"""The composition root: what Django starts when the app is installed."""
+"""The app configuration, which connects the parts of the package when Django starts."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ WORKFLOW_MODULES = ("workflows", "tasks")
 def _find_workflows() -> None:
     """Import the modules of all other apps that may declare workflows.
 
-    A module that ends the process as it is imported would end each worker, as if it had been asked to.
+    A SystemExit during an import becomes an error, or it would look like a normal stop of each worker.
     """
     others = [app for app in apps.get_app_configs() if app.name != DurableConfig.name]
     try:
@@ -34,7 +34,7 @@ def _find_workflows() -> None:
 
 
 def _find_task(name: str) -> Any:
-    """A task of django.tasks by its path: its module need not be imported yet."""
+    """Find a django.tasks task by its dotted path, and import its module if needed."""
     if not getattr(settings, "TASKS", None):
         return None
     from django_durable.tasks.execution import find_task

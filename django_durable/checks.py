@@ -1,4 +1,4 @@
-"""What `manage.py check` says of a project that could not run workflows, or would run them badly."""
+"""System checks for configurations that break workflows or make them run badly."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ Fault = ImproperlyConfigured | ImportError
 
 @register(TAG)
 def check_settings(**_: Any) -> list[CheckMessage]:
-    """E003: a key, a value or a path that cannot be used; W001: values that do not fit together."""
+    """Report an invalid key, value or path (E003), and values that do not fit together (W001)."""
     faults = [fault for attempt in (settings, declared_queues, _import_paths) if (fault := _fault(attempt))]
     if faults:
         return [Error(str(faults[0]), hint="Correct the setting DURABLE.", id="durable.E003")]
@@ -42,13 +42,13 @@ def check_driver(**_: Any) -> list[CheckMessage]:
 
 @register(TAG)
 def check_database(**_: Any) -> list[CheckMessage]:
-    """E001: the tables would be in another database than PostgreSQL; E004: in one that does not exist."""
+    """Report a database alias that is not PostgreSQL (E001) or does not exist (E004)."""
     return [message for alias in _aliases() for message in _faults_of_alias(alias)]
 
 
 @register(Tags.database)
 def check_server(databases: Sequence[str] | None = None, **_: Any) -> list[CheckMessage]:
-    """E005: a server older than the statements are written for."""
+    """E005: the PostgreSQL server is too old."""
     asked = set(databases or ()).intersection(_aliases()).intersection(connections)
     return [
         Error(
@@ -64,7 +64,7 @@ def check_server(databases: Sequence[str] | None = None, **_: Any) -> list[Check
 
 @register(Tags.database)
 def check_queues(databases: Sequence[str] | None = None, **_: Any) -> list[CheckMessage]:
-    """W003: queues are not as the settings and the workflow functions say."""
+    """W003: the stored queues differ from what the settings and the workflow functions declare."""
     if _fault(_route_queues):
         return []
     asked = [
@@ -195,7 +195,7 @@ def _seldom(lease: float) -> Iterator[CheckMessage]:
 
 
 def _aliases() -> list[str]:
-    """The aliases that the app uses; none where the settings cannot be read, which E003 tells."""
+    """Return the aliases that the app uses; none if the settings are invalid, which E003 reports."""
     if _fault(settings):
         return []
     return sorted({*routing.aliases(), settings().listen_database or routing.main()})

@@ -14,14 +14,14 @@ class Fence(NamedTuple):
     token: UUID
 
     def __hash__(self) -> int:
-        return hash(self.workflow_id)  # which is kept, and tells all but a few apart
+        return hash(self.workflow_id)  # a str caches its hash, and few fences share an id
 
 
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class Run(NamedTuple):
-    """Instants are kept as the microseconds since 1970 that they come as."""
+    """A run that a worker has claimed. Times stay as the query returns them, in microseconds since 1970."""
 
     id: str
     token: UUID
@@ -42,7 +42,7 @@ class Run(NamedTuple):
     rank: int
     seq: int
     has_history: bool
-    executor: UUID | None = None  # that claimed it
+    executor: UUID | None = None  # the executor that claimed the run
 
     @property
     def fence(self) -> Fence:
@@ -62,7 +62,7 @@ class Run(NamedTuple):
 
 
 def microseconds(instant: datetime) -> int:
-    """Since 1970, exactly."""
+    """Return the exact number of microseconds since 1970."""
     return (instant - EPOCH) // timedelta(microseconds=1)
 
 
@@ -71,7 +71,7 @@ def from_microseconds(us: int) -> datetime:
 
 
 class Wait(NamedTuple):
-    """All that would end one wait. With nothing but `until` it is a mere sleep."""
+    """The things that a run waits for; any of them ends the wait. With only `until`, it is a sleep."""
 
     until: datetime | None = None
     mailboxes: tuple[str, ...] = ()
@@ -85,7 +85,7 @@ class Wait(NamedTuple):
 
     @property
     def topic(self) -> str | None:
-        """`any` where no single topic says it: then `topics` do."""
+        """The topic of the wait, or `any` if no single topic describes it; then see `topics`."""
         topics = [*(f"message {topic}" for topic in self.mailboxes), *self._of_others]
         if len(topics) > 1:
             only_children = self.children_only and not (self.mailboxes or self.events)
@@ -94,7 +94,7 @@ class Wait(NamedTuple):
 
     @property
     def topics(self) -> list[str]:
-        """Of several, those that its own row and its parent's do not tell already."""
+        """The topics of an `any` wait, except messages and children, which find the run by its id."""
         if self.topic != "any":
             return []
         return self._of_events if self.children_only else self._of_others
@@ -109,7 +109,7 @@ class Wait(NamedTuple):
 
     @classmethod
     def joined(cls, waits: Sequence[Wait]) -> Wait:
-        """The wait of concurrent branches: the first of all ends it."""
+        """Combine the waits of concurrent branches into one that ends when the first of them ends."""
         return cls(
             until=min((wait.until for wait in waits if wait.until is not None), default=None),
             mailboxes=tuple(sorted({topic for wait in waits for topic in wait.mailboxes})),
@@ -126,7 +126,7 @@ class Completed:
 
 @dataclass(frozen=True, slots=True)
 class Failed:
-    """`cause` is the error itself, for the log; only the text is stored."""
+    """The run failed. Only the text `error` is stored; `cause` is the exception, for the log."""
 
     error: str
     cause: BaseException | None = field(default=None, compare=False, repr=False)
@@ -134,7 +134,7 @@ class Failed:
 
 @dataclass(frozen=True, slots=True)
 class Cancelled:
-    """The body asked for it; a cancel from outside settles the row itself."""
+    """The body cancelled its own run. A cancel from outside updates the row directly instead."""
 
     error: str
 
@@ -146,7 +146,7 @@ class Parked:
 
 @dataclass(frozen=True, slots=True)
 class Deferred:
-    """Goes to DELAYED: a retry (one failure), a snooze, or code that is not here (neither counts)."""
+    """The run becomes DELAYED, for a retry, a snooze or missing code. Only a retry counts as a failure."""
 
     seconds: float
     failures: int = 0
@@ -157,13 +157,13 @@ class Deferred:
 
     @property
     def is_unbegun(self) -> bool:
-        """Whether nothing of the run was done here, as its code is not."""
+        """Whether the run never started here, because this worker lacks its code."""
         return self.keeps_place and self.forgiven > 0
 
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """Leaves the worker, to be claimed again when what it waits for is there."""
+    """The run leaves its worker, and is claimed again when its wait ends."""
 
     wait: Wait
     is_written: bool = False
@@ -171,7 +171,7 @@ class Waiting:
 
 @dataclass(frozen=True, slots=True)
 class Overtaken:
-    """Superseded: there is nothing to write, and nothing may be written."""
+    """The execution was superseded and must not write anything."""
 
 
 Outcome = Completed | Failed | Cancelled | Parked | Deferred | Waiting | Overtaken

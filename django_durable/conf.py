@@ -1,4 +1,4 @@
-"""The project's `DURABLE` setting as one frozen, validated value; the only reader of django.conf for it."""
+"""Reads and validates the `DURABLE` setting. No other module reads it from django.conf."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ from django_durable.option_names import suggestion
 
 CHOICES = {"cursors": ("auto", "always", "never"), "tail": ("snapshot", "sequence")}
 HEARTBEATS_PER_LEASE = 3
-# each character may become four of a statement, and PostgreSQL takes 1 GiB
+# escaping can turn one character into four, and PostgreSQL limits a statement to 1 GiB
 LARGEST_PAYLOAD = 128 * 1024 * 1024
 LONGEST = 100 * 365 * 86_400.0  # a century, which PostgreSQL can add to any instant
-# those of `statuses`, which is a layer above
+# copied from `statuses`, which is in a higher layer and cannot be imported here
 FINAL_STATUSES = ("SUCCESS", "ERROR", "CANCELLED", "MAX_RECOVERY_ATTEMPTS_EXCEEDED")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Settings:
-    """Durations are seconds, sizes are bytes."""
+    """The validated `DURABLE` setting. Durations are in seconds, sizes in bytes."""
 
     database: str | None = None
     extra_databases: tuple[str, ...] = ()
@@ -129,7 +129,7 @@ KEYS = {f.name.upper(): f.name for f in fields(Settings)}
 
 @lru_cache(maxsize=1)
 def settings() -> Settings:
-    """The current value; raises ImproperlyConfigured, naming the key, if it cannot be used."""
+    """Return the current settings; raises ImproperlyConfigured, which names the invalid key."""
     given = getattr(django_settings, "DURABLE", {})
     if not isinstance(given, Mapping):
         raise ImproperlyConfigured(f"DURABLE must be a dict; it is {given!r}")

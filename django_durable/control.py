@@ -1,4 +1,4 @@
-"""Management of runs and queues: the door that the admin, the commands and operators use.
+"""Functions that manage runs and queues, for the admin, the management commands and operators.
 
 A verb takes many ids or handles, or one, changes the runs whose status allows it and returns their ids; for
 one alone it raises WorkflowNotFound or TransitionRefused. Called in a workflow body, each is a recorded step.
@@ -199,7 +199,7 @@ def set_latest_version(name: str) -> None:
     """Choose the registered version that runs without a version go to; raises AppVersion.DoesNotExist."""
     version = check_identifier("app version", name)
     promoted: Any = calls_that_write.as_step("set_latest_version", lambda: _promote(version))
-    return promoted  # nothing; for its twin what is to be awaited
+    return promoted  # None, or an awaitable for the async twin
 
 
 def replay(workflow_id: str | Handle) -> Replay:
@@ -228,7 +228,7 @@ def _read_run(call: str, read: Callable[[str, str], Any], given: str | Handle) -
 
 
 def _read(call: str, read: Callable[[str], Any], alias: str | None = None) -> Any:
-    """What `read` finds under the package's database alias; refused in bodies, where a replay finds other."""
+    """Call `read` with the database alias. Refused in a body, because a replay could read other data."""
     refuse_inside(f"control.{call}")
     using = alias or statements.alias()
     return perform(call, lambda: at_once(lambda: read(using)))

@@ -29,7 +29,7 @@ from django_durable.workflows.sync_and_async import twin
 
 
 class BoundStep(functools.partial[Any]):
-    """The step with its instance as the first argument, in all its forms."""
+    """A step that is bound to an instance, which sync and async calls pass as the first argument."""
 
     @property
     def name(self) -> str:
@@ -52,7 +52,7 @@ class Step(Generic[P, R]):
         self.declaration = declaration
         take_after(self, declaration.function)
         if declaration.is_async:
-            markcoroutinefunction(self)  # as its plain calls are awaited
+            markcoroutinefunction(self)  # callers await it outside workflows too
 
     @property
     def name(self) -> str:
@@ -75,7 +75,7 @@ class Step(Generic[P, R]):
     def __repr__(self) -> str:
         return f"<step {self.name}>"
 
-    if not TYPE_CHECKING:  # where a checker knows the names itself
+    if not TYPE_CHECKING:  # so that type checkers still report unknown attributes
 
         def __getattr__(self, name: str) -> Any:
             if name in RUN_CALLS or name in OTHER_CALLS:

@@ -1,4 +1,4 @@
-"""Reads and writes lengths of time as people do: `90s`, `1h30m`, "1 h 30 min"."""
+"""Parses and formats durations such as `90s`, `1h30m` and "1 h 30 min"."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ MICROSECOND = timedelta(microseconds=1)
 NUMBER = r"(\d+)(?:\.(\d+))?"
 PART = re.compile(rf"{NUMBER}\s*([a-z]*)", re.ASCII)
 LENGTH = re.compile(rf"{NUMBER}|(?:{NUMBER}\s*(?:{'|'.join(UNITS)})\s*)+", re.ASCII)
-MOST_DIGITS = 20  # on either side of the point: no length has as many, in whatever unit
+MOST_DIGITS = 20  # on each side of the decimal point; no valid duration needs that many
 
 
 def read(text: str) -> timedelta:
-    """The length that a text says, to the microsecond; one bare number is seconds. Raises InvalidOption."""
+    """Parse a duration to the microsecond; a bare number means seconds. Raises InvalidOption."""
     if not is_written_as_length(text):
         raise InvalidOption(f"{quoted(text)} is no length of time; write 30s, 1m, 1h30m or 1d")
     microseconds = Fraction(0)
@@ -46,7 +46,7 @@ def read(text: str) -> timedelta:
 
 
 def is_written_as_length(text: str) -> bool:
-    """Whether it is numbers with units, or one number; it may still be too long or too fine to read."""
+    """Whether the text has the syntax of a duration; it may still be too long or too precise."""
     return LENGTH.fullmatch(_said(text)) is not None
 
 
@@ -63,7 +63,7 @@ def _too_fine(text: str) -> InvalidOption:
 
 
 def in_words(length: timedelta) -> str:
-    """The whole of it, the largest unit first: `1 h 30 min`, `1.5 s`, `250 ms`."""
+    """Format a duration without rounding, largest unit first: `1 h 30 min`, `1.5 s`, `250 ms`."""
     if timedelta(0) < length < UNITS["s"]:
         return f"{length / UNITS['ms']:g} ms"
     parts, left = [], length

@@ -1,4 +1,4 @@
-"""Finds what failed lately: alike failures in one row, and how many there were in each queue."""
+"""Finds recent failures, groups similar ones and counts them per queue."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ HOUR = timedelta(hours=1)
 
 
 class AlikeFailures(NamedTuple):
-    """Failures of one workflow with one type of error: the latest has the id `last` and was so long `ago`."""
+    """The failures of one workflow with one error type. `last` and `ago` are the latest one's id and age."""
 
     workflow: str
     error: str | None
@@ -21,14 +21,14 @@ class AlikeFailures(NamedTuple):
 
 
 class FailureSummary(NamedTuple):
-    """The alike ones with the latest first; counts by the names of queues."""
+    """Groups of similar failures, the latest first, and the number of failures per queue name."""
 
     alike: list[AlikeFailures]
     in_queue: dict[str, int]
 
 
 def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureSummary:
-    """The newest `most` of them."""
+    """Summarize up to `most` of the newest failures."""
     asked = {"seconds": within.total_seconds(), "most": most}
     rows = statements.fetch("select_recent_failures", asked, using)
     return FailureSummary(

@@ -1,4 +1,4 @@
-"""Finds what each queue has to do, and how late it is."""
+"""Reads how many runs each queue has, and how long they have waited."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from typing import NamedTuple
 from django_durable.database import statements
 
 MOST_QUEUES = 1000
-MOST_COUNTED = 100_000  # runs of a queue; more are not counted, so that a look stays cheap
+MOST_COUNTED = 100_000  # runs counted per queue, so that the query stays cheap
 
 
 class QueueAtWork(NamedTuple):
-    """`first` is the id of the run that stands first in line, `oldest` that of the one that waits longest."""
+    """The load of a queue. `first` is the id of its next run, `oldest` of the longest-waiting run."""
 
     name: str
     concurrency: int | None
@@ -26,6 +26,6 @@ class QueueAtWork(NamedTuple):
 
 
 def queues_at_work(using: str, most: int = MOST_COUNTED, *, queues: int = MOST_QUEUES) -> list[QueueAtWork]:
-    """So many queues, by name; counts of runs end at `most`."""
+    """Return the load of up to `queues` queues, sorted by name; counts are capped at `most`."""
     asked = {"queues": queues, "most": most}
     return [QueueAtWork(*row) for row in statements.fetch("select_queues_at_work", asked, using)]

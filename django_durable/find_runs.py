@@ -32,14 +32,14 @@ GROUPS = (
 )
 
 Counts = dict[Any, int]
-MOST = 10**18  # rows to pass over or to return, far below what PostgreSQL takes
+MOST = 10**18  # the largest offset or limit; well within PostgreSQL's range
 Texts = str | Collection[str] | None
 Runs = str | Handle | Collection[str | Handle] | None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Filters:
-    """What a run must fit; None lets all pass, a collection names alternatives. Instants are aware."""
+    """Filters for runs. None matches all, a collection matches any of its values. Datetimes are aware."""
 
     ids: Runs = None
     id_prefix: Texts = None
@@ -55,7 +55,7 @@ class Filters:
     forked_from: Runs = None
     schedule: Texts = None
     has_parent: bool | None = None
-    is_fork: bool | None = None  # from another run
+    is_fork: bool | None = None  # forked from another run
     is_debounced: bool | None = None
     attributes: dict[str, Any] | None = None
     created_after: datetime | None = None
@@ -151,7 +151,7 @@ def find(filters: Filters, using: str) -> list[WorkflowStatus]:
 
 
 def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:
-    """By one column its values, by several tuples of them."""
+    """Count runs per group. A key is a value if `by` has one column, and a tuple if it has several."""
     if not by:
         raise InvalidOption(f"name what to count by: one or more of {', '.join(GROUPS)}")
     for column in by:
@@ -182,10 +182,10 @@ def fitting(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
             runs = runs.filter(kind) if value else runs.exclude(kind)
     if filters.attributes is not None:
         runs = runs.filter(attributes__contains=filters.attributes)
-        runs = runs.exclude(attributes={}) if filters.attributes else runs  # as the index has it
+        runs = runs.exclude(attributes={}) if filters.attributes else runs  # to use the partial index
     return runs
 
 
 def _storable(texts: Collection[str]) -> list[str]:
-    """Those of the alternatives that a row could bear."""
+    """Drop the strings that PostgreSQL cannot store, because no row can match them."""
     return [text for text in texts if statements.is_storable(text)]

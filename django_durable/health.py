@@ -1,4 +1,4 @@
-"""Says in words what keeps the queues from moving."""
+"""Health checks that describe why queues make no progress."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ SECOND = timedelta(seconds=1)
 
 
 def problems(max_age: timedelta | None = None, app_version: str | None = None) -> list[str]:
-    """Empty if workers are alive and serve each queue, and no run has waited longer than `max_age`.
+    """List the problems: no live worker, an unserved queue, or a run queued longer than `max_age`.
 
-    With `app_version` all workers have to be of that version, as they are once a deploy is through.
-    With several databases all are checked, and each problem names its own.
+    With `app_version`, all workers must have that version, as they do after a finished deploy. With several
+    databases, all are checked, and each problem names its database.
     """
     return [
         f"database {using!r}: {problem}" if routing.has_several() else problem

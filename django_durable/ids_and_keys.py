@@ -15,8 +15,8 @@ from django_durable.exceptions import InvalidIdentifier
 MAX_BYTES = 255
 PRIORITIES = range(-100, 101)
 INVISIBLE = {"Cc", "Cf", "Zs", "Zl", "Zp"}
-# Letters, symbols and marks by category, and blank all the same: Hangul fillers, the empty Braille cell,
-# inherent vowels of Khmer, the joiner of graphemes, and what selects a variant of the character before it.
+# Characters that are invisible although Unicode classes them as letters, symbols or marks: Hangul fillers,
+# the empty Braille cell, Khmer inherent vowels, the grapheme joiner and variation selectors.
 BLANK = frozenset("\u115f\u1160\u2800\u3164\uffa0\u17b4\u17b5\u034f\u180b\u180c\u180d\u180f").union(
     map(chr, (*range(0xFE00, 0xFE10), *range(0xE0100, 0xE01F0)))
 )
@@ -32,7 +32,7 @@ def check_identifier(kind: str, value: object, *, max_bytes: int = ..., optional
 def check_identifier(
     kind: str, value: object, *, max_bytes: int = MAX_BYTES, optional: bool = False
 ) -> str | None:
-    """The value itself; raises InvalidIdentifier, which names the kind, the fault and what to do."""
+    """Return the value if it is valid; otherwise raise InvalidIdentifier with the reason and a remedy."""
     if value is None and optional:
         return None
     if type(value) is not str:
@@ -49,7 +49,7 @@ def check_identifier(
 
 
 def check_priority(value: object) -> int:
-    """A whole number from -100 to 100, the higher the sooner; raises InvalidIdentifier."""
+    """Return the priority if it is an int from -100 to 100 (higher runs first); raises InvalidIdentifier."""
     if type(value) is not int:
         raise InvalidIdentifier("priority", f"must be a whole number; it is of type {type(value).__name__}")
     if value not in PRIORITIES:

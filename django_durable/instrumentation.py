@@ -27,7 +27,7 @@ _handlers: list[Handler] = []
 
 
 def subscribe(handler: Handler) -> Callable[[], None]:
-    """Call `handler` with every span that ends; returns the undo. A handler's error is logged, not raised."""
+    """Call `handler` with each finished span, and log its errors. Returns a function that unsubscribes."""
     _handlers.append(handler)
     return lambda: _handlers.remove(handler) if handler in _handlers else None
 

@@ -10,12 +10,12 @@ from django_durable.exceptions import InvalidOption
 
 
 def is_template(key: str | None) -> bool:
-    """Whether it has something to fill, or doubled braces that stand for one."""
+    """Whether the key contains placeholders or escaped braces."""
     return key is not None and ("{" in key or "}" in key)
 
 
 def check_template(option: str, key: str, parameters: Collection[str], owner: str) -> None:
-    """Raise InvalidOption if it names what is no argument of `owner`."""
+    """Raise InvalidOption if the template is malformed or names a parameter that `owner` lacks."""
     try:
         fields = [field for _, field, _, _ in Formatter().parse(key) if field is not None]
     except ValueError as fault:

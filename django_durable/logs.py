@@ -1,4 +1,4 @@
-"""What a worker writes to the log: the lines of the package, and those that the project's own steps write.
+"""Sets up and formats a worker's log, for records of the package and of the project's steps.
 
 Every line of the package carries `event` and the facts of its operation as attributes of the record.
 Arguments and results are never logged; messages of errors are, as far as DURABLE["REDACT"] shows them.
@@ -43,11 +43,10 @@ class LogLine(NamedTuple):
 
 
 def configure(verbosity: int | None, style: str | None, stream: TextIO | None = None) -> Callable[[], None]:
-    """Show the lines of the package and of the project's own code in this process; returns the undo.
+    """Set up logging for the package and the project's code; returns a function that undoes it.
 
-    Handlers and levels of the project's LOGGING stay as they are. What the command line says goes before:
-    `verbosity` sets the level, and `style` puts lines of that form in the place of the console's others.
-    Where LOGGING names no handler for these lines, they go to `stream`.
+    The project's LOGGING applies unless the command line overrides it: `verbosity` sets the level, and
+    `style` replaces the console handlers. If LOGGING has no handler for these records, they go to `stream`.
     """
     before = [(logger, logger.level, logger.handlers[:]) for logger in (package, everything)]
     is_silent = not package.hasHandlers()
@@ -83,14 +82,14 @@ def _is_console(handler: logging.Handler) -> bool:
 
 
 def _is_not_shown_by_django(record: logging.LogRecord) -> bool:
-    """Django's own logger has a console of its own while DEBUG is on."""
+    """Filter out records that Django's own console handler prints, as it does while DEBUG is on."""
     if record.name.partition(".")[0] != "django":
         return True
     return not any(_is_console(each) and each.filter(record) for each in logging.getLogger("django").handlers)
 
 
 def connect() -> Callable[[], None]:
-    """Turn every span from now on into a line; returns the undo."""
+    """Start logging every span; returns a function that stops it."""
     return subscribe(log)
 
 
@@ -101,7 +100,7 @@ def log(span: Span) -> None:
     if describe is None and not logger.isEnabledFor(logging.DEBUG):
         return
     if isinstance(span.facts.get("outcome"), Completed) and not logger.isEnabledFor(logging.INFO):
-        return  # the most frequent line: not built where it is not shown
+        return  # this is the most frequent line, so build it only if it is logged
     line = (describe or _any)(span)
     extra = {"event": span.name, "seconds": span.seconds, **line.extra}
     logger.log(line.level, line.message, extra=extra, exc_info=line.error)
@@ -129,7 +128,7 @@ def _workflow(span: Span) -> LogLine:
 
 
 def _outcome(outcome: object) -> tuple[int, str, str]:
-    """Level, word and explanation."""
+    """Return the log level, the label and the explanation of an outcome."""
     match outcome:
         case Completed():
             return logging.INFO, "succeeded", ""
@@ -169,7 +168,7 @@ def _step_failed(span: Span) -> LogLine:
 
 
 def _reason(recorded: str, error: BaseException | None, workflow: str) -> str:
-    """`ValueError: no stock, at shop/workflows.py:12 in reserve`."""
+    """Describe an error in one line: `ValueError: no stock, at shop/workflows.py:12 in reserve`."""
     if recorded:
         kind, message, _ = redacted_failure(recorded_exceptions.summary(recorded), workflow)
     else:
@@ -181,7 +180,7 @@ def _reason(recorded: str, error: BaseException | None, workflow: str) -> str:
 
 
 def _error_info(outcome: Failed, workflow: str, run: str) -> ErrorInfo:
-    """The error with the lines that raised it: for the log, and for tools that collect errors."""
+    """Build the `exc_info` of a failed run, for the log and for error trackers."""
     cause = outcome.cause
     error = recorded_exceptions.restore(outcome.error) if cause is None else cause
     if redacts():
@@ -227,12 +226,12 @@ LINES: Mapping[str, Callable[[Span], LogLine]] = {
 
 
 def _safe(facts: Mapping[str, Any]) -> dict[str, Any]:
-    """Facts under names that a log record does not use itself."""
+    """Append an underscore to keys that would clash with attributes of LogRecord."""
     return {f"{key}_" if key in PLAIN else key: value for key, value in facts.items()}
 
 
 class RunFields(logging.Filter):
-    """Gives each record `workflow_id`, `workflow` and `step`: those that it was logged in, or empty texts.
+    """Adds the current `workflow_id`, `workflow` and `step` to each record, or empty strings.
 
     For a handler of the project's own: `"filters": {"run": {"()": "django_durable.logs.RunFields"}}`.
     """
@@ -249,7 +248,7 @@ class RunFields(logging.Filter):
 
 
 class TextLines(logging.Formatter):
-    """`2026-11-29 20:31:00.123 INFO  worker: …`, by local time; lines of steps end with their run."""
+    """Formats as `2026-11-29 20:31:00.123 INFO  worker: …` in local time; a step's line names its run."""
 
     def __init__(self) -> None:
         super().__init__("%(asctime)s.%(msecs)03d %(levelname)-7s %(part)s: %(message)s", "%Y-%m-%d %H:%M:%S")
@@ -266,7 +265,7 @@ class TextLines(logging.Formatter):
 
 
 class JSONLines(logging.Formatter):
-    """One object a line: at (UTC), level, logger, message, and what the record carries beside."""
+    """Formats a record as one line of JSON: at (UTC), level, logger, message and extra attributes."""
 
     def format(self, record: logging.LogRecord) -> str:
         beside = {key: value for key, value in vars(record).items() if key not in PLAIN and value != ""}

@@ -1,4 +1,4 @@
-"""Figures for Prometheus: of all queues from the database, and of what this process runs."""
+"""Prometheus metrics for all queues, read from the database, and for the runs of this process."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Limit, WorkflowStatus
 from django_durable.models.schedule import Schedule
 
-MOST_LIMITS = 1000  # a key of its own for each customer would be too many time series
+MOST_LIMITS = 1000  # one key per customer would create too many time series
 SECONDS = (0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300, 1800, 3600)
 
 
 class Fleet(Collector):
-    """Asks the database at each scrape: the same figures wherever it is registered, so once is enough."""
+    """Collects metrics from the database at each scrape. They are global, so register it in one process."""
 
     def collect(self) -> Iterator[Metric]:
-        """With several databases each sample has the label `database`."""
+        """Yield the metrics; with several databases, each sample has the label `database`."""
         families: dict[str, Metric] = {}
         for using in routing.visible():
             label = {"database": using} if routing.has_several() else {}
@@ -64,7 +64,7 @@ class Fleet(Collector):
 
 
 def _of_limits(using: str) -> Iterator[Metric]:
-    """What runs of each limit key that has a limit; without what waits, which would read the whole line."""
+    """Yield the usage of each concurrency limit. Queued runs are left out: counting would scan them all."""
     in_flight = WorkflowStatus.objects.using(using).filter(limit_key__isnull=False, claim_seq__isnull=False)
     runs = dict(in_flight.order_by().values_list("limit_key").annotate(runs=Count("*")))
     running = _gauge("limit_key_running_runs", "Runs that take a place of the limit.", "limit_key")
@@ -123,12 +123,12 @@ class Process:
 
 
 def connect(registry: CollectorRegistry = REGISTRY) -> Callable[[], None]:
-    """Count from now on what runs in this process; returns the undo."""
+    """Start counting the runs of this process; returns a function that stops it."""
     return subscribe(Process(registry))
 
 
 def serve(port: int, registry: CollectorRegistry = REGISTRY) -> Callable[[], None]:
-    """Answer scrapes of this process on a port of its own, in a thread; returns the undo."""
+    """Serve this process's metrics on a port, in a thread; returns a function that stops the server."""
     server, thread = start_http_server(port, registry=registry)
     disconnect = connect(registry)
 

@@ -23,7 +23,7 @@ MODULES = {
 
 
 class FormerNames(MetaPathFinder, Loader):
-    """Loads the module of today where a former one is imported."""
+    """An import hook that loads a moved module under its former name."""
 
     def find_spec(self, fullname: str, path: object, target: object = None) -> ModuleSpec | None:
         if fullname in FOLDERS or fullname in MODULES:

@@ -1,4 +1,4 @@
-"""Says which option is meant, to people who know another name for it."""
+"""Suggests the right option name when a caller uses an unknown one."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import difflib
 from collections.abc import Collection, Mapping
 from typing import Any
 
-# as other job queues call them
+# option names of other job queues, and their equivalents here
 OTHER_NAMES = {
     "attempts": "max_attempts",
     "autoretry_for": "retry_on",
@@ -34,7 +34,7 @@ OTHER_NAMES = {
     "wait": "delay",
 }
 OF_LIMITS = "a queue or a limit_key has the limits: DURABLE['QUEUES'], Limit.objects.set()"
-ELSEWHERE = {  # where to say what these say
+ELSEWHERE = {  # options that are configured somewhere else
     "concurrency": OF_LIMITS,
     "cron": "@schedule(cron=…) starts a workflow by the clock",
     "max_running": OF_LIMITS,
@@ -44,7 +44,7 @@ OF_ATTEMPTS = "; it counts the first call, so 3 retries are max_attempts=4"
 
 
 def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
-    """`; did you mean 'delay'?`, where else it is said, or the names that there are."""
+    """Return a hint for an unknown name: the closest match, where to set it, or all known names."""
     meant = OTHER_NAMES.get(name)
     close = [meant] if meant in known else difflib.get_close_matches(name, known, n=1)
     if not close and name in ELSEWHERE:

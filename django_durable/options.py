@@ -16,17 +16,17 @@ from django_durable.ids_and_keys import check_identifier, check_priority
 from django_durable.option_names import suggestion
 from django_durable.text import quoted
 
-MOST_LEVELS = 100  # of attributes within attributes
-MOST_PARTS = 100_000  # of all attributes together; a list that stands in ten places counts ten times
-NUL = re.compile(r"(?<!\\)(?:\\\\)*\\u0000")  # as JSON escapes it, and not an escaped backslash before it
-# Whatever zone a session has, an instant between these can be read back, and LONGEST added to it.
+MOST_LEVELS = 100  # the deepest nesting of attributes
+MOST_PARTS = 100_000  # values in all attributes; a list that appears ten times counts ten times
+NUL = re.compile(r"(?<!\\)(?:\\\\)*\\u0000")  # a NUL escaped as JSON, unless the backslash is itself escaped
+# A datetime in this range can be read back in any session time zone, and LONGEST can be added to it.
 EARLIEST, LATEST = datetime(1, 1, 3, tzinfo=UTC), datetime(9899, 12, 31, tzinfo=UTC)
 CHOICES = {"on_conflict": ("return_existing", "reject"), "on_duplicate": ("reject", "return_existing")}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Options:
-    """Options of one enqueue; None means: as the workflow function or the queue has it."""
+    """The options of one enqueue. None means the default of the workflow function or the queue."""
 
     id: str | None = None
     queue: str | None = None
@@ -45,7 +45,7 @@ class Options:
     attributes: Mapping[str, Any] = field(default_factory=dict)
     on_conflict: Literal["return_existing", "reject"] = "return_existing"
     on_duplicate: Literal["reject", "return_existing"] = "reject"
-    inherits_deadline: bool = True  # of the body that starts the run; timeout=None declines it
+    inherits_deadline: bool = True  # from the parent run; timeout=None turns this off
 
     def __post_init__(self) -> None:
         self._check_texts()
@@ -62,7 +62,7 @@ class Options:
         _check_attributes(self.attributes)
 
     def changed(self, **given: Any) -> Options:
-        """A copy with these options; an unknown name is refused with the nearest known one."""
+        """Return a copy with these options; an unknown name raises InvalidOption with a suggestion."""
         for name in given:
             if name not in NAMES:
                 raise InvalidOption(f"unknown option {name!r}{suggestion(name, NAMES)}")
@@ -95,7 +95,7 @@ NAMES = tuple(f.name for f in fields(Options) if f.name != "inherits_deadline")
 
 
 def duration(name: str, value: timedelta | float | None) -> timedelta | None:
-    """A length of time that can be stored; raises InvalidOption, which calls it `name`."""
+    """Convert the option `name` to a timedelta that can be stored; raises InvalidOption."""
     if value is None:
         return None
     if isinstance(value, bool) or not isinstance(value, timedelta | int | float):
@@ -110,7 +110,7 @@ def duration(name: str, value: timedelta | float | None) -> timedelta | None:
 
 
 def given_duration(name: str, value: timedelta | float) -> timedelta:
-    """A length of time where there has to be one; raises InvalidOption."""
+    """Convert a required option to a timedelta; raises InvalidOption, for None too."""
     length = duration(name, value)
     if length is None:
         raise InvalidOption(f"{name} must be a timedelta or a number of seconds; it is None")

@@ -28,7 +28,7 @@ _is_async = lru_cache(maxsize=1024)(inspect.iscoroutinefunction)
 
 @lru_cache(maxsize=1024)
 def _misfit(function: Callable[..., Any], count: int, names: tuple[str, ...]) -> str:
-    """Why it cannot be called with so many arguments by position, and these by name; empty: it can."""
+    """Return why the function rejects `count` positional arguments and these keywords; empty if it fits."""
     try:
         _signature(function).bind(*range(count), **dict.fromkeys(names))
     except TypeError as error:
@@ -38,18 +38,18 @@ def _misfit(function: Callable[..., Any], count: int, names: tuple[str, ...]) ->
 
 @lru_cache(maxsize=1024)
 def _positional(function: Callable[..., Any]) -> tuple[str, ...]:
-    """Names of what may be passed by position, in order."""
+    """Return the names of the positional parameters, in order."""
     return tuple(each.name for each in _signature(function).parameters.values() if each.kind in BY_POSITION)
 
 
 KEY = "idempotency_key"
-OURS = "durable."  # begins the names of what the package records
+OURS = "durable."  # the prefix of the names that the package records itself
 BY_POSITION = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
-KEYS = ("limit_key", "partition_key")  # which may be filled from the arguments
+KEYS = ("limit_key", "partition_key")  # options that may be templates, filled from the arguments
 
 
 def refuse_declared(function: object, decorator: str) -> None:
-    """Raise TypeError for what a decorator of the package made: one of the two would lose its options."""
+    """Raise TypeError if the function is already a step or workflow: one set of options would be lost."""
     declared = getattr(function, "declaration", None)
     if isinstance(declared, StepDeclaration | WorkflowDeclaration) and not inspect.isfunction(function):
         raise TypeError(
@@ -59,7 +59,7 @@ def refuse_declared(function: object, decorator: str) -> None:
 
 
 def path_of(function: object, decorator: str) -> str:
-    """Where a function was defined; raises TypeError for what a decorator cannot take."""
+    """Return the dotted path of a function; raises TypeError if it is not a function."""
     where = [getattr(function, name, None) for name in ("__module__", "__qualname__")]
     if callable(function) and not isinstance(function, type) and all(type(part) is str for part in where):
         return ".".join(map(str, where))
@@ -70,7 +70,7 @@ def path_of(function: object, decorator: str) -> str:
 
 
 def path_of_workflow(function: Callable[..., Any]) -> str:
-    """The same for @workflow, which takes no method either: a worker has no instance to call it on."""
+    """Return the dotted path of a workflow function. Methods are refused: a worker has no instance."""
     refuse_declared(function, "workflow")
     path, name = path_of(function, "workflow"), function.__qualname__
     is_in_class = "." in name.rpartition("<locals>.")[2]
@@ -83,7 +83,7 @@ def path_of_workflow(function: Callable[..., Any]) -> str:
 
 
 def several(name: str, given: Iterable[str]) -> tuple[str, ...]:
-    """Raises InvalidOption for one text, whose letters it would be otherwise."""
+    """Convert to a tuple; raises InvalidOption for a single string, which would split into letters."""
     if isinstance(given, str):
         raise InvalidOption(f"{name} must be several texts, as in [{quoted(given)}]; it is one text")
     return tuple(given)
@@ -107,7 +107,7 @@ def _check_body(what: str, function: Callable[..., Any]) -> None:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StepDeclaration:
-    """`timeout` is for each attempt, a timedelta or seconds; it is kept as seconds. `max_memory` is MB."""
+    """A step function and its options. `timeout` is per attempt, kept in seconds; `max_memory` is in MB."""
 
     name: str
     function: Callable[..., Any]
@@ -116,7 +116,7 @@ class StepDeclaration:
     timeout: float | None = None
     isolated: bool = False
     max_memory: int | None = None
-    title: str = field(init=False)  # in messages
+    title: str = field(init=False)  # how messages refer to the step
     is_async: bool = field(init=False)
     wants_idempotency_key: bool = field(init=False)
 
@@ -136,7 +136,7 @@ class StepDeclaration:
         self._check_isolation()
 
     def _check_isolation(self) -> None:
-        """Another process finds the function by its path, and has a connection of its own."""
+        """Check that an isolated step can be imported and run by a process with its own connection."""
         if self.max_memory is not None and not self.isolated:
             raise InvalidOption(f"max_memory bounds isolated steps: declare {self.title} with isolated=True")
         if self.max_memory is not None and self.max_memory < 1:
@@ -150,12 +150,12 @@ class StepDeclaration:
 
     @property
     def needs_idempotency_key(self) -> bool:
-        """Whether it wants one and has no default of its own."""
+        """Whether the step has a parameter `idempotency_key` without a default."""
         wanted = self.wants_idempotency_key
         return wanted and _signature(self.function).parameters[KEY].default is inspect.Parameter.empty
 
     def lacks_idempotency_key(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> bool:
-        """Whether it wants one and this call gives none, by name or by position."""
+        """Whether the step takes an idempotency key and this call passes none."""
         if not self.wants_idempotency_key or KEY in kwargs:
             return False
         return KEY not in _positional(self.function)[: len(args)]
@@ -172,7 +172,7 @@ def _seconds(name: str, given: timedelta | float | None) -> float | None:
 class WorkflowDeclaration:
     """A workflow function with its defaults; `origin` tells two functions of one name apart."""
 
-    may_do_without_steps: ClassVar[bool] = False  # as a task may, which then begins anew after a crash
+    may_do_without_steps: ClassVar[bool] = False  # true for tasks, which then start over after a crash
 
     name: str
     function: Callable[..., Any]
@@ -180,12 +180,12 @@ class WorkflowDeclaration:
     aliases: tuple[str, ...] = ()
     options: Options
     retries: RetryPolicy
-    schedulable: bool = False  # by rows that people make, as in the admin
-    headers: Mapping[str, Any] = field(default_factory=dict)  # of the runs that schedules start
+    schedulable: bool = False  # allows schedules created at run time, as in the admin
+    headers: Mapping[str, Any] = field(default_factory=dict)  # for runs that a schedule starts
 
     def __post_init__(self) -> None:
         _check_name("workflow name", self.name)
-        for alias in self.aliases:  # which may name what was written before names were held to a rule
+        for alias in self.aliases:  # an alias may be an old name that the rule above would reject
             check_identifier("workflow name", alias)
         _check_body(f"workflow {self.name!r}", self.function)
         for option in KEYS:
@@ -197,7 +197,7 @@ class WorkflowDeclaration:
         return any(is_template(getattr(self.options, name)) for name in KEYS)
 
     def options_of(self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Options:
-        """Those of one call: keys that the decorator gives are filled from its arguments."""
+        """Return the options of one call, with the decorator's key templates filled from its arguments."""
         own = ((name, getattr(self.options, name)) for name in KEYS)
         ours = {name: key for name, key in own if is_template(key) and getattr(options, name) == key}
         if not ours:
@@ -211,22 +211,22 @@ class WorkflowDeclaration:
 
     @property
     def parameters(self) -> tuple[str, ...]:
-        """Names of what may be passed by position, in order."""
+        """The names of the positional parameters, in order."""
         return _positional(self.function)
 
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
-        """What each parameter gets from a call, defaults too; raises TypeError."""
+        """Map each parameter to its value in a call, including defaults; raises TypeError."""
         bound = _signature(self.function).bind(*args, **kwargs)
         bound.apply_defaults()
         return bound.arguments
 
     def check_call(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> None:
-        """Raise TypeError now, in the caller, rather than in a worker later."""
+        """Raise TypeError for wrong arguments now, in the caller, rather than later in a worker."""
         if misfit := _misfit(self.function, len(args), tuple(kwargs)):
             raise TypeError(f"workflow {self.name!r} cannot be called so: {misfit}{self._misplaced(kwargs)}")
 
     def _misplaced(self, kwargs: Mapping[str, Any]) -> str:
-        """How options are given, for a call that has them among the arguments."""
+        """Return a hint about `using()` if the call passes options as arguments."""
         options = [
             name for name in kwargs if name in NAMES and name not in _signature(self.function).parameters
         ]
@@ -237,11 +237,11 @@ class WorkflowDeclaration:
 
 
 class Registry:
-    """A declaration may be registered again from the same place: a module reload is no conflict."""
+    """Maps names to workflows. The same function may register again, so that modules can be reloaded."""
 
     def __init__(self) -> None:
         self._declared: dict[str, WorkflowDeclaration] = {}
-        self.find: Callable[[str], WorkflowDeclaration | None] = lambda name: None  # declared elsewhere
+        self.find: Callable[[str], WorkflowDeclaration | None] = lambda name: None  # finds tasks
 
     def add(self, declaration: WorkflowDeclaration) -> None:
         names = (declaration.name, *declaration.aliases)
@@ -251,7 +251,7 @@ class Registry:
             self._declared[name] = declaration
 
     def knows(self, name: str) -> bool:
-        """Whether there is one; unlike `in`, it also looks for what is declared elsewhere."""
+        """Whether a workflow has this name; unlike `in`, this also finds and registers tasks."""
         if name not in self._declared and (found := self.find(name)) is not None:
             self.add(found)
         return name in self._declared
@@ -262,7 +262,7 @@ class Registry:
         return self._declared[name]
 
     def meant_by(self, name: str) -> str | None:
-        """The one that is called nearly so, also without its module."""
+        """Return the registered name that is closest to `name`, which may lack its module."""
         short = {known.rpartition(".")[2]: known for known in self._declared}
         close = get_close_matches(name, self._declared, n=1) or get_close_matches(name, short, n=1)
         return short.get(close[0], close[0]) if close else None
@@ -286,4 +286,4 @@ class Registry:
 
 
 workflows: Registry = Registry()
-schedulable_tasks: set[str] = set()  # their paths, by which `workflows` finds them once the models are loaded
+schedulable_tasks: set[str] = set()  # dotted paths; `workflows` resolves them once the models are loaded

@@ -16,13 +16,13 @@ Predicate = Callable[[BaseException], object]
 RetryOn = type[BaseException] | tuple[type[BaseException], ...] | Predicate
 
 MOST_ATTEMPTS = 1_000_000
-LONGEST = 365 * 24 * 3600.0  # added to any instant a run may have, it can still be stored
+LONGEST = 365 * 24 * 3600.0  # small enough to add to any time of a run and store the sum
 FACTOR = 2.0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RetryPolicy:
-    """Attempts are counted from 1 and include the first; intervals are seconds or timedeltas.
+    """When to retry. Attempts count from 1 and include the first; intervals are seconds or timedeltas.
 
     The delay after attempt n is `interval * backoff ** (n - 1)`, at most `max_interval`, less a random share
     of up to `jitter`. A callable `backoff(attempt, error)` returns the delay itself, as seconds or timedelta,
@@ -57,7 +57,7 @@ class RetryPolicy:
         return attempt < self.max_attempts and self.allows(error)
 
     def allows(self, error: BaseException) -> bool:
-        """Whether such an error may be retried; a predicate that raises says no, and a note tells."""
+        """Whether the error may be retried. If the predicate raises, it may not, and gets a note."""
         if self.retry_on is None:
             return isinstance(error, Exception)
         if isinstance(self.retry_on, tuple):
@@ -96,7 +96,7 @@ class RetryPolicy:
 
 
 def _seconds(value: object) -> float | None:
-    """None for anything but a length of time that is finite and not negative."""
+    """Convert a duration to seconds; None unless it is finite and not negative."""
     if isinstance(value, timedelta):
         value = value.total_seconds()
     return value if _is_number(value) and value >= 0 else None
@@ -148,14 +148,14 @@ def _is_number(value: object) -> TypeGuard[float]:
 
 
 def _note(error: BaseException | None, text: str) -> None:
-    """The same object may fail many attempts; one note says it."""
+    """Add a note to the error only once, because several attempts may raise the same object."""
     notes = [] if error is None else vars(error).get("__notes__", [])
     if error is not None and isinstance(notes, list) and text not in notes:
         error.add_note(text)
 
 
 def _shown(value: object) -> str:
-    """Of plain types only: another's repr may raise."""
+    """Return the repr of a simple value, or else the type name, because a custom repr may raise."""
     plain = type(value) in (float, bool, timedelta, type(None)) or (
         type(value) is int and abs(value) < 10**20
     )

@@ -1,4 +1,4 @@
-"""How far a run is, for the pages of the project: nothing of what it was given or gave."""
+"""Reports a run's progress to the project's pages, without its arguments or result."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from django_durable.workflows.progress import PROGRESS
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunProgress:
-    """`tone` is ahead, running, done or failed; `share` goes from 0 to 1, and is None where nobody knows."""
+    """A run's progress. `tone` is ahead, running, done or failed; `share` is 0 to 1, or None if unknown."""
 
     id: str
     status: str
@@ -34,7 +34,7 @@ class RunProgress:
 
 
 def progress_of(run: str | Handle | WorkflowStatus) -> RunProgress | None:
-    """None if there is no such run; it may have been pruned."""
+    """Return the progress of a run, or None if it does not exist, for example after pruning."""
     row = run if isinstance(run, WorkflowStatus) else _row(Handle(run))
     if row is None:
         return None

@@ -1,4 +1,4 @@
-"""At which instants a schedule runs: by a cron expression in a time zone, or once every so often.
+"""Computes when a schedule runs, from a cron expression in a time zone or from an interval.
 
 Clocks that are put forward or back are treated as people expect it of a timetable:
 
@@ -35,23 +35,23 @@ NICKNAMES = {
     "@yearly": "0 0 1 1 *",
     "@annually": "0 0 1 1 *",
 }
-MOST_OF_FIELD = {5: (60, 24, 31, 12, 7), 6: (60, 60, 24, 31, 12, 7)}  # the longest step that means anything
-MACHINE_ZONES = ("localtime", "posixrules", "Factory")  # another zone on each machine
+MOST_OF_FIELD = {5: (60, 24, 31, 12, 7), 6: (60, 60, 24, 31, 12, 7)}  # the largest step of each field
+MACHINE_ZONES = ("localtime", "posixrules", "Factory")  # these differ from machine to machine
 
 
 class Times(Protocol):
     """The instants of one schedule, in UTC."""
 
     def after(self, instant: datetime) -> datetime:
-        """The first instant that is strictly later."""
+        """Return the first occurrence strictly after `instant`."""
 
     def in_words(self) -> str:
-        """When it runs, in plain English."""
+        """Describe the schedule in plain English."""
 
 
 @dataclass(frozen=True)
 class Cron:
-    """Five fields, or six with seconds first. Raises InvalidOption for times that never come."""
+    """A cron expression: five fields, or six with seconds first. Raises InvalidOption if it is never due."""
 
     expression: str
     timezone: str = "UTC"
@@ -80,13 +80,13 @@ class Cron:
         return f"{self._parsed.explain()}{zone}"
 
     def _wall_times(self, local: datetime) -> Iterator[datetime]:
-        """Later times of day, as they stand on a clock that is never changed."""
-        later = copy(self._parsed)  # reading the expression again would take longer than the search
+        """Iterate over the later matching wall-clock times, ignoring daylight saving time."""
+        later = copy(self._parsed)  # parsing the expression again would take longer than the search
         later.dt = local.replace(tzinfo=None, fold=0, microsecond=0)
         return later
 
     def _on_the_clock(self, wall: datetime) -> datetime:
-        """When the clock first shows this time, or passes it."""
+        """Return the instant at which the local clock first shows or skips this time."""
         found = wall.replace(tzinfo=self.zone).astimezone(UTC)
         if self._shows(found, wall):
             return found
@@ -114,7 +114,7 @@ class Cron:
         return instant.astimezone(self.zone).replace(tzinfo=None) == wall
 
     def _change(self, before: datetime, after: datetime) -> datetime:
-        """The first instant with the offset of `after`, to the second."""
+        """Find the first instant that has the UTC offset of `after`, to the second."""
         offset = after.astimezone(self.zone).utcoffset()
         while after - before > SECOND:
             middle = before + (after - before) // 2 // SECOND * SECOND
@@ -127,7 +127,7 @@ class Cron:
 
 @dataclass(frozen=True)
 class Every:
-    """Whole multiples of a length since 1970 in UTC, so that all workers agree on them."""
+    """A fixed interval, counted from 1970 in UTC so that all workers compute the same times."""
 
     length: timedelta
 
@@ -147,14 +147,14 @@ class Every:
 
 @lru_cache(maxsize=4096)
 def times_of(cron: str | None, every: timedelta | None, timezone: str) -> Times:
-    """The instants of a schedule, of which one of the first two is given; raises InvalidOption."""
+    """Return a schedule's times from either `cron` or `every`; raises InvalidOption."""
     if (cron is None) == (every is None):
         raise InvalidOption('give one of the two: cron="0 9 * * mon-fri" or every=timedelta(minutes=5)')
     return Cron(cron, timezone) if cron is not None else Every(every)  # type: ignore[arg-type]
 
 
 def between(times: Times, start: datetime, end: datetime) -> Iterator[datetime]:
-    """From `start` on, it included, to before `end`."""
+    """Yield the occurrences from `start` (inclusive) to `end` (exclusive)."""
     found = times.after(start - timedelta(microseconds=1))
     while found < end:
         yield found
@@ -162,7 +162,7 @@ def between(times: Times, start: datetime, end: datetime) -> Iterator[datetime]:
 
 
 def latest(times: Times, start: datetime, end: datetime) -> datetime | None:
-    """The last from `start` to `end`, both included; quick also where there are millions."""
+    """Return the last occurrence from `start` to `end`, both inclusive; fast even with millions."""
     back = timedelta(minutes=1)
     while True:
         since = max(start, end - back)
@@ -173,7 +173,7 @@ def latest(times: Times, start: datetime, end: datetime) -> datetime | None:
 
 
 def time_zone(name: object) -> ZoneInfo:
-    """Raises InvalidOption for what is no name of a zone, or names another one on each machine."""
+    """Return the named time zone; raises InvalidOption if it is unknown or depends on the machine."""
     if isinstance(name, str) and name not in MACHINE_ZONES:
         try:
             return ZoneInfo(name)
@@ -202,7 +202,7 @@ def _parsed(expression: object) -> CronSim:
 
 
 def _check_steps(fields: list[str]) -> None:
-    """`*/90` in minutes is read as once an hour, which nobody means who writes it."""
+    """Reject steps larger than their field: `*/90` in minutes would silently mean once an hour."""
     for text, most in zip(fields, MOST_OF_FIELD.get(len(fields), ()), strict=False):
         for part in text.split(","):
             step = part.partition("/")[2]

@@ -1,17 +1,16 @@
 """Django signals that other apps connect to.
 
-`workflow_enqueued` and `executor_lost` are sent with `send_robust`, once it is so: a receiver's error is
-logged and contained. An enqueue may still be rolled back with its transaction.
+`workflow_enqueued` and `executor_lost` are sent after the fact with `send_robust`, so a receiver's error is
+only logged. An enqueue may still be rolled back with its transaction.
 
-`transition` is sent once for each verb of `statuses.TRANSITIONS` that is done to a run, inside the
-transaction that does it: `run` is the run as it is then, `verb` the verb. A claim has the sender
-`claimed_run.Run` and gives that; all else has the sender `WorkflowStatus` and gives the row. The verb of an
-outcome is "settle".
-A run that is put in line for the first time, or deleted, changes no status and is not told of.
+`transition` is sent once for each change in `statuses.TRANSITIONS`, inside its transaction, with the changed
+`run` and the `verb`. For a claim, the sender and the type of `run` are `claimed_run.Run`; otherwise they are
+`WorkflowStatus`. The verb of an outcome is "settle". Creating or deleting a run changes no status and sends
+nothing.
 
-A receiver that raises undoes the change. A verb that somebody called raises `exceptions.Refused`; a
-claim, an outcome, a wait or what maintenance does is tried again later, and holds up no other run. While
-anybody listens, each outcome has a transaction of its own.
+A receiver that raises rolls the change back. An explicit call such as `cancel()` then raises
+`exceptions.Refused`; a claim, an outcome, a wait or a change by maintenance is retried later and blocks no
+other run. While a receiver is connected, each outcome has its own transaction.
 """
 
 from __future__ import annotations

@@ -20,7 +20,7 @@ class Status(StrEnum):
     MAX_RECOVERY_ATTEMPTS_EXCEEDED = "MAX_RECOVERY_ATTEMPTS_EXCEEDED"
 
 
-Status.__module__ = "django_durable"  # stored values name it so, in every release
+Status.__module__ = "django_durable"  # stored values use this path, so it must never change
 
 LABELS = {
     Status.DELAYED: "Delayed",
@@ -59,7 +59,7 @@ TRANSITIONS: dict[str, tuple[frozenset[Status], Status]] = {
     "postpone": (frozenset({Status.DELAYED, Status.ENQUEUED}), Status.DELAYED),
 }
 
-# verb: statuses in which it may be said; it changes no status
+# verb: statuses that allow it; these verbs change no status
 IN_PLACE: dict[str, frozenset[Status]] = {
     "delete": FINAL,
     "reprioritise": ACTIVE,

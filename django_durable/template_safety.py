@@ -1,4 +1,4 @@
-"""Keeps templates, which call whatever can be called, from changing anything."""
+"""Stops templates from calling methods that change data."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Any
 
 
 def refuse_in_templates(owner: type, *names: str) -> None:
-    """Mark methods, and their async twins, as ones that a template leaves alone."""
+    """Set `alters_data` on methods and their async twins, so that templates do not call them."""
     for name in names:
         for method in (name, f"a{name}"):
             call: Any = vars(owner).get(method)

@@ -1,10 +1,10 @@
-"""Cuts long values short, and makes them fit for messages, pages and logs."""
+"""Shortens and escapes values for messages, pages and logs."""
 
 from __future__ import annotations
 
 
 def excerpt(text: str, limit: int) -> str:
-    """A plain str; of a text longer than `limit` characters both ends are kept."""
+    """Return the text as a plain str, without its middle if it is longer than `limit` characters."""
     text = "".join(["", text])
     if len(text) <= limit:
         return text
@@ -13,17 +13,17 @@ def excerpt(text: str, limit: int) -> str:
 
 
 def legible(text: str) -> str:
-    """Half characters and NUL written as escapes, which any column, page or log can take."""
+    """Escape lone surrogates and NUL, so that any column, page or log accepts the text."""
     return text.encode("utf-8", "backslashreplace").decode("utf-8").replace("\0", "\\x00")
 
 
 def shown(name: str) -> str:
-    """An id or name for an error's message: whole if it is one that can be stored."""
+    """Quote an id or name for an error message; one of valid length is not shortened."""
     return quoted(name, 260)
 
 
 def quoted(value: object, limit: int = 80) -> str:
-    """The beginning of its repr, for an error's message; of a value that has none, its type."""
+    """Return a shortened repr for an error message, or the value's type if repr() raises."""
     try:
         text = repr(value)
     except Exception:
@@ -32,5 +32,5 @@ def quoted(value: object, limit: int = 80) -> str:
 
 
 def first_line(error: BaseException) -> str:
-    """Of what an error says; its own name if that is nothing."""
+    """Return the first line of an error's message, or of its repr if the message is empty."""
     return (str(error).strip() or repr(error)).splitlines()[0]

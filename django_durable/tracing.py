@@ -1,4 +1,4 @@
-"""OpenTelemetry traces from what enqueues a run to each of its steps.
+"""OpenTelemetry tracing, from the code that enqueues a run to each of its steps.
 
 Switched on by DURABLE = {"CONTEXT": ["django_durable.tracing.TraceContext"]}. The project sets up the SDK and
 its exporter, as for any other library.
@@ -22,7 +22,7 @@ from django_durable.signals import workflow_enqueued
 from django_durable.workflows.context import surrounding
 from django_durable.workflows.step_context import StepContext, around_steps
 
-SYSTEM = "messaging.system"  # the names that OpenTelemetry has for queues of messages
+SYSTEM = "messaging.system"  # OpenTelemetry's attribute names for message queues
 SENDS = {SYSTEM: "django_durable", "messaging.operation.type": "send"}
 PROCESSES = {SYSTEM: "django_durable", "messaging.operation.type": "process"}
 
@@ -30,7 +30,7 @@ _enqueueing: ContextVar[Span | None] = ContextVar("durable_enqueueing", default=
 
 
 class TraceContext:
-    """Takes the trace along with a run. One object serves the whole process."""
+    """Propagates the trace context to a run. One instance serves the whole process."""
 
     def __init__(self) -> None:
         self._tracer = trace.get_tracer("django_durable")
@@ -47,7 +47,7 @@ class TraceContext:
 
     @contextmanager
     def restored(self, value: dict[str, str]) -> Iterator[None]:
-        """The span of one execution: a run that waits in between has several."""
+        """Open the span of one execution; a run that is suspended has several."""
         context = surrounding()
         if context is None or context.is_rehearsal:
             yield
@@ -96,7 +96,7 @@ def _enqueued(ids: list[str], name: str, queue: str, **_: Any) -> None:
 
 
 def _note(span: Span, error: BaseException) -> None:
-    """A body that leaves to wait, or is ended from outside, has not failed. DURABLE["REDACT"] holds here."""
+    """Record the error on the span, redacted. A suspension or a stop from outside is not a failure."""
     if isinstance(error, ControlFlow) and not isinstance(error, Fail):
         span.set_attribute("durable.left_by", type(error).__name__)
         return

@@ -1,4 +1,4 @@
-"""Views for the project's URLs: one run as JSON and as events, health for probes, figures for Prometheus."""
+"""Views for the project's URLconf: a run's progress, a health check and Prometheus metrics."""
 
 from __future__ import annotations
 
@@ -27,21 +27,21 @@ from django_durable.run_progress import RunProgress, progress_of
 
 MaySee = Callable[[HttpRequest, str], bool]
 
-PAUSE = 1.0  # seconds between two looks at a run
-SILENCE = 15  # looks without news, after which a comment keeps proxies from hanging up
+PAUSE = 1.0  # seconds between two polls of a run
+SILENCE = 15  # polls without a change, after which a comment keeps proxies from closing the connection
 EVENTS = "text/event-stream"
 
 
 def may_view_runs(request: HttpRequest, run_id: str) -> bool:
-    """Who may see every run in the admin may see it here."""
+    """Whether the user has the admin's permission to view runs."""
     user = getattr(request, "user", None)
     return user is not None and user.has_perm("durable.view_workflowstatus")
 
 
 class RunView(View):
-    """How far a run is, as JSON; as server-sent events for a browser's EventSource.
+    """Returns a run's progress as JSON, or as server-sent events for a browser's EventSource.
 
-    `may_see(request, run_id)` decides who is answered; others get the 404 of a run that is not there.
+    `may_see(request, run_id)` controls access; a refused request gets the same 404 as a missing run.
     """
 
     http_method_names = ["get", "head", "options"]
@@ -59,7 +59,7 @@ class RunView(View):
         return response
 
     def _events(self, request: HttpRequest, progress: RunProgress) -> HttpResponseBase:
-        """Under ASGI one answer until the run ends. A thread is too dear for that: the browser asks again."""
+        """Stream events under ASGI. Under WSGI send one, to free the thread; the browser reconnects."""
         if isinstance(request, ASGIRequest):
             return StreamingHttpResponse(
                 follow(progress), content_type=EVENTS, headers={"X-Accel-Buffering": "no"}
@@ -68,7 +68,7 @@ class RunView(View):
 
 
 async def follow(progress: RunProgress) -> AsyncIterator[str]:
-    """An event now, and one for each change; the last is that of the end."""
+    """Yield the current progress as an event, then each change until the run ends."""
     yield _event(progress)
     looks = 0
     while not progress.ended:
@@ -89,7 +89,7 @@ def _event(progress: RunProgress) -> str:
 
 
 class GuardedView(View):
-    """For machines that bear the token, and users who may view queues."""
+    """A base view that authorizes requests with the bearer token, and users who may view queues."""
 
     http_method_names = ["get", "head", "options"]
     token: str | None = None
@@ -103,10 +103,10 @@ class GuardedView(View):
 
 
 class HealthView(GuardedView):
-    """200 if the queues move, else 503. Anybody may ask; who may see more is told what is wrong."""
+    """Returns 200 if the queues are healthy, else 503. Only authorized requests also get the problems."""
 
-    max_age: timedelta | None = None  # that a run may wait
-    app_version: str | None = None  # that all workers have to have
+    max_age: timedelta | None = None  # how long a run may stay queued
+    app_version: str | None = None  # the version that all workers must have
 
     def get(self, request: HttpRequest) -> JsonResponse:
         problems = health.problems(self.max_age, self.app_version)
@@ -117,7 +117,7 @@ class HealthView(GuardedView):
 
 
 class MetricsView(GuardedView):
-    """The figures of all queues, in the text format of Prometheus; needs the package prometheus-client."""
+    """Returns the metrics of all queues in the Prometheus text format; needs prometheus-client."""
 
     def get(self, request: HttpRequest) -> HttpResponse:
         if not self.may_see(request):

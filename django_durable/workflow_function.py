@@ -1,4 +1,4 @@
-"""What @workflow makes of a function: call it, enqueue it, start it."""
+"""The object that @workflow returns, with methods to call, enqueue and start the function."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ if TYPE_CHECKING:
 
 
 def take_after(made: Any, function: Any) -> None:
-    """Like functools.update_wrapper; an attribute of the function's hides none of what `made` is for."""
+    """Copy metadata like functools.update_wrapper, but never overwrite an attribute of `made`."""
     functools.update_wrapper(made, function, updated=())
     for name, value in getattr(function, "__dict__", {}).items():
         if not hasattr(made, name):
             setattr(made, name, value)
 
 
-# what other job queues call it
+# method names of other job queues, and their equivalents here
 OTHER_CALLS = {
     "apply_async": "using(…).enqueue()",
     "async_task": "enqueue()",
@@ -50,7 +50,7 @@ R = TypeVar("R")
 
 
 def _children() -> ModuleType:
-    # They need the models, and this module is imported before Django has loaded them.
+    # `children` needs the models, and this module is imported before Django has loaded them.
     from django_durable.workflows import children
 
     return children
@@ -103,7 +103,7 @@ class Enqueuer(Generic[P]):
 
     acall = twin(__call__, "acall")
 
-    if not TYPE_CHECKING:  # where a checker knows the names itself
+    if not TYPE_CHECKING:  # so that type checkers still report unknown attributes
 
         def __getattr__(self, name: str) -> Any:
             instead = OTHER_CALLS.get(name)
