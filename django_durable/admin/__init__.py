@@ -1,4 +1,4 @@
-"""The pages of the admin: runs and workers to look at, queues, limits and schedules to edit."""
+"""The admin pages: runs and workers are read-only; queues, limits and schedules can be edited."""
 
 from __future__ import annotations
 

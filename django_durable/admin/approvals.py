@@ -1,4 +1,4 @@
-"""The calls of agents that wait for a person: which runs make them, and what they are."""
+"""Finds the tool calls of agents that wait for a person's approval."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ KEYS = {"id", "tool", "arguments"}
 
 
 class OpenApproval(NamedTuple):
-    """`topic`: that of the message which decides the call."""
+    """A tool call that waits for approval. A message on `topic` decides it."""
 
     topic: str
     tool: str
@@ -25,7 +25,10 @@ class OpenApproval(NamedTuple):
 
 
 def waits_for_approval() -> Q:
-    """A range first, as the index of topics serves no LIKE; several topics at once are named `any`."""
+    """Build a filter for runs that wait for approval.
+
+    It uses a range because the topic index cannot serve LIKE. A wait for several topics is stored as `any`.
+    """
     topic = f"message {EVENT} "
     one = Q(wait_topic__gte=topic, wait_topic__lt=topic + LAST_LETTER, wait_topic__startswith=topic)
     asks = Exists(Event.objects.filter(workflow_id=OuterRef("pk"), key=EVENT).exclude(value="[]"))
@@ -33,14 +36,14 @@ def waits_for_approval() -> Q:
 
 
 def calls_to_approve(run: Any, using: str) -> list[OpenApproval]:
-    """Those that nobody has answered yet."""
+    """Return the run's tool calls that nobody has approved or refused yet."""
     events = Event.objects.using(using).filter(workflow_id=run.pk, key=EVENT, serialization="json")
     event = events.first() if run.status == Status.WAITING else None
     calls = json.loads(event.value) if event else None
     if not isinstance(calls, list) or any(
         not isinstance(call, dict) or call.keys() != KEYS for call in calls
     ):
-        return []  # an event of the project's own
+        return []  # the project uses this event key for something else
     sent = Message.objects.using(using).filter(workflow_id=run.pk, consumed_step__isnull=True)
     answered = set(sent.values_list("topic", flat=True))
     asked = [(f"{EVENT} {call['id']}", call) for call in calls]

@@ -1,4 +1,4 @@
-"""What every page of the app has in common."""
+"""Base classes and shared functions of the admin pages."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ else:
 
 
 class DurableAdmin(Admin):
-    """Names are one line, whatever the column holds; the count of all rows is never asked for."""
+    """The base ModelAdmin: it shows text fields as one-line inputs and skips the full row count."""
 
     formfield_overrides = {models.TextField: {"widget": AdminTextInputWidget}}
     show_full_result_count = False
@@ -51,7 +51,7 @@ class DurableAdmin(Admin):
         return super().get_object(request, object_id, from_field)
 
     def lookup_allowed(self, lookup: str, value: Any, request: HttpRequest) -> bool:
-        """What no row can hold is no lookup."""
+        """Reject lookups with values that PostgreSQL cannot store."""
         texts = value if isinstance(value, list) else [value]
         storable = all(statements.is_storable(str(text)) for text in texts)
         return storable and super().lookup_allowed(lookup, value, request)
@@ -59,7 +59,7 @@ class DurableAdmin(Admin):
     def response_action(
         self, request: HttpRequest, queryset: models.QuerySet[Any], *args: Any, **kwargs: Any
     ) -> HttpResponse | None:
-        """Of rows that are selected, one that cannot be there is none."""
+        """Drop selected keys that PostgreSQL cannot store before the action runs."""
         selected = request.POST.getlist(ACTION_CHECKBOX_NAME)
         given: Any = request.POST.copy()
         given.setlist(ACTION_CHECKBOX_NAME, [each for each in selected if statements.is_storable(each)])
@@ -67,7 +67,7 @@ class DurableAdmin(Admin):
         return super().response_action(request, queryset, *args, **kwargs)
 
     def action_checkbox(self, obj: Any) -> SafeString:
-        """The admin's own renders a template for each row."""
+        """Build the checkbox directly, because Django's version renders a template for each row."""
         label = format_html(gettext("Select this object for an action - {}"), obj)
         return format_html(
             '<input type="checkbox" name="{}" value="{}" class="action-select" aria-label="{}">',
@@ -84,7 +84,7 @@ class DurableAdmin(Admin):
 
 
 class ReadOnlyAdmin(DurableAdmin):
-    """Rows that only the engine writes."""
+    """A ModelAdmin for rows that only the engine writes."""
 
     def has_add_permission(self, request: HttpRequest) -> bool:
         return False
@@ -97,12 +97,12 @@ class ReadOnlyAdmin(DurableAdmin):
 
 
 def counted(rows: models.QuerySet[Any], column: str) -> Coalesce:
-    """How many of the rows there are for each row of a list; `column` is what they have of it."""
+    """Build a subquery that counts `rows` for each outer row, to which `column` refers."""
     counts = rows.order_by().values(column).annotate(count=models.Count("*")).values("count")
     return Coalesce(models.Subquery(counts), 0)
 
 
 def log(request: HttpRequest, rows: Any, text: str) -> None:
-    """An entry in the history of each row, in the name of who asked for it."""
+    """Add an entry by the requesting user to the admin history of each row."""
     user: Any = request.user.pk
     LogEntry.objects.log_actions(user, rows, CHANGE, f"{text[0].upper()}{text[1:].rstrip('.')}.")

@@ -1,6 +1,6 @@
-"""A command on many runs is a run itself: a batch a step, with its progress, and it can be cancelled.
+"""Applies a command to many runs in a workflow, one batch per step; it shows progress and can be cancelled.
 
-The set is fixed when it is asked for: what came to a status later is not touched.
+The selection is fixed at the time of the request: runs that change later are left alone.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ NAME = "django_durable.change_runs"
 
 @dataclass(frozen=True, slots=True)
 class BulkProgress:
-    """How far a bulk change is; `of` is how many runs it began with, no more than were counted."""
+    """The progress of a bulk change; `of` is the initial number of runs, capped by the count limit."""
 
     title: str
     changed: int
@@ -66,7 +66,7 @@ def start(command: str, chosen: ChosenRuns, order: CommandInput, count: int) -> 
 
 @workflow(name=NAME)
 def change_runs(command: str, filters: dict[str, str], at: datetime, by: str, from_step: int) -> str:
-    """Give a command to each run that a list of the admin showed."""
+    """Apply a command to every run that an admin list showed."""
     so_far: dict[str, Any] = {"changed": 0, "left": {}, "after": None}
     while True:
         so_far = change_batch(command, [filters, at, by, from_step], so_far)
@@ -76,7 +76,7 @@ def change_runs(command: str, filters: dict[str, str], at: datetime, by: str, fr
 
 @step(atomic=True, name="django_durable.change_batch")
 def change_batch(command: str, asked: list[Any], so_far: dict[str, Any]) -> dict[str, Any]:
-    """The next runs by age; what is returned is how far it is, and after which run it goes on."""
+    """Change the next batch, oldest first; return the totals and the position to continue from."""
     filters, at, by, from_step = asked
     rows = ordered(ChosenRuns(filters, at).rows(statements.alias()), so_far["after"])
     found = list(rows.values_list("pk", "created_at")[:BATCH])
@@ -90,7 +90,7 @@ def change_batch(command: str, asked: list[Any], so_far: dict[str, Any]) -> dict
 
 
 def ordered(rows: QuerySet[Any], after: list[Any] | None = None) -> QuerySet[Any]:
-    """The oldest first, so that what is put in line keeps its order."""
+    """Sort runs oldest first, so that they keep their order when they are queued again."""
     if after is not None:
         created, pk = after
         rows = rows.filter(Q(created_at__gt=created) | Q(pk__gt=pk), created_at__gte=created)
@@ -98,7 +98,7 @@ def ordered(rows: QuerySet[Any], after: list[Any] | None = None) -> QuerySet[Any
 
 
 def progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
-    """How far the run is, if it is such a change."""
+    """Return the progress of a bulk change, or None for any other run."""
     if run.name != NAME:
         return None
     steps = StepOutput.objects.using(using).filter(workflow_id=run.pk, output__isnull=False)
@@ -110,7 +110,7 @@ def progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
 
 
 def _queue(using: str) -> str:
-    """The default queue, or the first other one that is open and that a worker serves."""
+    """Choose an unpaused queue that a worker serves, preferably the default one."""
     names = list(Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True))
     workers = AbleWorkers(using)
     served = [name for name in sorted(names, key=lambda name: name != DEFAULT_QUEUE) if workers.serving(name)]

@@ -13,21 +13,21 @@ from django_durable.admin.time_scale import WIDTH as FULL_WIDTH
 from django_durable.admin.time_scale import TimeScale
 
 WIDTH, HEIGHT, GAP = 4, 24, 1
-LEAST = 3.0  # of a lane's width, so that the shortest step is seen
+LEAST = 3.0  # the minimum width of a bar, so that short steps are visible
 LANES = {"work": (1, 10), "bad": (1, 10), "open": (1, 10), "wait": (5, 2)}  # top and height
 
 
 class HistogramBar(NamedTuple):
-    """One part of the time: what ended then, and how much of it failed."""
+    """The number of runs that ended in one time bucket, and how many of them failed."""
 
     ended: int
     failed: int
 
 
 def bars(parts: Sequence[HistogramBar], label: str) -> SafeString:
-    """The oldest part stands left. `label` says in words what it shows, for those who do not see it.
+    """Draw a histogram with the oldest bucket on the left. `label` is its text for screen readers.
 
-    Failures stand on the ground, what succeeded on top of them; whatever there is, is seen.
+    Successes are stacked on top of failures. Any count above zero gets a visible height.
     """
     most = max((part.ended for part in parts), default=0)
     good, bad, none = [], [], []
@@ -59,7 +59,7 @@ def _rectangle(left: int, top: float, bottom: float) -> str:
 
 
 class TimelineBar(NamedTuple):
-    """A stretch of time on a scale; `kind` is work, a wait, what failed, or what is not over."""
+    """A time range on a timeline; `kind` is "work", "wait", "bad" (failed) or "open" (unfinished)."""
 
     begin: datetime
     end: datetime
@@ -67,7 +67,7 @@ class TimelineBar(NamedTuple):
 
 
 def lane(scale: TimeScale, parts: Iterable[TimelineBar]) -> SafeString:
-    """Parts of a run's time on one line; the table around it says the same in words."""
+    """Draw one row of a run's timeline; the surrounding table has the same facts as text."""
     cuts = [("durable-cut", _at(scale, gap.begin, gap.end), 0, 12) for gap in scale.cuts]
     shapes = [
         (f"durable-lane-{part.kind}", _at(scale, part.begin, part.end), *LANES[part.kind]) for part in parts

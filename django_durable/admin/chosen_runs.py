@@ -1,4 +1,4 @@
-"""Which runs a list shows, by what its address says; the same for a command on all of them, and in words."""
+"""Turns the URL parameters of the run list into a query and a description, for lists and bulk commands."""
 
 from __future__ import annotations
 
@@ -31,46 +31,46 @@ SPANS = {
     "day": (timedelta(days=1), gettext_lazy("in the last day")),
     "week": (timedelta(days=7), gettext_lazy("in the last week")),
 }
-# Said beside a status, as the table's constraints have it, these let a small index serve what few rows have;
-# the statuses in which runs fail have one of their own.
+# These conditions follow from the status by the table's constraints. Adding them lets PostgreSQL use a small
+# partial index. The failure statuses have their own index.
 BESIDE_STATUS = {
     Status.ENQUEUED: Q(line__isnull=False),
     Status.PENDING: Q(executor__isnull=False),
     Status.WAITING: Q(claim_seq__isnull=True) | Q(claim_seq__isnull=False),
 }
-BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED})  # looked for by when they ended
-NOT_ENDED = (  # in the words of the small indexes, each of which is asked for the runs of a queue
+BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED})  # listed by their end time
+NOT_ENDED = (  # matches the conditions of the partial indexes, so that each can find a queue's runs
     Q(line__isnull=False)
     | Q(claim_seq__isnull=False, queue__isnull=False)
     | Q(status=Status.WAITING, claim_seq__isnull=True)
     | Q(status=Status.DELAYED)
 )
-LOOKED_THROUGH = 50_000  # ended runs, for a queue or name that few of them have: 10 ms
+LOOKED_THROUGH = 50_000  # ended runs scanned for a rare queue or name; takes 10 ms
 
 
 @dataclass(frozen=True, slots=True)
 class ChosenRuns:
-    """The filters of a list, as its address names them, at one moment."""
+    """The filters from a list's URL, fixed at one moment."""
 
     filters: Mapping[str, str]
     at: datetime
 
     @classmethod
     def of(cls, query: Mapping[str, str], at: datetime, using: str) -> ChosenRuns:
-        """The filters among the parameters of an address; those that are empty filter nothing.
+        """Read the filters from URL parameters, and ignore empty ones.
 
-        Where no index finds ended runs by them, only the newest are looked through: `since` says which.
+        If no index serves them, a `since` filter is added, so that only the newest ended runs are scanned.
         """
         filters = {name: query[name] for name in FILTERS if query.get(name)}
         since = _within_reach(filters, using)
         return cls(filters | {"since": since.isoformat()} if since else filters, at)
 
     def rows(self, using: str) -> QuerySet[Any]:
-        """Those that fit and have not changed since."""
+        """Return the matching runs that have not changed since `at`."""
         return self.of_these(WorkflowStatus.objects.using(using).filter(updated_at__lte=self.at))
 
     def of_these(self, rows: QuerySet[Any]) -> QuerySet[Any]:
-        """The rows that each filter lets pass; of a value that no row can hold, none."""
+        """Apply the filters to `rows`; a value that PostgreSQL cannot store matches nothing."""
         for name, value in self.filters.items():
             known = statements.is_storable(value)
             condition = FILTERS[name].condition(value, self.at, rows.db) if known else None
@@ -78,12 +78,12 @@ class ChosenRuns:
         return rows
 
     def in_words(self, using: str) -> str:
-        """Each filter in words: what a person is asked about, and what the log keeps."""
+        """Describe the filters for the confirmation page and the admin history."""
         return ", ".join(FILTERS[name].words(value, using) for name, value in self.filters.items())
 
 
 def _within_reach(filters: Mapping[str, str], using: str) -> datetime | None:
-    """Since when the newest runs were created, if these filters would else read all that have ended."""
+    """Return a lower bound for `created_at` if these filters would otherwise scan all ended runs."""
     is_slow = filters.keys() & {"queue", "name", "error", "version"} and not filters.keys() & FOUND_BY_INDEX
     status = filters.get("status")
     if (
@@ -100,7 +100,7 @@ def _within_reach(filters: Mapping[str, str], using: str) -> datetime | None:
 
 @dataclass(frozen=True, slots=True)
 class Filter:
-    """What one parameter asks of a row, given its value, the moment and the database; None: nothing fits."""
+    """One URL filter. `condition(value, at, using)` returns its condition, or None if nothing can match."""
 
     condition: Callable[[str, datetime, str], Any]
     words: Callable[[str, str], str]
@@ -124,7 +124,7 @@ def _status_in_words(value: str, using: str) -> str:
 
 
 def _within(column: str, words: Any) -> Filter:
-    """When something happened: one of the lengths of time."""
+    """Build a filter that limits a time column to one of SPANS."""
     return Filter(
         lambda value, at, using: Q((f"{column}__gt", at - SPANS[value][0])) if value in SPANS else None,
         lambda value, using: f"{words} {SPANS[value][1] if value in SPANS else value}",
@@ -132,7 +132,7 @@ def _within(column: str, words: Any) -> Filter:
 
 
 def instant(text: str) -> datetime | None:
-    """A moment that an address names."""
+    """Parse an aware datetime from a URL parameter; None if it is invalid or naive."""
     try:
         found = parse_datetime(text)
     except ValueError:

@@ -1,4 +1,4 @@
-"""What people can do to runs: each command with its permission, its words and the statuses it is for."""
+"""The admin's commands on runs, each with its permission, labels and allowed statuses."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import TRANSITIONS, Status
 
-BATCH = 1000  # runs a statement, so that no lock is held for long
+BATCH = 1000  # runs per statement, so that no lock is held for long
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CommandInput:
-    """Who gives a command, and what it needs to know."""
+    """The user who issues a command, and its parameters."""
 
     by: str
     from_step: int = 1
@@ -30,7 +30,7 @@ class CommandInput:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunCommand:
-    """`name` stands in addresses; `does` says on the question page what will happen."""
+    """A command on runs. `name` appears in URLs; `does` explains the effect on the confirmation page."""
 
     name: str
     permission: str
@@ -44,11 +44,11 @@ class RunCommand:
         return status in self.sources
 
     def fits_list(self, status: str | None) -> bool:
-        """Whether a list with this status filter, or with none, may hold runs that it is for."""
+        """Whether a list with this status filter can contain runs that the command applies to."""
         return status is None or status not in WORDS or self.allows(status)
 
     def why_not(self, status: str) -> str:
-        """Why it cannot be given to a run in this status; empty: it can."""
+        """Return why the command does not apply to this status; empty if it does."""
         if self.allows(status):
             return ""
         fit = ", ".join(str(WORDS[each]).lower() for each in Status if each in self.sources)
@@ -80,7 +80,7 @@ COMMANDS = {
             label=gettext_lazy("Resume"),
             done=gettext_lazy("resumed"),
             does=gettext_lazy("Each goes to the end of its line, and on from where it was."),
-            sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},  # it would go to the end of its line
+            sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},  # a queued run would lose its place
             act=lambda ids, order: control.resume(ids),
         ),
         RunCommand(
@@ -118,14 +118,14 @@ COMMANDS = {
 
 
 class CommandResult(NamedTuple):
-    """The runs that a command changed, and the others of those it was given for, counted by status."""
+    """The ids of the runs that a command changed, and the unchanged runs counted by status."""
 
     ids: list[str]
     left: Counter[str]
 
 
 def carry_out(command: RunCommand, ids: Sequence[str], order: CommandInput, using: str) -> CommandResult:
-    """Give the command to those whose status allows it, in their order."""
+    """Apply the command, in order, to the runs whose status allows it."""
     runs = WorkflowStatus.objects.using(using)
     changed: list[str] = []
     for start in range(0, len(ids), BATCH):
@@ -139,13 +139,13 @@ def carry_out(command: RunCommand, ids: Sequence[str], order: CommandInput, usin
 def _changed(command: RunCommand, batch: list[str], order: CommandInput) -> list[str]:
     try:
         changed = set(command.act(batch, order)) if batch else set()
-    except (TransitionRefused, WorkflowNotFound):  # of a single run; of many, those refused are just not told
+    except (TransitionRefused, WorkflowNotFound):  # raised for a single run; larger batches skip such runs
         return []
     return batch if command.name == "fork" else [each for each in batch if each in changed]
 
 
 def told(command: RunCommand, changed: int, left: Counter[str]) -> Iterator[tuple[int, str]]:
-    """What was done, and what was not, as messages with their levels; `left` counts the others by status."""
+    """Yield the level and text of each result message; `left` counts the unchanged runs by status."""
     if changed:
         text = ngettext(
             "%(count)s run %(done)s.",

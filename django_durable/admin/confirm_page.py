@@ -1,4 +1,4 @@
-"""The page that asks before a command is given to all runs of a list: which, how many, what will happen."""
+"""The page that asks for confirmation before a command is applied to all runs of a list."""
 
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ from django_durable.admin.rights import require
 from django_durable.database import statements
 from django_durable.models import WorkflowStatus
 
-AT_ONCE = 100  # runs that are changed within the request; more are a background run's
+AT_ONCE = 100  # the most runs changed within the request; more are changed in the background
 MOST_COUNTED = 10_000
 
 
 class FromStep(forms.Form):
-    """What a fork needs to know."""
+    """Asks for the step at which a fork starts."""
 
     from_step = forms.IntegerField(min_value=1, initial=1, label=gettext_lazy("From step number"))
 
 
 class ConfirmPage:
-    """A command, and the runs of a list at one moment."""
+    """Confirms and applies a command to the runs that a list showed at one moment."""
 
     def __init__(self, admin: Any, request: HttpRequest, name: str) -> None:
         if name not in COMMANDS:
@@ -49,7 +49,7 @@ class ConfirmPage:
         self.form = FromStep(request.POST or None) if name == "fork" else None
 
     def answer(self) -> HttpResponse:
-        """Ask; or if the answer came, do it."""
+        """Show the confirmation page, or apply the command after a valid POST."""
         if not self.chosen.filters:
             text = _("Filter the list first: no command is for all runs there are.")
             messages.error(self.request, text)

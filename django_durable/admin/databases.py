@@ -25,7 +25,7 @@ LAST_SHOWN = "durable_database"  # a key of the session
 
 
 def requested_database(request: HttpRequest) -> str:
-    """The database to show: that of the URL, else of the page that linked here, else the last one shown."""
+    """Choose the database from the URL, else from the referring page, else from the session."""
     known, session = routing.aliases(), getattr(request, "session", {})
     alias = request.GET.get(DATABASE)
     if alias is None:
@@ -39,7 +39,7 @@ def requested_database(request: HttpRequest) -> str:
 
 
 def switch(address: str) -> dict[str, Any]:
-    """What the switch between databases shows; each of its links leads to `address`."""
+    """Return the template context of the database switch, whose links lead to `address`."""
     choices = [(alias, with_query(address, urlencode({DATABASE: alias}))) for alias in routing.aliases()]
     return {"current": routing.current(), "choices": choices}
 
@@ -69,7 +69,7 @@ def in_requested_database(model_admin: Any, view: Callable[..., Any]) -> Callabl
 
 
 def _redirect_or_refuse(request: HttpRequest, run_id: str | None) -> Any:
-    """Django's own links name no database; guessing is fine for reading, but never for a change."""
+    """Handle a URL without a database, as in Django's own links: guess one to read, refuse to write."""
     if request.method not in ("GET", "HEAD"):
         return HttpResponseBadRequest(
             _("This form names no database, so nothing was changed. Reload the page and try again.")
@@ -82,7 +82,7 @@ def _redirect_or_refuse(request: HttpRequest, run_id: str | None) -> Any:
 
 
 def _render_with_switch(response: Any, list_url: str) -> None:
-    """Templates evaluate querysets and build links, so they are rendered while the database is pinned."""
+    """Add the switch and render while the database is pinned: templates run queries and build links."""
     context = response.context_data = response.context_data or {}
     context["durable_template"] = response.resolve_template(response.template_name).template.name
     context["durable_databases"] = switch(list_url)

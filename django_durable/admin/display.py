@@ -1,4 +1,4 @@
-"""How times, lengths, statuses and numbers look on every page."""
+"""Formats times, durations, statuses and numbers for the admin pages."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ NOTHING = "-"  # as the admin shows an empty value
 
 
 def length(span: timedelta | None) -> str:
-    """Its two largest units; below a minute with a fraction. A clock that was set back shows as no time."""
+    """Format a duration in its two largest units, with a fraction below a minute. Negative shows as 0."""
     if span is None:
         return NOTHING
     seconds = max(span.total_seconds(), 0.0)
@@ -34,7 +34,7 @@ def length(span: timedelta | None) -> str:
 
 
 def moment(instant: datetime | None, shown: str = "") -> SafeString | str:
-    """The instant in the reader's zone, or `shown` with the instant behind it."""
+    """Render a datetime in the current time zone, or render `shown` with the datetime as its tooltip."""
     if instant is None:
         return NOTHING
     local = localtime(instant) if is_aware(instant) else instant
@@ -43,12 +43,12 @@ def moment(instant: datetime | None, shown: str = "") -> SafeString | str:
 
 
 def second(instant: datetime) -> SafeString | str:
-    """The time of day with its thousandths, the whole instant behind it."""
+    """Render the time of day with milliseconds, and the full datetime as its tooltip."""
     return moment(instant, _time_of_day(instant))
 
 
 def exact(instant: datetime) -> SafeString | str:
-    """The day as the language has it, and the time of day with its thousandths."""
+    """Render the localized date and the time of day with milliseconds."""
     local = localtime(instant) if is_aware(instant) else instant
     return moment(instant, f"{date_format(local, 'DATE_FORMAT')}, {_time_of_day(instant)}")
 
@@ -68,7 +68,7 @@ def _parts(seconds: int) -> list[str]:
 
 
 def short(key: str) -> str:
-    """The end of an id that a machine made, where the ids of one moment differ; others are whole."""
+    """Shorten a long id to its end, where generated ids of the same moment differ."""
     return f"…{key[-8:]}" if len(key) >= 32 else key
 
 
@@ -104,7 +104,7 @@ def status_chip(status: str) -> SafeString:
 
 
 class LengthField(forms.DurationField):
-    """Takes `1m` and `1h30m` beside what Django takes: seconds, and `00:01:00`."""
+    """A duration field that accepts `1m` and `1h30m` as well as Django's formats."""
 
     def prepare_value(self, value: Any) -> Any:
         return in_words(value) if isinstance(value, timedelta) else value

@@ -1,4 +1,4 @@
-"""Limits that runs of any queue share by their key."""
+"""The admin for limits, which runs of any queue share by their limit key."""
 
 from __future__ import annotations
 

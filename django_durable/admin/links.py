@@ -1,4 +1,4 @@
-"""Addresses of pages, within the admin site that shows them."""
+"""Builds the URLs of admin pages."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ def with_query(address: str, query: str) -> str:
 
 
 class Links:
-    """`site` is the name of an AdminSite; a project may have several."""
+    """Builds URLs within the AdminSite named `site`; a project may have several."""
 
     def __init__(self, site: str) -> None:
         self.site = site
-        self._lists: dict[str, str] = {}  # asked for many times on one page
+        self._lists: dict[str, str] = {}  # cached, because a page needs the same URLs many times
 
     def to(self, model: str, *keys: object, page: str = "", **query: object) -> str:
-        """The address of a list, or with a key of a row's page; `query` are the list's filters."""
+        """Return the URL of a change list, or of a row if a key is given; `query` adds parameters."""
         page = page or ("change" if keys else "changelist")
         name = f"admin:{WorkflowStatus._meta.app_label}_{model}_{page}"
         address = self._lists.get(name, "") if not keys else ""
@@ -49,12 +49,12 @@ class Links:
         return self.to("workflowstatus", workflow_id)
 
     def link(self, model: str, key: object) -> SafeString:
-        """The key itself, as a link to its row."""
+        """Render a key as a link to its row."""
         return format_html('<a href="{}"><code>{}</code></a>', self.to(model, key), key)
 
 
 def back(request: HttpRequest, otherwise: str) -> str:
-    """The page of this site that a button stood on, as its form names it."""
+    """Return the URL in the form's `back` field if it is on this site, or else `otherwise`."""
     asked = request.POST.get("back", "")
     is_here = url_has_allowed_host_and_scheme(asked, {request.get_host()}, require_https=request.is_secure())
     return asked if is_here else otherwise

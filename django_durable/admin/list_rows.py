@@ -1,4 +1,4 @@
-"""What a row of the list says beyond the run's columns: why it waits, how it failed, and a button."""
+"""Adds to each row of the run list why the run waits, how it failed, and a button."""
 
 from __future__ import annotations
 
@@ -24,20 +24,20 @@ from django_durable.payloads.redaction import redacts
 from django_durable.statuses import Status
 from django_durable.text import legible
 
-READ = 4000  # characters of an error
-LONGEST = 120  # of its message
-OFFERED = ("retry", "resume", "start_now", "cancel")  # the first that the status allows
+READ = 4000  # characters read from a recorded error
+LONGEST = 120  # characters shown of its message
+OFFERED = ("retry", "resume", "start_now", "cancel")  # a row offers the first that its status allows
 
 
 class ErrorMessage(Func):
-    """The message that the record of an error holds first, still escaped as JSON."""
+    """Extracts the first message from a recorded error, still escaped as JSON."""
 
     template = r"""substring(%(expressions)s FROM '"message": ?"((?:[^"\\]|\\.)*)')"""
     output_field = TextField()
 
 
 class ListRows:
-    """Reads for all rows of a page at once."""
+    """Loads the extra data for all rows of a page at once."""
 
     def __init__(self, request: HttpRequest, links: Links, using: str) -> None:
         self.request, self.links, self.using = request, links, using
@@ -65,7 +65,7 @@ class ListRows:
         return {pk: _told(kind or "", message if may_see else None) for pk, kind, message in found}
 
     def _button(self, run: Any) -> SafeString | str:
-        """It posts the form of the list to the command's own address, which leads back here."""
+        """Render a button that posts the list's form to the command's URL, which redirects back."""
         command = next((command for command in self.commands if command.allows(run.status)), None)
         if command is None:
             return ""
@@ -82,7 +82,7 @@ class ListRows:
 
 
 def why(run: Any) -> SafeString | str:
-    """The first reason why it waits, or its error."""
+    """Render the first reason why the run waits, or its error."""
     if not run.reasons:
         return (
             _("It starts when a worker has a free slot.") if run.status == Status.ENQUEUED else run.told_error
@@ -100,6 +100,6 @@ def _told(kind: str, message: str | None) -> SafeString:
         return format_html("<strong>{}</strong>", name)
     try:
         text = json.loads(f'"{message}"')
-    except ValueError:  # cut within an escape
+    except ValueError:  # the text was cut inside an escape sequence
         text = message
     return format_html("<strong>{}</strong> {}", name, legible(text[:LONGEST]))

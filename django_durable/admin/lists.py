@@ -1,4 +1,4 @@
-"""A list that stays quick whatever lies in the table: bounded counts, filters from small sets."""
+"""A change list that stays fast on large tables: counts are capped, and filters offer few choices."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ if TYPE_CHECKING:
 else:
     Pages = Paginator
 
-MOST_ROWS = 1_000  # that can be paged through; whoever wants another narrows the list
+MOST_ROWS = 1_000  # rows that pagination reaches; users filter the list to find others
 MOST_CHOICES = 100
-FURTHER = 20  # times as long, at each step back
+FURTHER = 20  # each click on the link to older runs multiplies the time range by this
 
 
 class BoundedPaginator(Pages):
-    """Counts no further than what it can page through, and not at all where one page holds all."""
+    """A paginator that counts up to MOST_ROWS, and skips the count if all rows fit on one page."""
 
     @cached_property
     def first(self) -> list[Any]:
@@ -59,24 +59,24 @@ class BoundedPaginator(Pages):
 
 
 class BoundedList(ChangeList):
-    """Shows what its paginator has read: what few rows have is looked for in all of them, so only once."""
+    """A change list that reuses the paginator's rows, because a rare value can cost a full scan."""
 
     def get_ordering(self, request: HttpRequest, queryset: QuerySet[Any]) -> list[Any]:
-        """What failed is looked for by when it failed."""
+        """Sort unsuccessful runs by their end time by default."""
         if self.params.get(ORDER_VAR) is None and request.GET.get("status") in BY_END:
             return ["-completed_at", "-pk"]
         return super().get_ordering(request, queryset)
 
     def get_filters_params(self, params: Any = None) -> Any:
-        """`since` has no place among the filters beside the list: a link above it leads further back."""
+        """Leave out `since`, which is set by a link above the list and is not a sidebar filter."""
         found = super().get_filters_params(params)
         found.pop("since", None)
         return found
 
     def get_queryset(self, request: HttpRequest, *args: Any, **kwargs: Any) -> QuerySet[Any]:
-        """What a command on all that is listed would be given to."""
+        """Filter through ChosenRuns, so that the list and bulk commands select the same runs."""
         if any("__" in name and "\0" in value for name, value in request.GET.items()):
-            raise IncorrectLookupParameters  # as for other nonsense: PostgreSQL takes no NUL
+            raise IncorrectLookupParameters  # PostgreSQL rejects NUL; treat it as any invalid lookup
         rows: QuerySet[Any] = super().get_queryset(request, *args, **kwargs)
         chosen = ChosenRuns.of(request.GET, now(), rows.db)
         self.since = instant(chosen.filters.get("since", ""))
@@ -84,13 +84,13 @@ class BoundedList(ChangeList):
 
     @property
     def looked_back_to(self) -> datetime | None:
-        """Since when ended runs were looked through; None: there are none before."""
+        """The time back to which ended runs were searched; None if no run is older."""
         runs = WorkflowStatus.objects.using(self.queryset.db)
         return self.since if self.since and runs.filter(created_at__lt=self.since).exists() else None
 
     @property
     def further_back(self) -> str:
-        """The address of this list, with ended runs of a longer time."""
+        """The query string of this list with a longer time range for ended runs."""
         at = now()
         since = at - FURTHER * (at - (self.since or at))
         return str(self.get_query_string({"since": since.isoformat()}))
@@ -106,12 +106,12 @@ class BoundedList(ChangeList):
 
 
 class RunFilter(admin.SimpleListFilter):
-    """The choices of one filter; the list itself applies it, and takes values beside them too."""
+    """Offers the choices of a filter. BoundedList applies the filter, and accepts other values too."""
 
     offered: Callable[[], Iterable[tuple[str, Any]]] | None = None
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, Any]]:
-        """Of a filter that offers none, as there are too many, only what it was set to."""
+        """Return the choices, or only the current value if there would be too many to offer."""
         value = self.value()
         set_to = [] if value is None else [(value, value)]
         return set_to if self.offered is None else list(islice(self.offered(), MOST_CHOICES))

@@ -1,4 +1,4 @@
-"""The front page of the app: what needs a person, each queue in a row, and what failed lately."""
+"""The app's front page: problems that need attention, one row per queue, and recent failures."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ from django_durable.models import WorkflowStatus
 from django_durable.statuses import PARKED, Status
 
 MOST_QUEUES = 100
-MOST_COUNTED = 10_000  # of anything; then it says "10,000+"
-MOST_EXPLAINED = 25  # queues whose first run is asked why it does not start
+MOST_COUNTED = 10_000  # larger counts are shown as "10,000+"
+MOST_EXPLAINED = 25  # queues for which the page explains why the first run waits
 HOUR = 3600
-PARTS = 30  # of the hour, in the charts
-MOST_GROUPS = 12  # of failures
+PARTS = 30  # bars per hour in the charts
+MOST_GROUPS = 12  # groups of failures shown
 REFRESH = (0, 5, 15, 60)  # seconds to choose from
 
 
@@ -47,7 +47,7 @@ class LinkedCount:
 
     number: int
     url: str
-    alarms: bool = False  # if there are any
+    alarms: bool = False  # highlight the number unless it is 0
 
     def __str__(self) -> str:
         return f"{MOST_COUNTED:,}+" if self.number > MOST_COUNTED else f"{self.number:,}"
@@ -60,7 +60,7 @@ class LinkedCount:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Backlog:
-    """Runs that wait for a worker, and for how long the first of them has."""
+    """The number of queued runs, and how long the oldest has waited."""
 
     waiting: LinkedCount
     waited: timedelta | None
@@ -103,7 +103,7 @@ class FailureRow:
 
 
 def overview(request: HttpRequest) -> dict[str, Any]:
-    """What a user may see of it; each part asks for the permission to view what it shows."""
+    """Build the page's context from the parts that the user has permission to view."""
     links = Links(getattr(request, "current_app", None) or "admin")
     shown: dict[str, Any] = {"refresh": _refresh(request), "choices": REFRESH, "links": links}
     if not may(request, "view_workflowstatus"):
@@ -158,7 +158,7 @@ class Overview:
         return [self._row(queue, ends[queue.name], reasons.get(queue.first or "", ())) for queue in found]
 
     def needing(self, queues: Sequence[QueueRow]) -> list[tuple[Backlog, Reason]]:
-        """What ends only if somebody acts; that no worker is alive is said once of all queues."""
+        """List the problems that need a person; "no worker is alive" appears once for all queues."""
         found = [(queue, reason) for queue in queues for reason in queue.reasons if reason.needs_you]
         nobody = [reason for _queue, reason in found if reason.cause == Cause.NO_WORKER]
         if self.workers.alive or not nobody:
@@ -170,7 +170,7 @@ class Overview:
         return [(Backlog(waiting=waiting, waited=waited), nobody[0]), *others]
 
     def missing(self) -> Iterator[tuple[Backlog, Reason]]:
-        """Queues that runs name and nobody has made, each with the reason why these wait."""
+        """Yield the backlog, and the reason for it, of each queue that has runs but does not exist."""
         asked = {"queues": MOST_QUEUES, "most": MOST_COUNTED + 1}
         for name, count, waited in statements.fetch("select_runs_without_queue", asked, self.using):
             waiting = LinkedCount(count, self.links.runs(status=Status.ENQUEUED, queue=name))
@@ -178,17 +178,17 @@ class Overview:
                 yield Backlog(waiting=waiting, waited=waited), reason
 
     def failures(self, span: str) -> list[FailureRow]:
-        """By workflow and type of error, the latest first."""
+        """Group the failures by workflow and error type, the latest first."""
         within, _words = SPANS[span]
         found = self._failed if span == "hour" else recent_failures(self.using, MOST_COUNTED + 1, within)
         return [self._failure(alike, span) for alike in found.alike[:MOST_GROUPS]]
 
     def parked(self) -> LinkedCount:
-        """Runs that killed their workers too often."""
+        """Count the runs that were parked because their workers died too often."""
         return self._count(Q(status=PARKED), PARKED)
 
     def approvals(self) -> LinkedCount:
-        """Runs whose agents wait for a person."""
+        """Count the runs whose agents wait for approval."""
         return self._count(waits_for_approval(), APPROVAL)
 
     def _count(self, condition: Q, status: str) -> LinkedCount:

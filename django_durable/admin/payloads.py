@@ -1,4 +1,4 @@
-"""What runs were given and what they gave, as text: not decoded into values, no longer than a page bears."""
+"""Shows arguments, results and errors as text of limited length, without decoding them into objects."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ class Payload(NamedTuple):
         return self.size == len(self.beginning)
 
     def text(self, workflow: str, what: str, step: str | None = None) -> str:
-        """Redacted; indented where it is JSON and whole, as it is stored where not."""
+        """Return the redacted text, indented if it is complete JSON and otherwise as stored."""
         if not self.is_whole:
             return self._beginning()
         value = _parsed(self.beginning)
@@ -60,7 +60,7 @@ class Payload(NamedTuple):
         return f"{legible(shown)}\n… {self.size - len(shown)} more characters"
 
     def failure(self, workflow: str, step: str | None = None) -> Failure:
-        """The text as the record of an error; one too long to be read as such is its own message."""
+        """Parse the text as a recorded error; if it was truncated, use its beginning as the message."""
         if not self.is_whole:
             return Failure("", self._beginning(), "")
         kind, message, traceback = redacted_failure(
@@ -81,7 +81,7 @@ def _parsed(text: str) -> Any:
 
 
 def _indented(value: Any) -> str | None:
-    """None for what is no JSON, and for what would grow too long, as deep nesting does by its margins."""
+    """Return indented JSON; None if the value is not JSON or gets too long, as with deep nesting."""
     if value is UNREADABLE:
         return None
     parts: list[str] = []

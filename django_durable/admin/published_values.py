@@ -1,4 +1,4 @@
-"""What a run published, and what was sent to it and did not reach it."""
+"""Shows a run's events and streams, and the messages that it has not received."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from django_durable.workflows.events import SET_EVENT
 from django_durable.workflows.messages import RECV
 from django_durable.workflows.streams import WRITE
 
-MOST = 20  # of a kind, the latest
+MOST = 20  # values shown of each kind
 MOST_OF_STREAM = 5
 LONGEST = 2_000
 
 
 @dataclass(frozen=True, slots=True)
 class PublishedValue:
-    """`text` is None where the reader may not see it."""
+    """An event, stream entry or message. `text` is None if the user may not see it."""
 
     what: str
     at: SafeString | str
@@ -33,13 +33,13 @@ class PublishedValue:
 
 
 class PublishedValues:
-    """Reads them for the page of one run."""
+    """Loads the events, streams and unread messages for the page of one run."""
 
     def __init__(self, run: Any, using: str, *, with_payloads: bool) -> None:
         self.run, self.using, self.with_payloads = run, using, with_payloads
 
     def published(self) -> list[PublishedValue]:
-        """Its events, and the end of its streams."""
+        """Return the run's events and its last stream entries."""
         events = [
             self._value(_("Event '%(key)s'") % {"key": row.key}, row.updated_at, row, SET_EVENT)
             for row in self._rows(Event, "value", "key")
@@ -51,7 +51,7 @@ class PublishedValues:
         ]
 
     def unread(self) -> list[PublishedValue]:
-        """Messages in its mailbox, and arguments of later calls with its id."""
+        """Return unread messages, and the dropped arguments of later enqueues with the same id."""
         return [
             self._value(_sent(row.topic), row.sent_at, row, None if _is_dropped(row.topic) else RECV)
             for row in self._rows(Message, "payload", "-id", consumed_step__isnull=True)
@@ -62,7 +62,7 @@ class PublishedValues:
         return rows.defer(column).annotate(**Payload.columns(column, LONGEST))[:MOST]
 
     def _value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
-        """`step` is what the run recorded it by; None: it is like its input."""
+        """Build one value, redacted as the output of `step`, or as the run's input if `step` is None."""
         column = "payload" if isinstance(row, Message) else "value"
         payload = Payload.of(row, column) if self.with_payloads else None
         kind = "output" if step else "input"

@@ -1,4 +1,4 @@
-"""Queues: pause them, end their pause, and edit their limits where the code does not own them."""
+"""The admin for queues: pause and unpause them, and edit limits that the settings do not declare."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def _action(name: str) -> Any:
 
 class QueueForm(forms.ModelForm):  # type: ignore[type-arg]
     def clean_name(self) -> str:
-        """A queue in the wrong database would never get a run."""
+        """Reject a queue that is routed to another database, because it would never get a run here."""
         name: str = self.cleaned_data["name"]
         if not routing.holds_queue(routing.current(), name):
             text = _("This queue is routed to the database %(alias)s. Switch to it and add the queue there.")
@@ -77,7 +77,7 @@ class QueueAdmin(DurableAdmin):
     actions = [_action(name) for name in SWITCHES]
 
     def get_urls(self) -> list[Any]:
-        """Buttons anywhere in the admin pause a queue or end its pause."""
+        """Add the URLs that the pause and unpause buttons of all admin pages post to."""
         prefix = f"{self.opts.app_label}_{self.opts.model_name}"
         view = self.admin_site.admin_view(require_POST(self._switch_one))
         own = [path(f"<path:key>/{name}/", view, {"name": name}, f"{prefix}_{name}") for name in SWITCHES]
@@ -92,7 +92,7 @@ class QueueAdmin(DurableAdmin):
         return redirect(back(request, Links(self.admin_site.name).to("queue", queue.pk)))
 
     def switch(self, request: HttpRequest, name: str, queues: QuerySet[Queue]) -> None:
-        """Pause these queues or end their pause, and tell so: here, and in the history of each."""
+        """Pause or unpause the queues, show a message and add to each queue's history."""
         verb, done, _description = SWITCHES[name]
         switched = list(queues)
         count = verb([queue.name for queue in switched])
@@ -112,7 +112,7 @@ class QueueAdmin(DurableAdmin):
         return not kept and super().has_delete_permission(request, obj)
 
     def get_deleted_objects(self, objs: Any, request: HttpRequest) -> Any:
-        """A queue with runs that have not ended is protected by them: they would wait for ever."""
+        """Protect queues that are still needed: their unfinished runs would wait forever."""
         deleted, counts, lacking, protected = super().get_deleted_objects(objs, request)
         for queue in objs:
             protected = [*protected, *_reasons_to_keep(queue)]
@@ -131,7 +131,7 @@ class QueueAdmin(DurableAdmin):
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Above the form: why the first in line does not run."""
+        """Show above the form why the queue's first run does not start."""
         queue = kwargs.get("obj")
         if queue is not None and may(request, "view_workflowstatus"):
             links = Links(self.admin_site.name)
@@ -147,12 +147,12 @@ class QueueAdmin(DurableAdmin):
         return super().render_change_form(request, context, *args, **kwargs)
 
     def _switch_of(self, queue: Queue, links: Links) -> tuple[str, str]:
-        """The word and the address of the button that pauses it, or ends the pause."""
+        """Return the label and the URL of the pause or unpause button."""
         name, word = ("pause", _("Pause")) if queue.paused_at is None else ("unpause", _("Unpause"))
         return word, links.to("queue", queue.pk, page=name)
 
     def save_model(self, request: HttpRequest, obj: Queue, form: Any, change: bool) -> None:
-        """Write only what was edited: a pause that came meanwhile stays."""
+        """Save only the edited fields, so that a concurrent pause is not overwritten."""
         obj.save(using=self.using, update_fields=[*form.changed_data, "updated_at"] if change else None)
 
     @admin.display(description=gettext_lazy("state"))

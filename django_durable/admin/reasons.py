@@ -1,4 +1,4 @@
-"""Why a run does not run, as pages show it: in a sentence, with links to who holds it up, and how it ends."""
+"""Shows why a run waits and what ends the wait, with links to whatever blocks it."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ READ_BY_FEW = ("input", "output", "attributes", "headers")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ShownReason:
-    """`links` are pairs of words and addresses; `unpause` is where a button posts that ends the pause."""
+    """A reason, ready for display. `links` are (label, URL) pairs; `unpause` is the button's URL."""
 
     text: str
     ending: str
@@ -33,7 +33,7 @@ class ShownReason:
 
 
 class ReasonsOnPage:
-    """Finds the links of a reason; the button is there for those who may use it."""
+    """Adds links to reasons, and an unpause button if the user has the permission."""
 
     def __init__(self, links: Links, *, may_pause: bool) -> None:
         self.links = links
@@ -63,7 +63,7 @@ class ReasonsOnPage:
         return found
 
     def _of_limit(self, reason: Reason) -> list[tuple[str, str]]:
-        """All who hold it, and the page where it is set."""
+        """Return links to the runs that use up the limit and to the page that sets it."""
         runs, links = self.links.runs, self.links
         if reason.limit_key:
             key = reason.limit_key
@@ -78,7 +78,7 @@ class ReasonsOnPage:
 
 
 def explain(runs: Sequence[Any], using: str) -> None:
-    """Give each run of a list its `reasons`; what they have in common is read once."""
+    """Set `reasons` on each run of a list, and load the data that they share only once."""
     waiting = [run.pk for run in runs if run.status not in FINAL]
     found: dict[str, tuple[Reason, ...]] = {}
     if waiting:

@@ -1,4 +1,4 @@
-"""Who may do what: each command and the payloads have a permission of their own."""
+"""Permission checks for the admin's commands and for viewing payloads."""
 
 from __future__ import annotations
 
@@ -14,6 +14,6 @@ def may(request: HttpRequest, permission: str) -> bool:
 
 
 def require(request: HttpRequest, *permissions: str) -> None:
-    """Refuse who lacks one of them."""
+    """Raise PermissionDenied unless the user has all of the permissions."""
     if not all(may(request, permission) for permission in permissions):
         raise PermissionDenied

@@ -1,4 +1,4 @@
-"""What people do to one run from its page or its row in the list."""
+"""Views that act on one run, from its page or from its row in the list."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ class Indented(json.JSONEncoder):
 
 
 class ArgumentsForm(forms.Form):
-    """The arguments as they are stored: `args` by position, `kwargs` by name."""
+    """Edits a run's arguments in their stored form, with the keys `args` and `kwargs`."""
 
     arguments = forms.JSONField(
         label=gettext_lazy("Arguments, as JSON"),
@@ -79,7 +79,7 @@ class RunCommands:
         self.run: WorkflowStatus = found
 
     def do(self, name: str) -> HttpResponse:
-        """Give a command, and go back to where the button was."""
+        """Apply a command, and redirect to the page that had the button."""
         if name not in COMMANDS:
             raise Http404
         require(self.request, COMMANDS[name].permission)
@@ -104,7 +104,7 @@ class RunCommands:
         return self._back()
 
     def again(self) -> HttpResponse:
-        """Show the arguments to be changed, then start a new run with them; this one stays as it is."""
+        """Let the user edit the arguments and start a new run with them; the original is unchanged."""
         require(self.request, "fork_workflow", "view_payload")
         if refusal := cannot_run_again(self.run):
             self.admin.message_user(self.request, refusal, messages.ERROR)
@@ -141,7 +141,7 @@ class RunCommands:
         log(self.request, [self.run], text)
 
     def _back(self) -> HttpResponse:
-        """To the list if the address has its filters, else to the page of the run."""
+        """Redirect to the list if the URL carries its filters, or else to the run's page."""
         filters = self.request.GET.get("list")
         if filters is None:
             return redirect(self.links.run(self.run.pk))
@@ -149,7 +149,7 @@ class RunCommands:
 
 
 def cannot_run_again(run: WorkflowStatus) -> str:
-    """Why its arguments cannot be edited; empty: they can."""
+    """Return why the run's arguments cannot be edited; empty if they can."""
     if run.serialization != "json":
         return _("Its arguments are not stored as JSON.")
     if redacts():

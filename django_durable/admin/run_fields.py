@@ -18,12 +18,12 @@ from django_durable.admin.steps import time_of
 from django_durable.models import WorkflowStatus
 from django_durable.registry import workflows
 
-SHORT = 300  # characters of a payload that stand open
+SHORT = 300  # a payload with more characters is collapsed
 LONGEST_SUMMARY = 80
 
 
 class RunPageFields:
-    """Methods that the admin takes for fields."""
+    """A ModelAdmin mixin with the read-only fields of a run's page."""
 
     admin_site: Any
 
@@ -47,7 +47,7 @@ class RunPageFields:
 
     @admin.display(description=gettext_lazy("took"))
     def duration(self, run: Any) -> str:
-        """From the first start to the end, or to now, and how much of it was no wait."""
+        """Show the time from the first start to the end or now, and the part not spent waiting."""
         time = time_of(run, run._state.db)
         if time.whole is None or time.at_work is None or time.at_work == time.whole:
             return length(time.whole)
@@ -94,7 +94,7 @@ def filled(run: Any, names: tuple[str, ...]) -> list[str]:
 
 
 def exactly(name: str) -> Callable[[WorkflowStatus], SafeString | str]:
-    """A field of the page: steps begin at thousandths of a second, and so are the instants of runs shown."""
+    """Build a read-only field that shows a datetime with milliseconds, like the times of steps."""
 
     field: Any = WorkflowStatus._meta.get_field(name)
 
@@ -113,7 +113,7 @@ def _block(run: WorkflowStatus, name: str) -> SafeString | str:
 
 
 def _folded(text: str) -> SafeString:
-    """What is long opens with a click, and shows its first line until then."""
+    """Render text; long text is collapsed to its beginning until it is clicked."""
     shown = format_html('<pre class="durable-payload">{}</pre>', text)
     if len(text) <= SHORT:
         return shown

@@ -1,4 +1,4 @@
-"""What the page of a run shows above its fields: why it waits, what can be done, its steps, who did what."""
+"""Builds the top of a run's page: why it waits, its buttons, its steps and its history."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from django_durable.claims.why_waiting import why_waiting
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import FINAL
 
-REFRESH = 5  # seconds, while a change of many runs goes on
+REFRESH = 5  # seconds between reloads while a bulk change runs
 MOST_ENTRIES = 5
 LONGEST = 300  # characters of an error's message on top
 BUTTONS = ("retry", "resume", "start_now", "cancel")
@@ -34,7 +34,7 @@ BUTTONS = ("retry", "resume", "start_now", "cancel")
 
 @dataclass(frozen=True, slots=True)
 class Button:
-    """`why_not` says why it cannot be used now; empty: it can."""
+    """A button on a run's page. `why_not` says why it is disabled, and is empty otherwise."""
 
     name: str
     label: str
@@ -110,7 +110,7 @@ class RunPage:
 
 
 def error_of(run: Any, *, may_see: bool) -> SafeString | str:
-    """The type of its error, and the beginning of what it says."""
+    """Render the type of the run's error and, if permitted, the beginning of its message."""
     error = Payload.of(run, "error")
     if error is None:
         return ""

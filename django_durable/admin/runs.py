@@ -1,4 +1,4 @@
-"""Runs: a list to find one in, a page that says what it did and why it waits, and commands on one or many."""
+"""The admin for runs: the list, the page of a run, and commands on one or many runs."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ PAYLOADS = {"given": "input", "result": "output", "failure": "error"}
 
 
 def _action(command: RunCommand) -> Any:
-    """The command on the rows that are ticked; for all rows of the list it asks first."""
+    """Build an admin action for a command; selecting all rows leads to the confirmation page."""
 
     @admin.action(description=_("%(command)s selected runs") % {"command": command.label})
     def act(model_admin: Any, request: HttpRequest, runs: QuerySet[Any]) -> HttpResponse | None:
@@ -86,7 +86,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
     search_fields = ["id"]
     search_help_text = _("An id or its beginning, a key, or an attribute: order=4711")
     paginator = BoundedPaginator
-    list_per_page = 25  # each row says why: more of them cost more than a second page
+    list_per_page = 25  # kept small, because explaining why each run waits is expensive
     show_facets = admin.ShowFacets.NEVER
     actions = [_action(COMMANDS[name]) for name in ("cancel", "resume", "retry")]
 
@@ -98,7 +98,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         }
 
     def get_urls(self) -> list[Any]:
-        """Before those of Django, which take any path for a key."""
+        """Add the command URLs before Django's, which would match any path as a primary key."""
         of_run, posted = partial(RunCommands, self), cast("Any", require_POST)
         pages = [
             ("ask", "ask/<str:key>/", lambda request, key: ConfirmPage(self, request, key).answer()),
@@ -118,7 +118,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         return own + super().get_urls()
 
     def lookup_allowed(self, lookup: str, value: str, request: HttpRequest | None = None) -> bool:
-        """A lookup on a payload would tell what is in it, letter by letter; the filters are enough."""
+        """Allow only known filters: lookups on a payload could reveal it letter by letter."""
         return lookup in FILTERS
 
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[BoundedList]:
@@ -131,7 +131,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
     def get_search_results(
         self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
     ) -> tuple[QuerySet[Any], bool]:
-        """The list itself applies it, as one of its filters."""
+        """Do nothing, because BoundedList applies the search as one of its filters."""
         return queryset, False
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
@@ -159,7 +159,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """With the commands that can be given to all that the list shows."""
+        """Add links to the commands that can be applied to all listed runs."""
         links = Links(self.admin_site.name)
         filters = request.GET.urlencode()
         offered = [
@@ -179,7 +179,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         return super().render_change_form(request, context | {"durable": page.context()}, *args, **kwargs)
 
     def give(self, request: HttpRequest, command: RunCommand, ids: list[str], from_step: int = 1) -> None:
-        """Give a command to these runs, and tell what came of it: here, and in the history of each."""
+        """Apply a command to runs, show the result as messages and add to each run's history."""
         order = CommandInput(by=str(request.user), from_step=from_step)
         changed = carry_out(command, ids, order, self.using)
         runs = WorkflowStatus.objects.using(self.using).only("id", "name").filter(pk__in=changed.ids)
@@ -194,7 +194,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
 
     @admin.display(description=_("age"), ordering="created_at")
     def age(self, run: Any) -> SafeString:
-        """How long ago it was created, and how long it took since its first start."""
+        """Show how long ago the run was created, and how long it took from its first start."""
         age = moment(run.created_at, length(run.clock - run.created_at))
         if run.first_start is None:
             return format_html("{}", age)

@@ -1,4 +1,4 @@
-"""Schedules: when they run, in words and next; edited through the checks of `schedules.set()`."""
+"""The admin for schedules: shows when they run, and saves edits through `schedules.set()`."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ DECLARED = gettext_lazy("The code declares this schedule by @schedule: change it
 
 
 class ScheduleForm(Form):
-    """Offers the workflows that the code has opened for schedules."""
+    """The form for a schedule; it offers the workflows that have `schedulable=True`."""
 
     workflow = forms.ChoiceField(
         label=gettext_lazy("Workflow"),
@@ -71,7 +71,7 @@ class ScheduleForm(Form):
         self.initial["arguments"] = self._stored.get("kwargs", {})
 
     def _post_clean(self) -> None:
-        """Behind the checks of each field, set it on trial: what cannot run is refused in words."""
+        """Validate the schedule by saving it in a transaction that is rolled back."""
         super()._post_clean()  # type: ignore[misc]
         if not self.errors:
             try:
@@ -82,7 +82,7 @@ class ScheduleForm(Form):
                 self.add_error(None, ValidationError(str(refusal)))
 
     def _call(self) -> tuple[Any, Any]:
-        """The arguments, as they are stored where the form did not show them; those by position stay."""
+        """Return the stored args and the edited kwargs, or Nones if the form hid the arguments."""
         if "arguments" not in self.data:
             return None, None
         call = {"args": self._stored.get("args", []), "kwargs": self.cleaned_data["arguments"] or {}}
@@ -139,7 +139,7 @@ class ScheduleAdmin(DurableAdmin):
     actions = [pause, resume, run_now]
 
     def has_change_any_permission(self, request: HttpRequest) -> bool:
-        """To pause and run them, those that the code declares too."""
+        """Whether the user may pause and start schedules, including those declared in code."""
         return super().has_change_permission(request)
 
     def has_change_permission(self, request: HttpRequest, obj: Schedule | None = None) -> bool:

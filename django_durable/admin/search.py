@@ -1,4 +1,4 @@
-"""Finds runs by what people have at hand: an id or its beginning, a key, an attribute; all indexed."""
+"""Searches runs by id, id prefix, key or attribute, always through an index."""
 
 from __future__ import annotations
 
@@ -13,19 +13,19 @@ from django.utils.translation import gettext as _
 from django_durable.models import Queue, WorkflowStatus
 
 LAST_LETTER = "\u9fa5"  # sorts behind whatever may follow in an id, in every usual collation
-MOST_QUEUES = 1000  # whose deduplication ids are looked through
+MOST_QUEUES = 1000  # queues in which a deduplication id is searched
 KINDS = ("id", "key", "partition", "limit")
 
 
 class SearchResult(NamedTuple):
-    """What a search term is, in words, and the runs that have it."""
+    """A description of how a search term was understood, and the filter for its runs."""
 
     words: str
     runs: Q
 
 
 def found_by(term: str, using: str) -> SearchResult:
-    """The first kind of thing that the term is; `key=value` names an attribute, `partition:x` the kind."""
+    """Use the first kind of search that matches. `key=value` is an attribute; `partition:x` sets the kind."""
     runs = WorkflowStatus.objects.using(using)
     name, equals, value = term.partition("=")
     if equals and name.strip() and not runs.filter(pk=term).exists():
@@ -53,12 +53,12 @@ def _kinds(term: str, using: str) -> Iterator[tuple[str, SearchResult]]:
 
 
 def _begins(term: str) -> Q:
-    """A range first, since the key's index has the collation of the database and serves no LIKE."""
+    """Match an id prefix by a range: the index has the database's collation and cannot serve LIKE."""
     return Q(pk__gte=term, pk__lt=term + LAST_LETTER, pk__startswith=term)
 
 
 def _attribute(path: str, value: str) -> SearchResult:
-    """`order=4711` is the number as well as the text; `customer.id=7` lies deeper."""
+    """Match an attribute: `order=4711` finds the number or the string, `customer.id=7` a nested key."""
     values = [value]
     with contextlib.suppress(ValueError, RecursionError):
         values.append(json.loads(value))

@@ -1,4 +1,4 @@
-"""What a run did, a page at a time: each step with its result and its place in time, children below."""
+"""Shows a run's steps page by page, with their results, a timeline and child runs."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ class Steps:
         self.run, self.using, self.links, self.with_results = run, using, links, with_results
 
     def page(self, number: int, *, only_failed: bool = False) -> StepPage:
-        """The `number`-th page, from 1; the first failed ones are counted for a link to them."""
+        """Return page `number`, counted from 1, with a count of the failed steps for a link to them."""
         recorded = StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk, step__gt=0)
         failed = recorded.filter(error__isnull=False)
         columns = {**Payload.columns("output", LONGEST_RESULT), **Payload.columns("error", LONGEST_ERROR)}
@@ -102,7 +102,7 @@ class Steps:
         )
 
     def _whole(self, steps: Sequence[Any], *, is_last: bool) -> TimeRange:
-        """From the first of these steps to the last; to now, if the run has not ended."""
+        """Return the time range of these steps; on the last page of an unfinished run, up to now."""
         instants = [instant for step in steps for instant in (step.started_at, step.completed_at)]
         if is_last and self.run.completed_at is None:
             instants.append(self.run.clock)
@@ -111,7 +111,7 @@ class Steps:
         )
 
     def _unfinished(self, steps: Sequence[Any], scale: TimeScale) -> SafeString | str:
-        """What happens since the last record; dashed, as nothing is known of it yet."""
+        """Draw the time since the last checkpoint, dashed because nothing is recorded about it yet."""
         if self.run.completed_at is not None or not steps:
             return ""
         since = max(step.completed_at for step in steps)
@@ -176,7 +176,7 @@ class RunDuration(NamedTuple):
 
 
 def time_of(run: Any, using: str) -> RunDuration:
-    """Of the whole run: its row alone knows when it was taken up last."""
+    """Compute a run's duration with the help of its steps, because its row has only the last claim."""
     began = first_starts([run], using).get(run.pk)
     if began is None:
         return RunDuration(None, None)
@@ -191,7 +191,7 @@ def time_of(run: Any, using: str) -> RunDuration:
 
 
 def first_starts(runs: Sequence[Any], using: str) -> dict[str, datetime]:
-    """When each run first began, as its first step tells; without one, when it was taken up last."""
+    """Return when each run first started: the time of its first step, or else of its last claim."""
     firsts = StepOutput.objects.using(using).filter(workflow_id__in=[run.pk for run in runs], step=1)
     starts = dict(firsts.values_list("workflow_id", "started_at"))
     taken_up = {run.pk: run.started_at for run in runs if run.started_at is not None}

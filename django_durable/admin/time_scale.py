@@ -1,4 +1,4 @@
-"""A scale for the time of a run: true to length, except that long idle stretches are cut short."""
+"""The scale of a run's timeline, which is linear except that long idle periods are shortened."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ from datetime import datetime
 from typing import NamedTuple
 
 WIDTH = 1000.0
-LONG = 0.1  # of what is shown: idle time beyond it is cut
-CUT = 0.04  # of the width, that a cut stretch takes
+LONG = 0.1  # an idle period longer than this share of the shown time is shortened
+CUT = 0.04  # the share of the width that a shortened period takes
 
 
 class TimeRange(NamedTuple):
@@ -17,7 +17,7 @@ class TimeRange(NamedTuple):
 
 
 class TimeScale:
-    """Tells how far from the left an instant lies."""
+    """Maps a datetime to a horizontal position."""
 
     def __init__(self, whole: TimeRange, busy: Iterable[TimeRange]) -> None:
         worked = whole.end - whole.begin
@@ -45,7 +45,7 @@ class TimeScale:
 
 
 def _gaps(whole: TimeRange, busy: Iterable[TimeRange]) -> list[TimeRange]:
-    """The stretches that no busy span covers, in order."""
+    """Return the periods that no busy range covers, in order."""
     reached = whole.begin
     gaps = []
     for span in sorted([*busy, TimeRange(whole.end, whole.end)]):

@@ -1,4 +1,4 @@
-"""Worker processes, and whether they are still trusted."""
+"""The admin for worker processes, which shows whether their leases are still valid."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from django_durable.statuses import Status
 
 
 class ServesFilter(admin.SimpleListFilter):
-    """The workers that take runs of one queue."""
+    """Filters workers by a queue that they serve."""
 
     title = _("queue")
     parameter_name = "serves"

@@ -1,4 +1,4 @@
-"""Which runs a command is about: by their ids, or by filters that are the same for every verb."""
+"""Selects the runs for a management command, by ids or by filters that all subcommands share."""
 
 from __future__ import annotations
 
@@ -48,13 +48,13 @@ def add_filters(parser: ArgumentParser) -> None:
 
 
 def filters(options: dict[str, Any]) -> dict[str, Any]:
-    """Those that were given, by the names that `control.list_workflows` has for them."""
+    """Return the given filters as keyword arguments for `control.list_workflows`."""
     given = {name: options[name] for name in ("status", *TEXTS, *TIMES) if options[name] is not None}
     return {**given, "attributes": dict(options["attribute"])} if options["attribute"] else given
 
 
 class SelectedRuns:
-    """The runs that a verb would change. Raises CommandError where neither ids nor filters say which."""
+    """The runs that a subcommand would change. Raises CommandError unless it gets either ids or filters."""
 
     def __init__(self, verb: str, options: dict[str, Any], using: str) -> None:
         self.ids: list[str] = options["ids"]
@@ -74,7 +74,7 @@ class SelectedRuns:
         return rows
 
     def batches(self) -> Iterator[list[str]]:
-        """Each run once, also where the verb changes what the filters ask for."""
+        """Yield batches of ids, each run once, even if the subcommand changes the filtered columns."""
         if self.ids:
             yield from (self.ids[start : start + BATCH] for start in range(0, len(self.ids), BATCH))
             return
@@ -102,7 +102,7 @@ def _attribute(text: str) -> tuple[str, Any]:
 
 
 def plain(text: str) -> Any:
-    """What JSON says, as in 7, true or [1, 2]; anything else is the text itself."""
+    """Parse JSON such as 7, true or [1, 2]; return any other text unchanged."""
     try:
         return json.loads(text)
     except ValueError:

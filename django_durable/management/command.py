@@ -1,4 +1,4 @@
-"""What the commands of every day share: the database's errors in one line, and a reader that may leave."""
+"""The base class of most commands: it reports database errors in one line and handles a closed pipe."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from django_durable.management.table import table
 
 
 class DurableCommand(BaseCommand):
-    """Subclasses do their work in `work()`; what is refused there ends the command with its words."""
+    """A command whose subclasses implement `work()`; the package's errors become a CommandError."""
 
-    requires_system_checks = ["durable"]  # of the others, some would ask a database that may be away
+    requires_system_checks = ["durable"]  # other checks may query a database that is down
 
     def handle(self, *args: Any, **options: Any) -> None:
         try:

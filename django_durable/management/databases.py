@@ -1,4 +1,4 @@
-"""Which database a command works on, and what it says of one that it cannot use."""
+"""Chooses the database of a management command, and reports why one cannot be used."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from django_durable.text import first_line
 
 
 def require_postgres(alias: str) -> None:
-    """Raises CommandError where no queues can be."""
+    """Raise CommandError unless the alias exists and is a PostgreSQL database."""
     if alias not in connections:
         raise CommandError(f"DATABASES has no {alias!r}; it has {', '.join(connections)}")
     vendor = connections[alias].vendor
@@ -31,7 +31,7 @@ def add_database_option(*parsers: ArgumentParser, default: str = "the main one")
 
 @contextmanager
 def chosen(given: str | None) -> Iterator[str]:
-    """The alias to work on; what goes wrong with the database there is told in one line."""
+    """Yield the alias to work on, and turn database errors in the block into a one-line CommandError."""
     try:
         alias = given or statements.alias()
         require_postgres(alias)

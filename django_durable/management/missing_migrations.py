@@ -1,4 +1,4 @@
-"""Whether the tables are those of this release."""
+"""Checks whether a database has all migrations of this release."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ NOT_MIGRATED = (
 
 
 def missing_migrations(using: str) -> list[str]:
-    """Migrations of this app that the database lacks.
+    """Return the migrations of this app that the database lacks.
 
-    None where its tables are made without migrations, as a project's tests may.
+    The list is empty if the tables are created without migrations, as in some projects' tests.
     """
     label = Queue._meta.app_label
     module, _ = MigrationLoader.migrations_module(label)

@@ -1,4 +1,4 @@
-"""Instants as people write them in a shell, and as a narrow terminal shows them."""
+"""Parses times and durations from the command line, and formats them for a narrow terminal."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from django_durable.text import quoted
 
 
 def length(text: str) -> timedelta:
-    """An argument such as 90m or 7d."""
+    """Parse a duration argument such as 90m or 7d."""
     try:
         return read(text)
     except InvalidOption as error:
@@ -23,7 +23,7 @@ def length(text: str) -> timedelta:
 
 
 def instant(text: str) -> datetime:
-    """An argument: `now`, a length of time ago, a day, or a time of a day in the project's time zone."""
+    """Parse a time argument: `now`, a duration ago, or a date or datetime in the project's time zone."""
     if text == "now":
         return datetime.now(UTC)
     if is_written_as_length(text):
@@ -40,12 +40,12 @@ def instant(text: str) -> datetime:
 
 
 def shown(moment: datetime | None) -> str | None:
-    """To the second, in the project's time zone."""
+    """Format a datetime to the second, in the project's time zone."""
     return None if moment is None else f"{timezone.localtime(aware(moment)):%Y-%m-%d %H:%M:%S}"
 
 
 def ago(since: timedelta | None) -> str | None:
-    """The largest unit alone, which is what the eye looks for in a column: `3 h`."""
+    """Format a duration in its largest unit only, which is easy to scan in a column: `3 h`."""
     if since is None:
         return None
     for name, unit in LARGEST_FIRST:

@@ -1,4 +1,4 @@
-"""One run as a person in a terminal wants to know it."""
+"""Formats one run for the terminal."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from django_durable.payloads.recorded_exceptions import restore, summary
 from django_durable.payloads.redaction import redacted, redacted_failure
 from django_durable.statuses import LABELS, Status
 
-LONGEST = 300  # characters of what it was given and gave
+LONGEST = 300  # characters shown of the input and the output
 MOST_STEPS = 50
 MILLISECOND = timedelta(milliseconds=1)
 MOMENTS = {"enqueued": "created_at", "started": "started_at", "ended": "completed_at"}
 
 
 def facts(run: WorkflowStatus) -> dict[str, Any]:
-    """What a program wants to know of a run in a list."""
+    """Return a run's fields for the JSON output of a list."""
     moments = {name: getattr(run, column) for name, column in MOMENTS.items()}
     return {
         "id": run.pk,
@@ -37,7 +37,7 @@ def facts(run: WorkflowStatus) -> dict[str, Any]:
 
 
 def told(run: WorkflowStatus) -> Iterator[str]:
-    """Lines: what it is, why it waits, its steps, and its error at the end, where the eye is."""
+    """Yield the lines about a run: summary, reasons to wait, steps, and the error last, to be seen first."""
     yield f"{printable(run.name)}  {printable(run.pk)}"
     yield f"{LABELS[Status(run.status)]}, queue {printable(run.queue)}, " + ", ".join(
         f"{name} {shown(getattr(run, column))}" for name, column in MOMENTS.items() if getattr(run, column)
@@ -58,7 +58,7 @@ def told(run: WorkflowStatus) -> Iterator[str]:
 
 
 def failure(error: str, workflow: str) -> list[str]:
-    """The lines of its traceback."""
+    """Return the redacted traceback of a recorded error as lines."""
     found = redacted_failure(summary(error), workflow)
     return [printable(line) for line in (found.traceback or found.message).rstrip().splitlines()]
 

@@ -1,4 +1,4 @@
-"""A bar that shows how far a long command has come: on a terminal only, and only if there is much to do."""
+"""A progress bar that appears only on a terminal, and only if the command takes a while."""
 
 from __future__ import annotations
 
@@ -41,5 +41,5 @@ class ProgressBar:
         return f"[{'#' * filled}{'.' * (WIDTH - filled)}] {part:4.0%}  {self.done:,} of {self.total:,}"
 
     def _write(self, text: str) -> None:
-        self._out.write(text, str, ending="")  # as it is, not in the colour of errors
+        self._out.write(text, str, ending="")  # `str` as the style avoids the error colour of stderr
         self._out.flush()

@@ -1,4 +1,4 @@
-"""Whoever reads what a command prints may stop reading: `… | head`."""
+"""Handles a closed output pipe, as in `… | head`."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-READER_GONE = 128 + 13  # what a shell says of a program that SIGPIPE ended
+READER_GONE = 128 + 13  # the shell's exit code for a process that SIGPIPE killed
 
 
 @contextmanager
 def reader_may_leave() -> Iterator[None]:
-    """End the process without a word when its reader has gone; what the block has to undo is undone first."""
+    """Exit silently on a broken pipe, after the block has cleaned up."""
     try:
         yield
         sys.stdout.flush()
@@ -22,7 +22,7 @@ def reader_may_leave() -> Iterator[None]:
 
 
 def _write_to_nobody() -> None:
-    """So that Python's own flush at the end does not fail once more."""
+    """Redirect stdout to the null device, so that Python's flush at exit does not fail again."""
     nowhere = os.open(os.devnull, os.O_WRONLY)
     os.dup2(nowhere, sys.stdout.fileno())
     os.close(nowhere)

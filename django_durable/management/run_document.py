@@ -1,4 +1,4 @@
-"""A run with all that is recorded of it as one JSON document, to keep it or to look into it elsewhere."""
+"""Exports and imports a run with all its records as one JSON document."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ PARTS: dict[str, type[models.Model]] = {
     "messages": Message,
     "streams": StreamEntry,
 }
-# What ties a run to its place in line, to its worker and to what it waits for; it means nothing elsewhere.
+# Columns that tie a run to its queue position, its worker and its wait; they mean nothing elsewhere.
 OF_THIS_PLACE = {
     *(
         "seq",
@@ -56,10 +56,10 @@ def run_document(run: WorkflowStatus) -> dict[str, Any]:
 
 
 def read_document(path: str) -> dict[str, Any]:
-    """From a file, or from standard input for "-", in whatever UTF an editor or a shell has saved it."""
+    """Read an exported run from a file, or from standard input for "-", in UTF-8, UTF-16 or UTF-32."""
     try:
         text = sys.stdin.buffer.read() if path == "-" else Path(path).read_bytes()
-        document = json.loads(text)  # of bytes, it finds the encoding by the first ones
+        document = json.loads(text)  # detects the encoding from the first bytes
     except OSError as error:
         raise CommandError(f"{path} cannot be read: {error.strerror}") from None
     except UnicodeDecodeError:
@@ -74,7 +74,7 @@ def read_document(path: str) -> dict[str, Any]:
 
 
 def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None) -> WorkflowStatus:
-    """Insert it all or nothing. One that had not ended arrives as cancelled: `resume` lets it go on."""
+    """Insert an exported run atomically. An unfinished run is imported as cancelled and can be resumed."""
     try:
         run: WorkflowStatus = _row(WorkflowStatus, document["run"])
         run.pk = check_identifier("workflow id", new_id or run.pk)

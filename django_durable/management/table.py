@@ -1,4 +1,4 @@
-"""Rows as aligned columns of text, whatever is in them."""
+"""Formats rows as aligned columns of text, whatever characters they contain."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ GAP = "  "
 
 
 def table(heads: Sequence[str], rows: Iterable[Sequence[object]]) -> list[str]:
-    """The lines, the heads first. Numbers stand at the right; None is a dash."""
+    """Return the lines of a table, header first. Numbers are right-aligned, and None is a dash."""
     given = [list(row) for row in rows]
     cells = [[printable(head) for head in heads], *[[_text(value) for value in row] for row in given]]
     widths = [max(map(_width, column)) for column in zip(*cells, strict=True)]
@@ -21,7 +21,7 @@ def table(heads: Sequence[str], rows: Iterable[Sequence[object]]) -> list[str]:
 
 
 def printable(text: str) -> str:
-    """What could move a terminal's cursor, or be seen as nothing, written as an escape."""
+    """Escape characters that are invisible or could move the terminal's cursor."""
     return "".join(char if char.isprintable() else char.encode("unicode_escape").decode() for char in text)
 
 
@@ -38,7 +38,7 @@ def _line(cells: Sequence[str], widths: Sequence[int], numeric: Sequence[bool]) 
 
 
 def _width(text: str) -> int:
-    """Columns in a terminal: some letters take two, some none."""
+    """Return the text's width in a terminal, where a character takes zero, one or two columns."""
     return sum(_columns(char) for char in text)
 
 

@@ -72,7 +72,7 @@ def _result(run: Handle, wait: timedelta | int) -> Any:
 
 
 def _target(declaration: WorkflowDeclaration, given: dict[str, Any]) -> Any:
-    """What has an `enqueue`: the workflow function, or the task of django.tasks."""
+    """Return the workflow function or the task to call `enqueue()` on, with the options applied."""
     if type(declaration) is WorkflowDeclaration:
         return Enqueuer(declaration, declaration.options).using(**given)
     if "id" in given:

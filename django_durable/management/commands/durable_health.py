@@ -1,4 +1,4 @@
-"""Whether the queues move, for probes: exit 0, or 1 and the reasons."""
+"""Check the health of the queues for a probe: exit with 0, or with 1 and the reasons."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from django_durable.management.moments import length
 
 
 class Command(BaseCommand):
-    requires_system_checks = []  # a probe is asked often, and says itself what is wrong
+    requires_system_checks = []  # a probe runs often and reports problems itself
     help = "Exit 1 with the reasons if no worker is alive, or runs wait that nobody takes."
 
     def add_arguments(self, parser: CommandParser) -> None:

@@ -1,4 +1,4 @@
-"""The limits of keys beside what is in use of them; to set one and to clear one."""
+"""List the limits of keys with their usage, and set or clear them."""
 
 from __future__ import annotations
 

@@ -121,7 +121,7 @@ class Command(DurableCommand):
         except TransitionRefused:
             if options["ids"]:
                 raise
-            return 0  # it was the last, and ended meanwhile
+            return 0  # the only run of the batch changed its status meanwhile
         if options["ids"] and verb == "fork":
             self.stdout.write("\n".join(map(printable, changed)))
         return len(changed)

@@ -1,4 +1,4 @@
-"""The schedules and when they run next; to run, pause, resume and delete them, and to make up for a range."""
+"""List schedules and their next times; run, pause, resume, delete and backfill them."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ class Command(DurableCommand):
             getattr(self, f"_{verb.replace('-', '_')}")(using, options)
 
     def _list(self, using: str, options: dict[str, Any]) -> None:
-        sync(using, only_missing=True)  # those that are new in the code, as a worker does at its start
+        sync(using, only_missing=True)  # create newly declared schedules, as a starting worker does
         rows = list(Schedule.objects.using(using))
         if options["format"] == "json":
             self.stdout.write(json.dumps([_facts(row) for row in rows]))
@@ -131,7 +131,7 @@ def _next(row: Schedule) -> str | None:
 
 
 def _on_its_clock(row: Schedule, moment: datetime | None) -> str | None:
-    """In the time zone that the schedule goes by; of one that rests, it may be what is wrong."""
+    """Format a time in the schedule's zone; use UTC for a broken schedule, whose zone may be invalid."""
     if moment is None:
         return None
     local = aware(moment).astimezone(time_zone(row.zone) if row.problem is None else UTC)

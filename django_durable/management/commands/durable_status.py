@@ -1,4 +1,4 @@
-"""What stands in line and runs, who works on it, and what failed in the last hour."""
+"""Show the queued and running runs, the workers, and the failures of the last hour."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from django_durable.schedules.rows import is_in_code
 
 MOST = 10_000  # failures that are counted
 MOST_FAILURES = 10
-MOST_WORKERS = 20  # the latest
+MOST_WORKERS = 20  # only the newest are shown
 CLEAR = "\x1b[H\x1b[2J"
 QUEUES = ("queue", "in line", "oldest", "running", "limit", "workers")
 WORKERS = ("worker", "running", "since", "release", "queues")
@@ -68,7 +68,7 @@ class Command(DurableCommand):
 
 
 def status(using: str) -> dict[str, Any]:
-    """Plain JSON; lengths are seconds, and counts end at 100,000."""
+    """Return the status as JSON values; durations are in seconds, and counts are capped at 100,000."""
     workers = AbleWorkers(using)
     return {
         "workers": _workers(workers.alive, using),

@@ -41,7 +41,7 @@ UNSEEN = (
     "enqueued in it will run. Call django_durable.testing.drain() instead, or use a TransactionTestCase."
 )
 
-# Python looks for garbage after so many; by its own number a worker of agents spends a fifth of its time so
+# The garbage collector's threshold. With the default, a worker for agents spends 20% of its time collecting.
 NEW_OBJECTS = 10_000
 
 logger = logging.getLogger("django_durable.worker")
@@ -53,11 +53,11 @@ class Command(BaseCommand):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.requests = StopRequests()
-        self.unchecked = ""  # why, if the system checks were left out
-        self._may_reload = False  # not for who calls it from Python
+        self.unchecked = ""  # the reason, if the system checks were skipped
+        self._may_reload = False  # stays off under call_command()
 
     def run_from_argv(self, argv: list[str]) -> None:
-        self.requests.install()  # before anything else: a stop that is asked for during the start counts
+        self.requests.install()  # first, so that a stop signal during startup is not lost
         self._may_reload = True
         newest, *older = gc.get_threshold()
         if 0 < newest < NEW_OBJECTS:
@@ -66,17 +66,17 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: CommandParser) -> None:
         add_arguments(parser)
-        parser.set_defaults(verbosity=None)  # so that only a level that was given goes before LOGGING
+        parser.set_defaults(verbosity=None)  # so that only an explicit level overrides LOGGING
 
     def check(self, *args: Any, **kwargs: Any) -> None:
-        """Some checks ask the database; a worker waits for one that is away rather than fail."""
+        """Run the system checks, but skip them if the database is down: the worker waits for it."""
         _require_driver()
         bound_waits(*_postgres_aliases())
         try:
             super().check(*args, **{"databases": _postgres_aliases(), **kwargs})
         except (OperationalError, ProgrammingError) as error:
             if isinstance(error, ProgrammingError) and code_of(error) is not None:
-                raise  # an answer of the server to what a check asked
+                raise  # the server is up and rejected a check's query
             self.unchecked = first_line(error)
         except ImproperlyConfigured as error:
             raise CommandError(first_line(error)) from None
@@ -101,7 +101,7 @@ class Command(BaseCommand):
         return bool(self._may_reload and django_settings.DEBUG) if wanted is None else bool(wanted)
 
     def _worker(self, options: dict[str, Any]) -> ExitStatus:
-        # needs the driver, which is there by now
+        # these imports need the driver, which has been checked by now
         from django_durable.worker.connection_budget import TooFewConnections, within_budget
         from django_durable.worker.worker import Worker
 
@@ -111,7 +111,7 @@ class Command(BaseCommand):
             told = within_budget(told)
         except TooFewConnections as error:
             raise CommandError(str(error)) from None
-        except OperationalError as error:  # it is away; the worker waits for it
+        except OperationalError as error:  # the database is down; the worker waits for it
             logger.warning("the connections that are left were not counted: %s", first_line(error))
         _close_idle_connections()
         if options["child"]:
@@ -141,9 +141,9 @@ class Command(BaseCommand):
         return ExitStatus(parent.run(), is_hung=False)
 
     def _require_databases(self, using: str, *, waits: bool) -> None:
-        """End now where a worker would wait for ever; one that is only away is waited for.
+        """Fail now if a database is misconfigured or not migrated; the worker waits for one that is down.
 
-        With `waits`, so is a `migrate` that was started at the same time.
+        With `waits`, first wait for a `migrate` that was started at the same time.
         """
         for alias in dict.fromkeys((using, routing.for_listening(using))):
             require_postgres(alias)
@@ -151,7 +151,7 @@ class Command(BaseCommand):
                 raise CommandError(f"the database {alias!r} cannot be used as it is configured: {reason}")
         if waits:
             await_migrations(using, self.requests)
-        with suppress(DatabaseError, InterfaceError):  # away, or without the right to look
+        with suppress(DatabaseError, InterfaceError):  # the database is down, or denies the query
             if missing := missing_migrations(using):
                 option = "" if using == DEFAULT_DB_ALIAS else f" --database {using}"
                 raise CommandError(NOT_MIGRATED.format(using, missing[0], option))
@@ -166,7 +166,7 @@ def _postgres_aliases() -> list[str]:
 
 
 def _close_idle_connections() -> None:
-    """This thread needs none from here on; one that a caller has a transaction on is his."""
+    """Close this thread's connections, which it no longer needs, unless they are in a transaction."""
     for connection in connections.all(initialized_only=True):
         if not connection.in_atomic_block:
             connection.close()
@@ -184,7 +184,7 @@ def _serve_metrics(port: int) -> None:
 def _told(options: dict[str, Any]) -> WorkerOptions:
     try:
         told = worker_options(options)
-    except ImproperlyConfigured as error:  # where the checks were left out
+    except ImproperlyConfigured as error:  # happens if the system checks were skipped
         raise CommandError(first_line(error)) from None
     if told.serves_nothing:
         raise CommandError(f"--exclude leaves out all that --queue names: {', '.join(told.queues)}")
@@ -197,7 +197,7 @@ def _require_driver() -> None:
 
 
 def _leave(exit_status: ExitStatus) -> None:
-    """Exit by the verdict's code; past threads that would hold up an ordinary exit."""
+    """Exit with the status code, by os._exit() if hung threads would block a normal exit."""
     if exit_status.is_hung:
         logging.shutdown()
         sys.stdout.flush()
