@@ -1,4 +1,4 @@
-"""Lets people decide whether an agent may call a tool: the run waits for their message, at no cost."""
+"""Lets people approve an agent's tool calls. The run holds no worker while it waits for their message."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ class Approvals(HandleDeferredToolCalls[Any]):
 
 
 async def _publish(waiting: dict[str, object]) -> None:
-    """As a step, whose result the admin shows."""
+    """Publish the waiting calls in a step, so that the admin shows them as its result."""
     calls = list(waiting.values())
 
     async def publish() -> list[object]:

@@ -39,10 +39,10 @@ from django_durable.workflows.context import current, surrounding
 
 
 class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
-    """Inside an async workflow each model request, tool and MCP call of the agent is a recorded step.
+    """Records each model request, tool call and MCP call of an agent as a step of an async workflow.
 
-    Anywhere else the agent runs as without it. `model` and `tool` say how often requests and calls are tried;
-    `tools` says so for single tools, by name.
+    Anywhere else it has no effect. `model` and `tool` set the retries of requests and tool calls; `tools`
+    sets them for single tools, by name.
     """
 
     engine_spec: ClassVar = DurabilityEngineSpec(
@@ -89,14 +89,14 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
 
     @property
     def in_durable_unit(self) -> bool:
-        """Steps of the project's own count too."""
+        """Whether the caller is inside a step, including the project's own steps."""
         return current() is None and surrounding() is not None
 
     def get_durable_operation_backend(self) -> StepBackend:
         return StepBackend(agent_name=self.name, default_model_id=self.default_model_id, config=self._config)
 
     async def wrap_run(self, ctx: RunContext[AgentDepsT], *, handler: Any) -> Any:
-        """Tools run side by side, and what they tell comes in the order of their calls, as at a replay."""
+        """Run tools concurrently, but emit their events in call order, as a replay does."""
         if self.agent is None or current() is None:
             return await super().wrap_run(ctx, handler=handler)
         try:
@@ -113,7 +113,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return _tried_by_steps_alone
 
     def get_wrapper_model(self, model: Model) -> Model | None:
-        """Where it sends the request; a fallback counts for the provider that it asks first."""
+        """Apply the provider's limit inside a step; a fallback model counts toward its first provider."""
         if not self.in_durable_unit:
             return None
         provider = model.system.removeprefix("fallback:").partition(",")[0]
@@ -133,7 +133,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return conversation_id_from_run_id(run_id) if self.in_durable_context else None
 
     async def get_run_start_time(self, run_id: str) -> datetime | None:
-        """Recorded, so that a timeout of the agent's run counts from its first start."""
+        """Record the start time in a step, so that the agent's timeout counts from its first start."""
         if current() is None:
             return None
         return await run_as_step(f"{self.name}.run_start_time", _now, run_id=run_id)  # type: ignore[no-any-return]
@@ -149,7 +149,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
 
 
 def _tried_by_steps_alone(ctx: RunContext[Any]) -> ModelSettings:
-    """The provider's client would try again within the step, and keep the worker busy while it waits."""
+    """Turn off the retries of the provider's client, which would occupy the worker while they wait."""
     ignored = getattr(ctx.model, "unsupported_settings", ())
     is_open = surrounding() is not None and "max_retries" not in {*(ctx.model_settings or {}), *ignored}
     return ModelSettings(max_retries=0) if is_open else ModelSettings()

@@ -15,12 +15,12 @@ from django_durable import arecv, asend, send, step_context, workflow_id
 from django_durable.agents.operations import run_as_step
 from django_durable.agents.run_ids import calls_of
 
-TOPIC = "pydantic_ai:"  # begins the topics of answers
+TOPIC = "pydantic_ai:"  # the prefix of the topics of answers
 
 
 @dataclass(frozen=True, slots=True)
 class MessageWaiter(ExternalEventWaiter):
-    """The token names the run and a topic, which has the number of the step that handed it out."""
+    """Waits for an answer as a message. The token holds the run id and a topic with the step's number."""
 
     agent_name: str
 
@@ -51,7 +51,7 @@ def answer(token: str, payload: object) -> None:
 
 
 async def aanswer(token: str, payload: object) -> None:
-    """The same in async code."""
+    """The async version of `answer()`."""
     run, topic = _parts(token)
     await asend(run, {"payload": to_jsonable_python(payload)}, topic, idempotency_key=topic)
 
@@ -63,7 +63,7 @@ def decline(token: str, reason: str) -> None:
 
 
 async def adecline(token: str, reason: str) -> None:
-    """The same in async code."""
+    """The async version of `decline()`."""
     run, topic = _parts(token)
     await asend(run, {"error": reason}, topic, idempotency_key=topic)
 

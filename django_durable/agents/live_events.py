@@ -1,4 +1,4 @@
-"""Writes what an agent does to a stream of its run, so that a page can show it while it comes."""
+"""Writes an agent's events to a stream of its run, so that a page can show them live."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ Handler = Callable[[RunContext[Any], AsyncIterable[AgentStreamEvent]], Awaitable
 
 
 def write_to(stream: str) -> Handler:
-    """The `event_stream_handler` that appends to this stream of the run.
+    """Return an `event_stream_handler` that appends to this stream of the run.
 
     Its values are `{"request": 1}` where the model begins to answer, `{"text": "…"}` for each piece of the
     answer, `{"tool": name, "id": id, "arguments": {…}}` for a call, and `{"id": id, "result": …}` for what it

@@ -24,7 +24,7 @@ from django_durable import step, step_context
 from django_durable.agents.run_ids import calls_of
 from django_durable.exceptions import StepRetriesExhausted
 
-REFUSALS = frozenset({400, 401, 402, 403, 404, 413, 422})  # of providers, which the same request meets again
+REFUSALS = frozenset({400, 401, 402, 403, 404, 413, 422})  # HTTP statuses that a retry would get again
 LONGEST_DELAY = 600.0  # seconds between two tries, whatever a provider asks for
 
 Operation = Callable[[], Awaitable[Any]]
@@ -32,9 +32,9 @@ Operation = Callable[[], Awaitable[Any]]
 
 @dataclass(frozen=True, slots=True)
 class StepOptions:
-    """How often an operation is tried, and how long a try may take, in seconds; None: as long as it takes.
+    """The retries of an operation, and its timeout per attempt in seconds (None for no timeout).
 
-    After a failure it waits as long as the provider asks, else `interval`, and twice as long each time.
+    A retry waits as long as the provider asks, or else for `interval`, which doubles each time.
     """
 
     max_attempts: int = 1
@@ -53,7 +53,7 @@ FIVE_TIMES = StepOptions(max_attempts=5)
 async def run_as_step(
     name: str, operation: Operation, options: StepOptions = ONCE, *, run_id: str | None = None
 ) -> Any:
-    """What the operation gives. Raises its last error itself, which fallback models look for."""
+    """Run the operation as a step. Its last error is raised unwrapped, because fallback models check it."""
     try:
         with calls_of(name, run_id):
             return await _step(name, options)(operation)
@@ -63,7 +63,7 @@ async def run_as_step(
 
 @cache
 def _step(name: str, options: StepOptions) -> Callable[[Operation], Awaitable[Any]]:
-    """The operation is an argument of the step, and arguments of steps are not stored."""
+    """Build a step that takes the operation as an argument, which works as arguments are not stored."""
 
     @step(
         name=name,
@@ -90,7 +90,7 @@ def _may_pass(error: BaseException) -> bool:
 
 
 class StepBackend(JournalCallableOperationBackend[StepOptions]):
-    """What pydantic-ai calls for each operation of an agent."""
+    """The backend through which pydantic-ai runs each operation of an agent."""
 
     async def execute(
         self,

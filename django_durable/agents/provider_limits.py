@@ -1,4 +1,4 @@
-"""Lets requests to a provider begin no faster than its limit allows, over all workers."""
+"""Applies a provider's rate limit to model requests, across all workers."""
 
 from __future__ import annotations
 
@@ -13,18 +13,18 @@ from pydantic_ai.concurrency import AbstractConcurrencyLimiter
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.step_context import untimed
 
-LOOKS = 5.0  # seconds after which a limit that was changed is seen at the latest
+LOOKS = 5.0  # the most seconds until a changed limit is noticed
 
 
 @dataclass(slots=True)
 class WaitingRequests:
-    """The requests of this process to one provider; the first in line asks for all."""
+    """The requests of this process that wait for one provider; only the first queries the database."""
 
     front: asyncio.Lock = field(default_factory=asyncio.Lock)
     unlimited_until: float = -math.inf
 
     async def is_open(self, provider: str) -> bool:
-        """Whether the first may begin; waits until it may be worth asking again."""
+        """Whether the first request may start; if not, sleep until another try is worthwhile."""
         if time.monotonic() < self.unlimited_until:
             return True
         seconds = await in_thread(lambda: _take_start(provider))
@@ -47,7 +47,7 @@ _lines: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, WaitingRequests]]
 
 @dataclass(frozen=True, slots=True)
 class ProviderLimit(AbstractConcurrencyLimiter):
-    """The limit whose key is the name of the provider, such as `openai`; there need not be one."""
+    """Applies the limit whose key is the provider's name, such as `openai`, if it exists."""
 
     provider: str
 
@@ -61,4 +61,4 @@ class ProviderLimit(AbstractConcurrencyLimiter):
                     pass
 
     def release(self) -> None:
-        """A rate counts starts alone."""
+        """Do nothing, because a rate limit counts only starts."""

@@ -1,4 +1,4 @@
-"""Names the runs of agents, and their durable calls, alike at each replay.
+"""Gives agent runs and their durable calls names that stay the same in every replay.
 
 An agent makes nearly all its calls in tasks of its own, and each capability may start more of them. So the
 record of a call is found by a key: which run of which agent, which tool call, and which operation.
@@ -18,13 +18,13 @@ from django_durable.ids_and_keys import MAX_BYTES
 from django_durable.workflows.context import current
 from django_durable.workflows.step_numbers import Numbering
 
-_begun: WeakKeyDictionary[Numbering, Counter[str]] = WeakKeyDictionary()  # runs of agents, by their place
+_begun: WeakKeyDictionary[Numbering, Counter[str]] = WeakKeyDictionary()  # runs per task and agent
 
 
 def new_run_id(agent: str) -> str | None:
-    """The id of the run that the agent begins here; None outside of a workflow's body.
+    """Return the id for a new run of the agent; None outside a workflow body.
 
-    It says which of the agent's runs it is in its task, so runs side by side keep theirs.
+    Runs are numbered per asyncio task, so concurrent runs keep their ids in a replay.
     """
     workflow = current()
     if workflow is None:
@@ -36,7 +36,7 @@ def new_run_id(agent: str) -> str | None:
 
 
 def calls_of(operation: str, run_id: str | None = None) -> AbstractContextManager[None]:
-    """Durable calls within the block are those of this operation, in this run and tool call of an agent."""
+    """Key the durable calls in the block by the operation, the agent run and the tool call."""
     return keyed(_key(operation, run_id))
 
 

@@ -1,4 +1,4 @@
-"""Keeps in a run's attributes what its agents have used: requests, tokens and what they cost."""
+"""Stores the usage of a run's agents in its attributes: requests, tokens and cost."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
 @dataclass(slots=True)
 class UsageTotals:
-    """In one execution; agents may share what they count in, and the answers recorded before count again."""
+    """The usage in one execution, including replayed responses. A RunUsage that agents share counts once."""
 
     by_agents: dict[int, RunUsage] = field(default_factory=dict)
     written_at: float = field(default_factory=time.monotonic)
@@ -38,7 +38,7 @@ _used: WeakKeyDictionary[Numbering, UsageTotals] = WeakKeyDictionary()
 
 
 async def keep_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
-    """`has_ended`: the agent has, or leaves its worker to wait; until then it is written now and then."""
+    """Save the usage periodically, and at once with `has_ended`: the agent finished or is suspended."""
     workflow = current()
     if workflow is None or workflow.is_rehearsal:
         return

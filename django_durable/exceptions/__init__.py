@@ -12,4 +12,4 @@ from django_durable.exceptions.wrong_place import *  # noqa: F403
 
 for _error in list(globals().values()):
     if isinstance(_error, type) and issubclass(_error, BaseException):
-        _error.__module__ = __name__  # as tracebacks and records name it
+        _error.__module__ = __name__  # the path that tracebacks and recorded errors use

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
 
 
 class ControlFlow(BaseException):
-    """Root of what unwinds a body; never recorded as the outcome of a step."""
+    """The base class of exceptions that unwind a body; they are never recorded as a step's outcome."""
 
 
 class Superseded(ControlFlow):
@@ -22,7 +22,7 @@ class Superseded(ControlFlow):
 
 
 class Suspended(ControlFlow):
-    """The body was unwound; the run waits in the table until what `wait` says."""
+    """The run leaves its worker and waits in the database for what `wait` describes."""
 
     def __init__(self, wait: Wait) -> None:
         super().__init__(f"suspended: {wait}")
@@ -47,7 +47,7 @@ class BegunAnew(ControlFlow):
 
 
 class UnknownPatch(ControlFlow):
-    """A run bears the mark of a patch that the code here does not have: newer code goes on with it."""
+    """The run has recorded a patch that this code lacks, so it is left to workers with newer code."""
 
     def __init__(self, workflow: str, number: int, mark: str, called: str) -> None:
         name = mark.partition(":")[2]
@@ -59,7 +59,7 @@ class UnknownPatch(ControlFlow):
 
 
 class GivenUp(ControlFlow):
-    """An async body was cancelled while it waited for this call; what the call gives is not recorded."""
+    """An async body was cancelled while it awaited this call; the call's result is not recorded."""
 
 
 class Snooze(ControlFlow):

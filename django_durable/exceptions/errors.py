@@ -7,11 +7,11 @@ from typing import Any
 
 from django_durable.text import excerpt, shown
 
-LONGEST_REASON = 10_000  # characters; of a longer one both ends are kept
+LONGEST_REASON = 10_000  # characters; a longer reason loses its middle
 
 
 class DurableError(Exception):
-    """Root of the errors a caller may catch."""
+    """The base class of the errors that a caller may catch."""
 
 
 class InvalidIdentifier(DurableError, ValueError):
@@ -24,11 +24,11 @@ class InvalidIdentifier(DurableError, ValueError):
 
 
 class InvalidOption(DurableError, ValueError):
-    """Of enqueue, of a declaration, or of another call."""
+    """An option of an enqueue, a decorator or another call is invalid."""
 
 
 class InvalidLimit(DurableError, ValueError):
-    """What a limit or a queue cannot be set to; `what` names the one that was left as it was."""
+    """A value for a limit or queue is invalid; `what` names the limit or queue, which is unchanged."""
 
     def __init__(self, what: str, reason: str) -> None:
         super().__init__(f"{what}: {reason}")
@@ -37,7 +37,7 @@ class InvalidLimit(DurableError, ValueError):
 
 
 class InvalidSchedule(DurableError, ValueError):
-    """A schedule that could not run; the one that there is stays as it was."""
+    """A schedule is invalid; the stored schedule, if any, is unchanged."""
 
     def __init__(self, name: str, reason: str) -> None:
         super().__init__(f"schedule {name!r}: {reason}")
@@ -46,7 +46,7 @@ class InvalidSchedule(DurableError, ValueError):
 
 
 class NotSerializable(DurableError, TypeError):
-    """A value that would not come back as it went in; `path` leads to it, `where` tells what is stored."""
+    """A value cannot be stored and restored unchanged; `where` names the payload, `path` the value in it."""
 
     def __init__(self, where: str, path: str, type_name: str, hint: str) -> None:
         super().__init__(f"{where} cannot be stored: {path} is of type {type_name}; {hint}")
@@ -57,7 +57,7 @@ class NotSerializable(DurableError, TypeError):
 
 
 class PayloadTooLarge(DurableError, ValueError):
-    """Sizes are bytes."""
+    """A payload exceeds DURABLE["MAX_PAYLOAD"]; `size` and `limit` are in bytes."""
 
     def __init__(self, where: str, size: int, limit: int) -> None:
         super().__init__(
@@ -99,7 +99,7 @@ class ReferenceLost(DurableError, LookupError):
 
 
 class DuplicateDeclaration(DurableError):
-    """Two functions under one name."""
+    """Two declarations use the same name."""
 
 
 class UnknownWorkflow(DurableError, LookupError):
@@ -116,7 +116,7 @@ class UnknownWorkflow(DurableError, LookupError):
 
 
 class WorkflowNotFound(DurableError, LookupError):
-    """No such row."""
+    """No run has this id."""
 
     def __init__(self, workflow_id: str, hint: str = "") -> None:
         super().__init__(f"no workflow has the id {shown(workflow_id)}{'; ' if hint else ''}{hint}")
@@ -233,7 +233,7 @@ class StepFailed(DurableError):
 
 
 class StepRetriesExhausted(DurableError):
-    """Every attempt of a step failed; `errors` holds those of the last few in order."""
+    """Every attempt of a step failed; `errors` holds the last few errors in order."""
 
     def __init__(self, step: str, errors: Sequence[BaseException], attempts: int | None = None) -> None:
         last = errors[-1] if errors else None
@@ -245,7 +245,7 @@ class StepRetriesExhausted(DurableError):
 
 
 class StepTimeout(DurableError, TimeoutError):
-    """A try of a step took longer than it may."""
+    """An attempt of a step exceeded its timeout."""
 
     def __init__(self, step: str, seconds: float) -> None:
         super().__init__(f"step {step!r} took longer than {seconds:g} s")
@@ -279,7 +279,7 @@ class ChildCancelled(WorkflowCancelled):
 
 
 class WorkflowParked(DurableError):
-    """A run was claimed too often without an end, and set aside."""
+    """A run was parked because it was claimed too often without finishing."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
@@ -290,7 +290,7 @@ class WorkflowParked(DurableError):
 
 
 class StreamClosed(DurableError):
-    """A value was written to a stream behind its end."""
+    """A value was written to a closed stream."""
 
     def __init__(self, workflow_id: str, key: str) -> None:
         super().__init__(

@@ -6,7 +6,7 @@ from django_durable.exceptions.errors import DurableError
 
 
 class StepOutOfMemory(DurableError, MemoryError):
-    """An isolated step needed more memory than it may; its process was ended."""
+    """An isolated step exceeded `max_memory`, and its process was stopped."""
 
     def __init__(self, step: str, megabytes: int) -> None:
         super().__init__(f"step {step!r} needed more memory than its {megabytes} MB")

@@ -1,4 +1,4 @@
-"""The lines that raised an error, for an error that was raised in another process or at another time.
+"""Shows the original traceback of an error that was raised in another process or at another time.
 
 An error that is raised again from its record has a traceback of the package's own calls only. The recorded
 traceback is shown as a note of the error, so that every tool that prints the error prints it too.
@@ -36,10 +36,10 @@ def show_traceback(error: BaseException, where: str) -> None:
 
 
 def leave_out_package(error: BaseException) -> None:
-    """Cut the lines of this package out of the tracebacks of an error and of its causes.
+    """Remove this package's frames from the tracebacks of an error and its causes.
 
-    Lines after the project's last one stay where they may show a fault of the package: its own errors are
-    raised on purpose, and so are those that a test puts in the way of a step.
+    Frames after the project's last one are kept, because they may show a bug in the package. The exceptions
+    are a DurableError and an error that a test injects, which are both raised on purpose.
     """
     left: list[BaseException | None] = [error]
     met: set[int] = set()
@@ -75,7 +75,7 @@ def _is_from_a_test(error: BaseException) -> bool:
 
 
 def line_of(error: BaseException) -> str:
-    """`shop/workflows.py:12 in charge`: the innermost line of the project's own code, or of any code."""
+    """Locate the innermost frame, preferably in the project's code: `shop/workflows.py:12 in charge`."""
     found = own = ""
     step: TracebackType | None = error.__traceback__
     while step is not None:
@@ -92,6 +92,6 @@ def _is_ours(step: TracebackType) -> bool:
 
 
 def _short(path: str) -> str:
-    """Relative to the folder that the process runs in, where the file lies inside of it."""
+    """Make the path relative to the working directory if the file is inside it."""
     here = os.path.join(os.getcwd(), "")
     return path.removeprefix(here)

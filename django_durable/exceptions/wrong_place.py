@@ -6,14 +6,14 @@ from django_durable.exceptions.errors import DurableError
 
 
 class OutsideWorkflow(DurableError, RuntimeError):
-    """A durable call that needs a running workflow."""
+    """A call that needs a running workflow was made outside one."""
 
     def __init__(self, call: str, place: str = "the body of a running workflow", instead: str = "") -> None:
         super().__init__(f"{call} can only be called from {place}{'; ' if instead else ''}{instead}")
 
 
 class InsideWorkflow(DurableError, RuntimeError):
-    """A call that a replay could not answer alike."""
+    """A workflow body made an unrecorded call, which could return something else in a replay."""
 
     def __init__(self, call: str) -> None:
         super().__init__(
@@ -30,7 +30,7 @@ class AwaitNeeded(DurableError, RuntimeError):
 
 
 class AsyncBodyNeeded(DurableError, RuntimeError):
-    """A long wait that is awaited in a body that is no async def, or calls of several tasks there."""
+    """A sync body awaited a long wait, or made durable calls from several asyncio tasks."""
 
     def __init__(
         self,
@@ -54,7 +54,7 @@ class AnotherThread(DurableError, RuntimeError):
 
 
 class UnorderedTask(DurableError, RuntimeError):
-    """A durable call in a task that was started in no order."""
+    """A durable call came from a task that asyncio.as_completed started in an unpredictable order."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
@@ -79,7 +79,7 @@ class UncountedTask(DurableError, RuntimeError):
 
 
 class TooManyBranches(DurableError, RuntimeError):
-    """Two calls of an async body fell on one number."""
+    """Two durable calls of an async body got the same number."""
 
     def __init__(self, workflow_id: str, number: int) -> None:
         super().__init__(
@@ -91,7 +91,7 @@ class TooManyBranches(DurableError, RuntimeError):
 
 
 class InsideTransaction(DurableError, RuntimeError):
-    """A call that needs a transaction of its own."""
+    """A call that needs its own transaction was made inside atomic()."""
 
     def __init__(self, call: str, why: str = "its locks and counts would rest on an old snapshot") -> None:
         super().__init__(f"{call} needs a transaction of its own, so it cannot run inside atomic(): {why}")

@@ -1,4 +1,4 @@
-"""The tables, one noun a module."""
+"""The models, with one module per concept."""
 
 from __future__ import annotations
 

@@ -23,13 +23,13 @@ from django_durable.text import quoted
 if TYPE_CHECKING:
     from typing import Self
 
-MOST = 2**31 - 1  # that the column holds
+MOST = 2**31 - 1  # the largest value of an integer column
 
 
 class Settable(models.Model):
-    """A row that people set; workers that hear notices look at once, and not when their interval is over.
+    """A model that users edit. Saving or deleting notifies the workers, so they need not wait for a poll.
 
-    It is written where it was read, or where the workers read it: a router may know of another database.
+    A row is written to the database it came from, or else to the workers' one; a router might pick another.
     """
 
     class Meta:
@@ -69,11 +69,11 @@ class SettableQuerySet(PinnedQuerySet[M]):
 
     @property
     def here(self) -> Self:
-        """The same rows, in the database that the package uses unless another was asked for."""
+        """This queryset on the package's current database, unless `using()` chose another."""
         return self if self._db else self.using(statements.alias())  # type: ignore[attr-defined]
 
     def keep(self, key: str, given: Mapping[str, Any]) -> M:
-        """Write the columns given to the row of this key, made if need be; the others stay as they are."""
+        """Create or update the row with this key, and write only the given columns."""
         rows = self.here
         what = f"{self.model._meta.verbose_name} {key!r}"
         values = {name: self._value(what, name, value) for name, value in given.items()}
@@ -83,7 +83,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
         except IntegrityError:
             if not rows.filter(pk=key).exists():
                 raise
-            return rows._keep(what, key, values)  # somebody made the row meanwhile
+            return rows._keep(what, key, values)  # another transaction created the row meanwhile
 
     def _keep(self, what: str, key: str, values: Mapping[str, Any]) -> M:
         with transaction.atomic(using=self.db):
@@ -109,7 +109,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
 
 
 def _tell(using: str | None) -> None:
-    """At the commit; one notice for all that are sent in a transaction."""
+    """Notify the workers on commit; PostgreSQL merges the notices of one transaction."""
     if settings().notify and using is not None:
         statements.fetch("notify_workers", {}, using)
 
@@ -122,7 +122,7 @@ def at_least_one(table: str, *columns: str) -> list[models.CheckConstraint]:
 
 
 def countable(table: str, column: str) -> models.CheckConstraint:
-    """A window that the database can count back by."""
+    """Build a constraint that keeps a window positive and short enough to subtract from a timestamp."""
     return models.CheckConstraint(
         condition=Q(**{f"{column}__gt": timedelta(0), f"{column}__lte": LONGEST}),
         name=f"{table}_{column}_ends",
@@ -130,7 +130,7 @@ def countable(table: str, column: str) -> models.CheckConstraint:
 
 
 def whole_rate(table: str, limit: str, period: str) -> models.CheckConstraint:
-    """Half a rate would be no limit at all, and nobody would notice."""
+    """Build a constraint that sets limit and period together; one alone would silently limit nothing."""
     return models.CheckConstraint(
         condition=Q(**{f"{limit}__isnull": True, f"{period}__isnull": True})
         | Q(**{f"{limit}__isnull": False, f"{period}__isnull": False}),
@@ -147,7 +147,7 @@ def _stamps(model: type[models.Model]) -> list[str]:
 
 
 def of_its_kind(name: str, field: models.Field[Any, Any], value: Any) -> Any:
-    """The value, as its column holds it; raises InvalidOption, which calls it `name`."""
+    """Validate the option `name` and convert it to the field's type; raises InvalidOption."""
     if value is None and field.null:
         return None
     if isinstance(field, models.DurationField):
@@ -166,7 +166,7 @@ def of_its_kind(name: str, field: models.Field[Any, Any], value: Any) -> Any:
 
 
 def _bounds(field: models.Field[Any, Any]) -> tuple[float, float]:
-    """Those that its validators keep."""
+    """Return the minimum and maximum that the field's validators allow."""
     least, most = -sys.float_info.max, sys.float_info.max
     for validator in field.validators:
         if isinstance(validator, MinValueValidator):

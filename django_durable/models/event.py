@@ -28,7 +28,7 @@ class Event(models.Model):
 
 
 class EventHistory(models.Model):
-    """Each value a key ever had, by the step that set it: what fork and rewind go back to."""
+    """A value that an event had, and the step that set it. Fork and rewind restore events from these."""
 
     pk = models.CompositePrimaryKey("workflow_id", "key", "step")
     workflow = models.ForeignKey(

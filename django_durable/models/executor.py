@@ -1,4 +1,4 @@
-"""A worker process's registered identity, trusted as long as its lease runs."""
+"""The table of worker processes; a worker counts as alive until its lease expires."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ class ExecutorQuerySet(models.QuerySet["Executor"]):
         return self.filter(lease_expires_at__lte=ClockTimestamp())
 
     def renew(self, executor_id: UUID, lease: timedelta) -> bool:
-        """Extend the lease from now; False if the executor was taken for lost and is gone."""
+        """Extend the lease from now; return False if the executor was considered lost and deleted."""
         until = ClockTimestamp() + Seconds(lease)
         return bool(self.filter(id=executor_id).update(heartbeat_at=ClockTimestamp(), lease_expires_at=until))
 
 
 class Executor(models.Model):
-    """One start of a worker process; never reused, so a restarted host is somebody else."""
+    """One start of a worker process; a restarted worker gets a new row."""
 
     id = models.UUIDField(primary_key=True)
     hostname = models.TextField()
@@ -56,5 +56,5 @@ class Executor(models.Model):
         return f"{self.hostname}:{self.pid}"
 
     def serves(self, queue: str) -> bool:
-        """Whether it takes runs of this queue, as it was started."""
+        """Whether the worker's startup options let it take runs of this queue."""
         return queue not in self.excluded_queues and (not self.queues or queue in self.queues)

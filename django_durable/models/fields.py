@@ -1,4 +1,4 @@
-"""Column types that Django does not bring."""
+"""Fields, indexes and database functions that Django does not provide."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class TextsField(TextsColumn):
 
 
 class ElementsIndex(models.Index):
-    """Finds rows by an element of an array; kept up at once, since what is looked up was just written."""
+    """A GIN index on an array, without fastupdate because lookups are for rows that were just written."""
 
     def create_sql(self, model: Any, schema_editor: Any, using: str = "", **kwargs: Any) -> Any:
         statement: Any = super().create_sql(model, schema_editor, using=" USING gin", **kwargs)
@@ -50,14 +50,14 @@ class ElementsIndex(models.Index):
 
 
 class ContentsIndex(models.Index):
-    """Finds rows by what a JSON document contains."""
+    """A GIN index for containment queries on a JSON column."""
 
     def create_sql(self, model: Any, schema_editor: Any, using: str = "", **kwargs: Any) -> Any:
         return super().create_sql(model, schema_editor, using=" USING gin", **kwargs)
 
 
 class Joined(models.Func):
-    """Texts put behind each other; null if one is."""
+    """Concatenates a prefix and a column; the result is NULL if the column is."""
 
     template = "(%(expressions)s)"
     arg_joiner = " || "
@@ -68,7 +68,7 @@ class Joined(models.Func):
 
 
 class ErrorType(models.Func):
-    """The type that the record of an error names first, as sql/fragments/error_type says it."""
+    """Extracts the first type from a recorded error, like sql/fragments/error_type."""
 
     template = """substring(%(expressions)s FROM '"type": ?"([^"]*)"')"""
     output_field = models.TextField()
@@ -76,7 +76,7 @@ class ErrorType(models.Func):
 
 
 class KeyField(TextColumn):
-    """A text primary key with its one index: Django adds a second for LIKE, which every claim would write."""
+    """A text primary key without Django's extra index for LIKE, which every claim would have to update."""
 
     def db_type(self, connection: Any) -> str:
-        return "TEXT"  # what Django takes for its own type of text is spelt in small letters
+        return "TEXT"  # Django adds that index only for lowercase "text"

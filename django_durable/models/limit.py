@@ -1,4 +1,4 @@
-"""A limit held over all queues and workers by the workflows that carry its key."""
+"""Limits that apply to all runs with the same limit key, across queues and workers."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def validate_key(value: str) -> None:
 
 
 class LimitInUse(NamedTuple):
-    """A limit, and what is in use of it at one moment; `waiting` is what stands in line with its key."""
+    """A limit and its current usage; `waiting` counts the queued runs with its key."""
 
     key: str
     max_running: int | None
@@ -45,10 +45,10 @@ class LimitInUse(NamedTuple):
 
 class LimitQuerySet(SettableQuerySet["Limit"]):
     def set(self, key: str, /, **limits: Any) -> Limit:
-        """Give a key a limit, or edit the one it has: `max_running`, and `max_starts` in each window `per`.
+        """Create or update the limit of a key: `max_running`, and `max_starts` in each window `per`.
 
-        What is not named stays as it is, None takes it away. Lengths are timedeltas or seconds. It holds from
-        the next claim, or if called within a transaction from its commit. Raises InvalidLimit.
+        Omitted values stay, and None removes one. Durations are timedeltas or seconds. The change applies
+        from the first claim after its commit. Raises InvalidLimit.
         """
         check_identifier("limit key", key)
         if "per" in limits and "window" in limits:
@@ -58,21 +58,21 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return self.keep(key, limits)
 
     async def aset(self, key: str, /, **limits: Any) -> Limit:
-        """set(), awaited."""
+        """The async version of `set()`."""
         return await sync_to_async(self.set)(key, **limits)
 
     def clear(self, key: str) -> bool:
-        """Let a key be unlimited; whether it had a limit."""
+        """Remove the limit of a key; return whether it had one."""
         return bool(self.here.filter(pk=check_identifier("limit key", key)).delete()[0])
 
     async def aclear(self, key: str) -> bool:
-        """clear(), awaited."""
+        """The async version of `clear()`."""
         return await sync_to_async(self.clear)(key)
 
     def in_use(self, keys: Iterable[str] | None = None) -> list[LimitInUse]:
-        """The limits of these keys, or all, by key; counting what waits reads the whole line.
+        """Return the limits of these keys, or of all keys, with their usage, sorted by key.
 
-        Raises InvalidIdentifier for what no limit can have as its key.
+        This scans all queued runs to count them. Raises InvalidIdentifier for an invalid key.
         """
         asked = None if keys is None else _several(keys)
         return [
@@ -81,7 +81,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         ]
 
     async def ain_use(self, keys: Iterable[str] | None = None) -> list[LimitInUse]:
-        """in_use(), awaited."""
+        """The async version of `in_use()`."""
         return await sync_to_async(self.in_use)(keys)
 
 
@@ -144,7 +144,7 @@ class Limit(Settable):
 
 
 class RateStart(models.Model):
-    """One counted start of a rate: of a limit key, a queue, or a partition of a queue."""
+    """One start that counts toward the rate limit of a limit key, a queue or a partition."""
 
     id = models.BigAutoField(primary_key=True)
     bucket = models.TextField()

@@ -1,4 +1,4 @@
-"""Runs that `loaddata` brings from another database keep their places before new ones."""
+"""Keeps runs that `loaddata` brings from another database ahead of new runs in their queues."""
 
 from __future__ import annotations
 
@@ -18,18 +18,18 @@ def register() -> None:
 
 
 def _note(raw: bool, using: str, **_: Any) -> None:
-    """`raw`: the row is written as it was dumped."""
+    """Schedule `take_over()` for the commit when a run is loaded from a fixture (`raw`)."""
     connection = transaction.get_connection(using)
     if raw and not any(isinstance(call, _FollowUp) for _, call, *_ in connection.run_on_commit):
         transaction.on_commit(_FollowUp(take_over, using), using=using)
 
 
 class _FollowUp(partial[None]):
-    """Once a transaction, however many rows it loads."""
+    """A commit callback with its own type, so that it is registered only once per transaction."""
 
 
 def take_over(using: str) -> None:
-    """Let the sequences and the marks of this server follow the rows that were loaded."""
+    """Advance the sequences past the loaded runs, update their transaction ids and notify the workers."""
     statements.fetch("select_raised_sequences", {}, using)
     statements.change("update_enqueued_xids", {}, using)
     give_notice(using)

@@ -1,4 +1,4 @@
-"""What was sent to a workflow; kept for audit after it was received."""
+"""The table of messages sent to runs; received messages are kept for auditing."""
 
 from __future__ import annotations
 

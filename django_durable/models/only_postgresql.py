@@ -1,10 +1,10 @@
-"""Keeps the tables out of databases that are no PostgreSQL, and their checks quiet there."""
+"""Keeps the tables out of databases other than PostgreSQL, and silences their checks there."""
 
 from __future__ import annotations
 
 
 class OnPostgreSQL:
-    """Options of each model, for its Meta to inherit."""
+    """A base class for the Meta of every model."""
 
     required_db_vendor = "postgresql"
     required_db_features = (

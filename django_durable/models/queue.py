@@ -1,4 +1,4 @@
-"""A named line of workflows, and the limits that hold for it across the fleet."""
+"""The table of queues and their limits, which apply across all workers."""
 
 from __future__ import annotations
 
@@ -53,24 +53,24 @@ def validate_name(value: str) -> None:
 
 class QueueQuerySet(SettableQuerySet["Queue"]):
     def for_queue(self, name: str) -> QueueQuerySet:
-        """The same rows in the database of this queue, unless the caller has chosen a database."""
+        """Return this queryset on the queue's database, unless the caller has chosen a database."""
         check_identifier("queue name", name)
         return self.using(self._db or routing.pinned() or routing.for_enqueue(name))  # type: ignore[attr-defined]
 
     def set(self, name: str, /, **limits: Any) -> Queue:
-        """Make a queue, or edit the limits and habits named of the one there is; None takes a limit away.
+        """Create a queue, or update the given limits and options; None removes a limit.
 
-        Periods are timedeltas or seconds. It holds from the next claim, or if called within a transaction
-        from its commit. Raises InvalidLimit, also where DURABLE['QUEUES'] owns the queue.
+        Periods are timedeltas or seconds. The change applies from the first claim after its commit. Raises
+        InvalidLimit for invalid values, and for a queue that DURABLE['QUEUES'] declares.
         """
         return self.for_queue(name).keep(name, limits)
 
     async def aset(self, name: str, /, **limits: Any) -> Queue:
-        """set(), awaited."""
+        """The async version of `set()`."""
         return await sync_to_async(self.set)(name, **limits)
 
     def clear(self, name: str) -> bool:
-        """Take all limits of a queue away, and leave its habits; whether it had any."""
+        """Remove a queue's limits but keep its other options; return whether it had any limit."""
         row = self.for_queue(name).filter(pk=name).first()
         had_limits = row is not None and row.limits_anything
         if had_limits:
@@ -78,7 +78,7 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
         return had_limits
 
     async def aclear(self, name: str) -> bool:
-        """clear(), awaited."""
+        """The async version of `clear()`."""
         return await sync_to_async(self.clear)(name)
 
     def running(self) -> Self:
@@ -160,7 +160,7 @@ class Queue(Settable):
 
     @property
     def as_limits(self) -> QueueLimits:
-        """What a claim reads of the row."""
+        """The fields that a claim needs."""
         limits = {limit: getattr(self, limit) for limit in LIMITS}
         return QueueLimits(**limits, fair=self.fair, paused=self.paused_at is not None)
 

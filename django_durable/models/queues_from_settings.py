@@ -38,13 +38,13 @@ def keep_queues(*, using: str, apps: Any = installed, **_: object) -> None:
     try:
         table = apps.get_model(Queue._meta.app_label, "Queue")
     except LookupError:
-        return  # migrated back to nothing
+        return  # all migrations of the app were reversed
     if connections[using].vendor == "postgresql" and router.allow_migrate_model(using, table):
         _write(table._default_manager.using(using), _declared_in(using))
 
 
 def make_missing(using: str) -> None:
-    """Those that it writes, where they are not there: after a flush, or under other settings."""
+    """Create the default and declared queues that are missing, as after a flush or a settings override."""
     there = set(Queue.objects.using(using).values_list("name", flat=True))
     missing = [queue for queue in _declared_in(using) if queue.name not in there]
     for queue in missing:
@@ -55,7 +55,7 @@ def make_missing(using: str) -> None:
 
 
 def not_as_declared(using: str) -> Iterator[str]:
-    """What the next migrate would set, and queues that workflow functions name and nobody made, in words."""
+    """Describe the queues that differ from the settings, and missing queues that workflows name."""
     if Queue._meta.db_table not in connections[using].introspection.table_names():
         return  # not migrated yet
     rows = {queue.name: queue for queue in Queue.objects.using(using)}

@@ -1,4 +1,4 @@
-"""When a workflow starts by itself."""
+"""The table of schedules, which start workflows at set times."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from django_durable.options import EARLIEST, LATEST, Options, duration
 from django_durable.schedule_times import Times, time_zone, times_of
 from django_durable.text import quoted
 
-LONGEST_NAME = 200  # bytes: the ids of its runs hold the name, and an instant
+LONGEST_NAME = 200  # bytes; a run's id must fit the name and a timestamp
 OPTIONS = (
     "priority",
     "partition_key",
@@ -94,12 +94,12 @@ class Schedule(Settable):
 
     @property
     def times(self) -> Times:
-        """Raises InvalidOption if they cannot be read."""
+        """The schedule's times; raises InvalidOption if its fields are invalid."""
         return times_of(self.cron, self.interval, self.zone)
 
     @property
     def in_words(self) -> str:
-        """When it runs, in plain English; what is wrong with it if that cannot be said."""
+        """When the schedule runs, in plain English, or the error message if it is invalid."""
         try:
             times = self.times
         except InvalidOption as error:
@@ -107,7 +107,7 @@ class Schedule(Settable):
         return times.in_words()
 
     def clean(self) -> None:
-        self.cron, self.queue = self.cron or None, self.queue or None  # as forms leave them
+        self.cron, self.queue = self.cron or None, self.queue or None  # forms submit empty strings
         faults = {}
         for field, check in CHECKS.items():
             try:
@@ -119,7 +119,7 @@ class Schedule(Settable):
 
 
 def _check_times(row: Schedule) -> None:
-    """The zone is told of first: a wrong one is no fault of the expression."""
+    """Check the cron expression or interval in UTC, so that a wrong zone is not blamed on them."""
     if row.cron is None and row.interval is None:
         raise InvalidOption("say when it runs: by a cron expression, or by an interval")
     if row.cron is not None and row.interval is not None:

@@ -9,7 +9,7 @@ from django_durable.models.workflow import WorkflowStatus
 
 
 class StepOutput(models.Model):
-    """One checkpoint: the step that the run called as its `step`-th, and what came of it."""
+    """One checkpoint: the result or error of a run's durable call number `step`."""
 
     pk = models.CompositePrimaryKey("workflow_id", "step")
     workflow = models.ForeignKey(

@@ -17,16 +17,16 @@ from django_durable.exceptions import Refused
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.signals import transition
 
-MOST = 20  # refusals of one batch, each of which repeats it
+MOST = 20  # refusals allowed per batch; each one repeats the batch
 
 logger = logging.getLogger("django_durable.maintenance")
 R = TypeVar("R")
 
 
 def leaving_out_the_refused(act: Callable[[list[str]], R], using: str) -> R:
-    """What `act`, given the ids that it is to leave as they are, does in a transaction of its own.
+    """Call `act(ids_to_skip)` in its own transaction and return the result.
 
-    It is done again without the run that a receiver refuses; raises Refused where that happens too often.
+    If a receiver refuses a run, the call is repeated without it. Raises Refused after too many refusals.
     """
     refused: list[str] = []
     while True:
@@ -54,12 +54,12 @@ def has_receivers() -> bool:
 
 
 def together(using: str) -> AbstractContextManager[Any]:
-    """A transaction for a change and what receivers do about it; none where nobody listens."""
+    """Return a transaction for a change and its receivers, or a no-op if there are no receivers."""
     return transaction.atomic(using=using) if has_receivers() else nullcontext()
 
 
 def announce(verb: str, ids: Collection[str], using: str) -> None:
-    """Tell of runs that were changed in the open transaction; raises Refused, which is to undo it."""
+    """Send `transition` for runs changed in the open transaction; raises Refused to roll it back."""
     if not ids or not has_receivers():
         return
     for run in WorkflowStatus.objects.using(using).filter(pk__in=ids).order_by("pk"):
@@ -73,7 +73,7 @@ def announce(verb: str, ids: Collection[str], using: str) -> None:
 
 
 def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
-    """Tell of runs that were claimed in the open transaction; returns those that a receiver refuses."""
+    """Send `transition` for runs claimed in the open transaction; return the refused runs."""
     refused: list[Run] = []
     for run in runs if hears_of_claims() else ():
         try:
@@ -86,7 +86,7 @@ def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
 
 def _announce_claim(run: Run, using: str) -> None:
     try:
-        with transaction.atomic(using=using):  # what is written for a run that is refused is undone alone
+        with transaction.atomic(using=using):  # a refusal rolls back only the writes for this run
             transition.send(Run, run=run, verb=CLAIM)
             statements.refuse_undone(CLAIM, using)
     except Exception as error:

@@ -38,7 +38,7 @@ def _exactly_while(statuses: frozenset[Status], columns: tuple[str, ...]) -> Q:
 
 
 def _readable() -> Q:
-    """Times that Python can read back: one infinite instant would break each claim and list it is part of."""
+    """Limit times to what Python can read: one infinite value would break every claim or list with it."""
     instants = ("created_at", "delay_until", "expires_at", "deadline", "wake_at")
     within = Q(timeout__range=(timedelta(0), LONGEST))
     for instant in instants:
@@ -47,7 +47,7 @@ def _readable() -> Q:
 
 
 class WorkflowStatus(models.Model):
-    """One run of a workflow function. Rows are evidence: only the engine's statements change them."""
+    """One run of a workflow function. Only the engine's SQL statements may change these rows."""
 
     id = KeyField(primary_key=True)
     name = models.TextField(db_comment="Registered name of the workflow function")
@@ -177,7 +177,7 @@ class WorkflowStatus(models.Model):
             models.Index(
                 fields=["queue", "claim_seq"],
                 include=["partition_key", "limit_key", "group_key", "executor", "status"],
-                condition=Q(claim_seq__isnull=False, queue__isnull=False),  # no count by key proves a queue
+                condition=Q(claim_seq__isnull=False, queue__isnull=False),  # unusable for counts by key
                 name="durable_in_flight",
             ),
             models.Index(

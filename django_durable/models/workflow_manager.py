@@ -28,15 +28,15 @@ class WorkflowQuerySet(Runs):
 
 class WorkflowManager(models.Manager.from_queryset(WorkflowQuerySet)):  # type: ignore[misc]
     def claim_head(self, queue: str, slots: int, mine: Mapping[str, Any]) -> list[Run]:
-        """Claim the head of a line that nothing can reorder; empty also where something can."""
+        """Claim the first runs of a queue; claim none if anything could change their order."""
         return self._runs("update_claimed_from_front", {"queue": queue, "slots": slots, **mine})
 
     def claim_woken(self, queue: str, slots: int, mine: Mapping[str, Any]) -> list[Run]:
-        """Claim runs that waited and whose time has come; only this worker's own limits hold them back."""
+        """Claim waiting runs that are due; only this worker's own limits apply to them."""
         return self._runs("update_claimed_woken", {"queue": queue, "slots": slots, **mine})
 
     def mark_claimed(self, params: Mapping[str, Any]) -> list[Run]:
-        """Take the planned rows that nobody else holds; returns the whole rows."""
+        """Claim the planned runs that no other transaction has locked, and return them."""
         return self._runs("update_claimed_planned", params)
 
     def _runs(self, statement: str, params: Mapping[str, Any]) -> list[Run]:

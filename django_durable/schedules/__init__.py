@@ -1,4 +1,4 @@
-"""Workflows that start by themselves: declared in the code by `@schedule`, or made as rows while workers run.
+"""Schedules start workflows at set times. Declare them with `@schedule`, or create them at run time.
 
 `from django_durable import schedules` and then `schedules.set(…)`, `schedules.pause(…)`, and so on.
 """
@@ -29,7 +29,7 @@ __all__ = [
 
 
 def __getattr__(name: str) -> Any:
-    """The functions that need the models, which may not be loaded yet when a schedule is declared."""
+    """Import the functions lazily, because the models may not be loaded when a schedule is declared."""
     if name not in __all__:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
     rows = import_module("django_durable.schedules.rows")

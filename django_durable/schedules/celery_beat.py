@@ -24,7 +24,7 @@ LONG_DAY = re.compile(r"([a-z]{3})[a-z]+", re.IGNORECASE)  # Celery reads "monda
 
 
 class PeriodicTask(NamedTuple):
-    """What became of one, in words."""
+    """The result of importing one periodic task."""
 
     name: str
     is_taken: bool
@@ -32,7 +32,7 @@ class PeriodicTask(NamedTuple):
 
 
 def take_over(using: str, *, dry_run: bool = False) -> list[PeriodicTask]:
-    """Make a schedule of each periodic task that is on there. Raises InvalidOption if the app is missing."""
+    """Create a schedule for each enabled periodic task. Raises InvalidOption if the app is missing."""
     if not apps.is_installed(APP):
         raise InvalidOption(f"{APP!r} is not in INSTALLED_APPS; keep it there until its tasks are taken over")
     rows = apps.get_model(APP, "PeriodicTask").objects.filter(enabled=True).order_by("name")
@@ -44,7 +44,7 @@ def take_over_rows(rows: Iterable[Any], using: str, *, dry_run: bool) -> list[Pe
 
 
 def _taken(row: Any, using: str, dry_run: bool) -> PeriodicTask:
-    databases = dict.fromkeys((using, *routing.visible()))  # the schedule goes to that of its queue
+    databases = dict.fromkeys((using, *routing.visible()))  # the schedule is saved in its queue's database
     try:
         with ExitStack() as transactions:
             for alias in databases:

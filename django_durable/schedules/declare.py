@@ -1,4 +1,4 @@
-"""The decorator `@schedule`: the code says when a workflow or a task starts by itself."""
+"""The decorator `@schedule`, which declares in code when a workflow or task starts."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from django_durable.registry import WorkflowDeclaration
 from django_durable.schedule_times import times_of
 from django_durable.text import quoted
 
-LONGEST_NAME = 200  # bytes: the ids of its runs hold the name, and an instant
+LONGEST_NAME = 200  # bytes; a run's id must fit the name and a timestamp
 CATCH_UP = ("none", "latest", "all")
 
 
 class Schedulable(Protocol):
-    """What can be scheduled: workflows, also with options by `using()`, and tasks."""
+    """Anything that can be scheduled: a workflow, the result of its `using()`, or a task."""
 
     @property
     def declaration(self) -> WorkflowDeclaration: ...
@@ -30,7 +30,7 @@ class Schedulable(Protocol):
 
 
 class Source(Protocol):
-    """The declaration of a workflow, or a task: its own module may still be loading."""
+    """Identifies the scheduled workflow or task, even while its module is still being imported."""
 
     @property
     def name(self) -> str: ...
@@ -46,7 +46,7 @@ S = TypeVar("S")
 
 @dataclass(frozen=True, kw_only=True)
 class DeclaredSchedule:
-    """One `@schedule`, checked."""
+    """The validated arguments of one `@schedule`."""
 
     name: str
     target: Schedulable
@@ -84,11 +84,11 @@ def schedule(
     catch_up: str = "latest",
     jitter: timedelta | float | None = None,
 ) -> Callable[[S], S]:
-    """Start the workflow or task below by itself, once a fleet: at the times of `cron`, or `every` so often.
+    """Start the decorated workflow or task on a `cron` or `every` schedule, once across all workers.
 
-    `timezone` is that of the project unless given. `catch_up` says what happens to times at which no worker
-    ran: "none" skips them, "latest" makes up for the last one, "all" for each. `jitter` starts each run up to
-    so much later. Several schedules of one workflow need a `name` each.
+    `timezone` defaults to the project's. `catch_up` handles times at which no worker ran: "none" skips them,
+    "latest" runs the last one, "all" runs each. `jitter` is the longest random delay of a run. Several
+    schedules of one workflow each need a `name`.
     """
 
     def declare(target: S) -> S:
@@ -113,7 +113,7 @@ def schedule(
 
 
 def _checked(target: Any, call: Call) -> tuple[Schedulable, Source]:
-    """What is to be started, and where it is declared; raises TypeError if it cannot be called so."""
+    """Return what the schedule starts and its source; raises TypeError if the arguments do not fit."""
     if hasattr(target, "as_scheduled"):
         task = target.as_scheduled(*call)
         return task, task
@@ -128,7 +128,7 @@ def _checked(target: Any, call: Call) -> tuple[Schedulable, Source]:
 
 
 def _add(new: DeclaredSchedule) -> None:
-    """A module may be loaded again; two functions, or one function twice, need two names."""
+    """Register a schedule; a duplicate name is an error unless its module is being reloaded."""
     old = declared.get(new.name)
     if old is not None:
         one, other = old.source, new.source

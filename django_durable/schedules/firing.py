@@ -1,4 +1,4 @@
-"""Starts the runs of schedules that are due: once a fleet, however many workers look.
+"""Starts the runs of due schedules, once each, however many workers there are.
 
 The worker that locks a schedule enqueues its run and notes the next occurrence in one transaction. The id of
 the run is made of the schedule's name and the occurrence, so that nothing could start it twice.
@@ -33,16 +33,16 @@ from django_durable.schedules.declare import declared
 from django_durable.schedules.sync import declared_elsewhere
 
 BATCH = 500  # schedules in one transaction
-MOST_AT_ONCE = 1000  # missed occurrences of one schedule that are made up for in one transaction
-ON_TIME = timedelta(seconds=5)  # an occurrence that comes later counts as missed
-PUT_OFF = 60.0  # seconds until this worker tries a schedule again that raised
+MOST_AT_ONCE = 1000  # missed occurrences of one schedule that one transaction catches up on
+ON_TIME = timedelta(seconds=5)  # an occurrence that is more overdue counts as missed
+PUT_OFF = 60.0  # seconds until this worker retries a schedule that raised
 NO_SCHEDULES: dict[str, list[str]] = {"declared": [], "opened": [], "put_off": []}
 
 logger = logging.getLogger("django_durable.schedules")
 
 
 class DueSchedule(NamedTuple):
-    """A locked row; `now` is the database's time."""
+    """The locked row of a due schedule; `now` is the database's time."""
 
     name: str
     workflow: str
@@ -61,7 +61,7 @@ class DueSchedule(NamedTuple):
 
 
 class Fired(NamedTuple):
-    """What becomes of one schedule."""
+    """The result of evaluating a schedule: its due occurrences, its next time, or a problem."""
 
     row: DueSchedule
     due: Sequence[datetime]
@@ -70,7 +70,7 @@ class Fired(NamedTuple):
 
 
 class Scheduler:
-    """Safe to run everywhere at once: each schedule is taken by one worker."""
+    """Fires due schedules. All workers may run it at once, because only one locks each schedule."""
 
     def __init__(self, using: str, batch: int = BATCH) -> None:
         self.using = using
@@ -87,7 +87,7 @@ class Scheduler:
         return {"declared": list(declared), "opened": opened_names(), "put_off": skipped}
 
     def run_once(self) -> int:
-        """Take one batch of due schedules; returns how many. One that raises stops no other."""
+        """Fire one batch of due schedules and return their number; an error in one stops no other."""
         try:
             return self._take(self.batch)
         except Exception as error:
@@ -130,7 +130,7 @@ def _in_utc(value: Any) -> Any:
 
 
 def fire(row: DueSchedule) -> Fired:
-    """Which occurrences get a run now, and when the next one is."""
+    """Compute which occurrences get a run now, and when the next one is."""
     try:
         _read_options(row.options)
         times = times_of(row.cron, row.interval, row.zone)
@@ -164,7 +164,7 @@ def _due(row: DueSchedule, times: Times, first: datetime) -> list[datetime]:
 
 
 def enqueue_runs(fired: Iterable[Fired], using: str) -> list[str]:
-    """Enqueue a run for each occurrence, same options in one statement; returns the new ids."""
+    """Enqueue a run per occurrence, with one statement per set of options; return the new ids."""
     groups: dict[tuple[Any, ...], list[ScheduledRun]] = defaultdict(list)
     for each in fired:
         row = each.row
@@ -193,13 +193,13 @@ def _run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:
 
 
 def _options(workflow: str, queue: str | None, given: dict[str, Any]) -> Options:
-    """Those of the workflow function where it is known here, and of the row on top."""
+    """Merge the schedule's options over those of the workflow function, if it is registered here."""
     own = workflows.get(workflow).options if workflow in workflows else Options()
     return own.changed(**given, **({} if queue is None else {"queue": queue}), on_duplicate="return_existing")
 
 
 def opened_names() -> list[str]:
-    """The names of the workflows and tasks that rows may start."""
+    """Return the names of the workflows and tasks that have `schedulable=True`."""
     tasks = filter(workflows.knows, tuple(schedulable_tasks))
     declared_here = (
         name

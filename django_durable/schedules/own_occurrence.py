@@ -9,9 +9,9 @@ from django_durable.workflows.context import surrounding
 
 
 def occurrence() -> datetime | None:
-    """The time, in UTC, for which a schedule started the run that executes here, however late that was.
+    """Return the time, in UTC, for which the current run was scheduled, even if it started late.
 
-    None if no schedule did.
+    Returns None if no schedule started the run.
     """
     context = surrounding()
     told = None if context is None else json.loads(context.run.headers).get("occurrence")

@@ -1,4 +1,4 @@
-"""Schedules that are made and changed while workers run: `schedules.set()`, `pause()`, `run_now()`."""
+"""Creates and changes schedules at run time: `schedules.set()`, `pause()`, `run_now()`."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def set_schedule(
     catch_up: str | None = None,
     jitter: timedelta | float | None = None,
 ) -> Schedule:
-    """Make a schedule, or edit the one of this name: what is not given stays.
+    """Create a schedule, or update the one with this name; omitted values stay unchanged.
 
     `workflow` is a workflow or a task with `schedulable=True`, its name, or what its `using()` gives. Workers
     follow within a second, or if this is called in a transaction, after its commit. Raises InvalidSchedule.
@@ -76,7 +76,7 @@ def set_schedule(
 
 
 def check(row: Schedule) -> None:
-    """Raise InvalidSchedule, in words, for a row that could not run."""
+    """Raise InvalidSchedule, with the reason, if the schedule could not run."""
     if not row.workflow:
         raise InvalidSchedule(row.name, "name the workflow that it starts")
     if not row.code_owned and not is_in_code(row):
@@ -88,7 +88,7 @@ def check(row: Schedule) -> None:
 
 
 def is_in_code(row: Schedule) -> bool:
-    """Whether workers of this release start its runs; those of another may."""
+    """Whether workers of this release fire the schedule; another release may differ."""
     return row.name in declared if row.code_owned else row.workflow in opened_names()
 
 
@@ -99,7 +99,7 @@ def why_not_opened(workflow: str) -> str:
 
 
 def delete(name: str) -> bool:
-    """Delete a schedule, and leave its runs; whether there was one."""
+    """Delete a schedule but keep its runs; return whether it existed."""
     row = _rows(name).filter(pk=name).first()
     if row is None:
         return False
@@ -110,35 +110,35 @@ def delete(name: str) -> bool:
 
 
 def pause(name: str) -> bool:
-    """Let it rest until `resume()`; whether it was not paused before."""
+    """Pause a schedule until `resume()`; return False if it was already paused."""
     row = schedule_named(name)
     return bool(_rows(name).filter(pk=row.name, paused_at__isnull=True).update(paused_at=ClockTimestamp()))
 
 
 def resume(name: str) -> bool:
-    """Let it go on with its next occurrence; those of the pause are left out. Whether it was paused."""
+    """Resume a schedule, and skip the occurrences during its pause; return whether it was paused."""
     row = schedule_named(name)
     if row.paused_at is None:
         return False
     row.paused_at = None
-    row.save(update_fields=["paused_at"])  # which tells the workers
+    row.save(update_fields=["paused_at"])  # save() notifies the workers
     return True
 
 
 def run_now(name: str) -> Handle:
-    """Start a run at once, beside those of the schedule, also of one that is paused."""
+    """Start an extra run of a schedule now, even if it is paused."""
     using = _database_of(name)
     [run] = guarded(lambda: enqueue_runs([_fired(schedule_named(name), [datetime.now(UTC)])], using))
     return Handle(run, using)
 
 
 def next_times(name: str, count: int = 5) -> list[datetime]:
-    """The next occurrences, as if it were not paused, in the time zone of the schedule."""
+    """Return the next occurrences in the schedule's time zone, even if it is paused."""
     return list(islice(upcoming(schedule_named(name), datetime.now(UTC)), max(count, 0)))
 
 
 def upcoming(row: Schedule, start: datetime) -> Iterator[datetime]:
-    """All occurrences after an instant, one by one."""
+    """Yield the occurrences after `start`, without end."""
     zone = time_zone(row.zone)
     while True:
         start = row.times.after(start)
@@ -146,7 +146,7 @@ def upcoming(row: Schedule, start: datetime) -> Iterator[datetime]:
 
 
 def backfill(name: str, start: datetime, end: datetime) -> int:
-    """Start the runs of a range in the past, `end` not included; those that had theirs get no second.
+    """Start a run for each past occurrence from `start` to `end` (exclusive) that has none.
 
     Returns how many are new.
     """
@@ -154,7 +154,7 @@ def backfill(name: str, start: datetime, end: datetime) -> int:
 
 
 def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator[list[str]]:
-    """The ids of new runs, as each transaction commits."""
+    """Backfill in batches, and yield the ids of the new runs after each transaction."""
     using = _database_of(row.name)
     occurrences = missed(row, start, end)
     while part := list(islice(occurrences, BACKFILL)):
@@ -162,7 +162,7 @@ def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator
 
 
 def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
-    """The occurrences of a range; raises InvalidOption for one that is not wholly in the past."""
+    """Return the occurrences in a range; raises InvalidOption unless all of it is in the past."""
     for what, instant in (("start", start), ("end", end)):
         if not isinstance(instant, datetime) or instant.utcoffset() is None:
             raise InvalidOption(f"{what} must be an aware datetime; it is {quoted(instant)}")
@@ -172,7 +172,7 @@ def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
 
 
 def _set_call(row: Schedule, workflow: Any, given: Call | None) -> None:
-    """What it starts, with which options and arguments; those stay that are not given."""
+    """Set the schedule's workflow, options and arguments; omitted values stay unchanged."""
     if workflow is None and not row.workflow:
         return
     call = given or _call_of(row)
@@ -187,7 +187,7 @@ def _set_call(row: Schedule, workflow: Any, given: Call | None) -> None:
 
 
 def _options_kept(row: Schedule, target: Target) -> dict[str, Any]:
-    """Those that `using()` gave; keys of a task follow its arguments."""
+    """Keep the options that `using()` set, and recompute a task's keys from its new arguments."""
     if not row.options:
         return {}
     before = own_options(target_of(row.workflow, _call_of(row)))
@@ -200,7 +200,7 @@ def _call_of(row: Schedule) -> Call:
 
 
 def _database_of(name: str) -> str:
-    """Where the schedule is; the current database if there is none of this name."""
+    """Return the schedule's database, or the current one if no schedule has this name."""
     if not routing.has_several() or routing.pinned():
         return routing.current()
     if name in declared:
@@ -209,7 +209,7 @@ def _database_of(name: str) -> str:
 
 
 def _database_to_save(row: Schedule, using: str) -> str:
-    """That of its queue. Raises rather than leave rows of one name in two databases, which both fire."""
+    """Return the database of the schedule's queue; raise if that would make a second copy that fires."""
     if not routing.has_several():
         return using
     queue = row.queue or workflows.get(row.workflow).options.queue
@@ -227,7 +227,7 @@ def _rows(name: str) -> QuerySet[Schedule]:
 
 
 def schedule_named(name: str) -> Schedule:
-    """The row; raises Schedule.DoesNotExist, with the name that was probably meant."""
+    """Return the schedule; raises Schedule.DoesNotExist, which suggests a similar name."""
     row = _rows(name).filter(pk=name).first()
     if row is None and name in declared and name not in declared_elsewhere(_database_of(name)):
         # it was declared after the last migrate, and no worker has started since
@@ -242,7 +242,7 @@ def schedule_named(name: str) -> Schedule:
 
 
 def _fired(row: Schedule, occurrences: Sequence[datetime]) -> Fired:
-    """The same as if they had just come, without jitter."""
+    """Treat these occurrences as due now, without jitter."""
     due = DueSchedule(
         **{field: getattr(row, field) for field in DueSchedule._fields if hasattr(row, field)}
         | {"options": json.dumps(row.options), "jitter": None, "now": occurrences[-1]}

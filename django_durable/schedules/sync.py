@@ -1,7 +1,7 @@
-"""Keeps the rows of the schedules that the code declares.
+"""Keeps the schedule table in sync with the schedules that the code declares.
 
-Workers do it at their start and once a minute: after a deploy that replaces them one by one, the new code has
-the last word. No worker fires a schedule that its code does not declare; its row goes with the next migrate.
+Workers sync at startup and once a minute, so the new code wins after a rolling deploy. A worker does not fire
+a declared schedule that its own code lacks; the next migrate deletes the row.
 """
 
 from __future__ import annotations
@@ -23,13 +23,13 @@ from django_durable.text import quoted
 
 
 def sync(using: str, *, only_missing: bool = False) -> int:
-    """Write what differs from the code, or only what is not there yet; returns how many rows did."""
+    """Create missing declared schedules and, unless `only_missing`, update the rest; count the changes."""
     wanted = {name: columns(declared[name]) for name in sorted(declared.keys() - declared_elsewhere(using))}
     rows = Schedule.objects.using(using)
     found = {row.name: row for row in rows.filter(pk__in=wanted)} if wanted else {}
     missing = [Schedule(name=name, **values) for name, values in wanted.items() if name not in found]
     if missing:
-        rows.bulk_create(missing, ignore_conflicts=True)  # other workers start now, too
+        rows.bulk_create(missing, ignore_conflicts=True)  # other workers may be starting at the same time
     changed = len(missing)
     if only_missing:
         return changed
@@ -41,11 +41,11 @@ def sync(using: str, *, only_missing: bool = False) -> int:
 
 
 def keep_schedules(*, using: str, apps: Any = installed, **_: object) -> None:
-    """After migrate: write the declared schedules, and delete those that were declared once."""
+    """Write the declared schedules after migrate, and delete those that are no longer declared."""
     try:
         columns = {field.name for field in apps.get_model("durable", "Schedule")._meta.fields}
     except LookupError:
-        return  # migrated back to nothing
+        return  # all migrations of the app were reversed
     is_current = columns == {field.name for field in Schedule._meta.fields}
     if (
         is_current
@@ -68,7 +68,7 @@ def declared_elsewhere(using: str) -> list[str]:
 
 
 def columns(schedule: DeclaredSchedule) -> dict[str, Any]:
-    """What the row of a declared schedule holds."""
+    """Return the column values of a declared schedule."""
     target = schedule.target
     return {
         "workflow": target.declaration.name,
@@ -86,20 +86,20 @@ def columns(schedule: DeclaredSchedule) -> dict[str, Any]:
 
 
 def encoded_call(target: Schedulable, args: Iterable[Any], kwargs: dict[str, Any]) -> str:
-    """The arguments as each run gets them; raises TypeError for those that the function does not take."""
+    """Serialize the arguments for the runs; raises TypeError if the function does not accept them."""
     given = tuple(args)
     target.declaration.check_call(given, kwargs)
     return payloads.encode_call(given, kwargs, names=target.declaration.parameters)
 
 
 def own_queue(target: Schedulable) -> str | None:
-    """The queue that `using()` names; None: that of the workflow."""
+    """Return the queue that `using()` set, or None if it is the workflow's own."""
     queue = target.options.queue
     return None if queue == target.declaration.options.queue else queue
 
 
 def own_options(target: Schedulable) -> dict[str, Any]:
-    """What `using()` said beyond the workflow's own options, as JSON; raises InvalidOption."""
+    """Return the options that `using()` changed, as JSON values; raises InvalidOption."""
     defaults = target.declaration.options
     given = {
         name: getattr(target.options, name)

@@ -1,4 +1,4 @@
-"""What a schedule starts: a workflow or a task, by itself, by its name, or with options by `using()`."""
+"""Resolves what a schedule starts: a workflow or task, its name, or the result of its `using()`."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ Call = tuple[tuple[Any, ...], dict[str, Any]]
 
 @dataclass
 class Target:
-    """With the options of each run."""
+    """The workflow that a schedule starts, and the options of each run."""
 
     declaration: WorkflowDeclaration
     options: Options
 
 
 def target_of(given: Any, call: Call) -> Target:
-    """Raises UnknownWorkflow, and TypeError for what cannot be scheduled or takes other arguments."""
+    """Resolve a target; raises UnknownWorkflow, or TypeError for a wrong object or wrong arguments."""
     found = workflows.get(given) if isinstance(given, str) else given
     if hasattr(found, "as_scheduled"):  # a task, whose keys depend on the call
         found = found.as_scheduled(*call)

@@ -30,7 +30,7 @@ from django_durable.tasks.durable_task import KEYS, OWN, DurableTask, check_opti
 from django_durable.workflows.sync_and_async import perform, twin
 
 OPTIONS = ("id_function", *OWN)
-# functions of the database, and what makes the same ids in Python; None: those that runs have anyway
+# database functions and their Python equivalents; None means the default ids of runs
 IDS_OF_DATABASE = {"RandomUUID": uuid4, "UUID4": uuid4, "UUID7": None}
 
 
@@ -53,12 +53,12 @@ class DurableBackend(BaseTaskBackend):
             raise InvalidTask(str(refused)) from refused
 
     def enqueue(self, task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
-        """Put the task in line, in the caller's transaction.
+        """Enqueue the task in the caller's transaction.
 
-        In the body of a workflow this is a recorded step, done once. In the body of another task it is done
-        again if that is run again, as on every backend.
+        In a workflow body this is a recorded step and happens once. In another task it is repeated whenever
+        that task runs again, as on every backend.
         """
-        from django_durable.tasks import enqueueing  # needs the models, and tasks are declared before those
+        from django_durable.tasks import enqueueing  # tasks are declared before the models are loaded
 
         self.validate_task(task)
         call: enqueueing.Call = _plain(args), _plain(kwargs)
@@ -89,12 +89,12 @@ class DurableBackend(BaseTaskBackend):
         return problems
 
     def option(self, task: AnyTask, name: str) -> Any:
-        """One of this backend's own options: the task's, else that of OPTIONS in the settings."""
+        """Return a backend-specific option from the task, or else from OPTIONS in the settings."""
         own = getattr(task, name, None)
         return self.options.get(name) if own is None else own
 
     def options_of(self, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> Options:
-        """What one call of the task is enqueued with."""
+        """Return the enqueue options for one call of the task."""
         keys = {name: self.option(task, name) for name in KEYS}
         for name, key in keys.items():
             if isinstance(key, str) and "{" in key:
@@ -134,7 +134,7 @@ class DurableBackend(BaseTaskBackend):
 
 
 def _plain(arguments: Any) -> Any:
-    """As they are stored; raises TypeError for what is no JSON."""
+    """Normalize arguments to their stored form; raises TypeError if they are not JSON values."""
     return normalize_json(arguments)
 
 

@@ -1,4 +1,4 @@
-"""The names of `django.tasks`; on Django 5.2 those of its backport, the package django-tasks."""
+"""Re-exports `django.tasks`, or its backport django-tasks on Django 5.2."""
 
 from __future__ import annotations
 

@@ -9,7 +9,7 @@ from typing import Any, overload
 from django_durable.tasks.contract import AnyTask, task_backends
 
 Function = Callable[..., Any]
-DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # which Django 6.0 asks for
+DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # Django 6.0 requires these
 
 
 @overload

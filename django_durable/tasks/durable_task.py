@@ -29,7 +29,7 @@ _signature = lru_cache(maxsize=1024)(inspect.signature)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DurableTask(AnyTask):
-    """None stands for what the backend's OPTIONS say, and without that for no retries, timeout or key.
+    """A task with extra options. None falls back to the backend's OPTIONS, then to no retry, timeout or key.
 
     `backoff` is a factor, or a callable (exception, task_result) that returns the seconds until the next
     attempt, or None for no further one. Keys are texts with names of arguments in braces, as in
@@ -52,16 +52,16 @@ class DurableTask(AnyTask):
             schedulable_tasks.add(self.module_path)
 
     def as_scheduled(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> ScheduledTask:
-        """For `@schedule` above the task; raises TypeError for arguments that it does not take."""
+        """Prepare the task for a schedule; raises TypeError if it does not accept the arguments."""
         return ScheduledTask(self, args, kwargs)
 
     def using(self, **changes: Any) -> DurableTask:
-        """The same task with other options; those that are None stay as they are."""
+        """Return a copy of the task with other options; None leaves an option unchanged."""
         return replace(self, **{name: value for name, value in changes.items() if value is not None})
 
 
 def check_options(task: AnyTask) -> None:
-    """Raise InvalidOption or InvalidIdentifier for an own option that cannot be used."""
+    """Raise InvalidOption or InvalidIdentifier if a backend-specific option is invalid."""
     Options(max_attempts=getattr(task, "max_attempts", None), timeout=getattr(task, "timeout", None))
     retry_policy(getattr(task, "backoff", None), getattr(task, "retry_on", None))
     for name in KEYS:
@@ -73,13 +73,13 @@ def check_options(task: AnyTask) -> None:
 
 
 def retry_policy(backoff: float | BackOff | None, retry_on: RetryOn | None) -> RetryPolicy:
-    """Which errors are retried, and the delays where `backoff` is no callable."""
+    """Build a task's retry policy; a callable `backoff` is left to the caller."""
     factor = 2.0 if backoff is None or callable(backoff) else backoff
     return RetryPolicy(backoff=factor, retry_on=retry_on)
 
 
 def filled_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
-    """The key of one call. Raises TypeError if the arguments do not fit the function."""
+    """Fill a key template from one call. Raises TypeError if the arguments do not fit the function."""
     given = ["context", *args] if task.takes_context else args
     bound = _signature(task.func).bind(*given, **kwargs)
     bound.apply_defaults()
@@ -87,6 +87,6 @@ def filled_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, 
 
 
 def key_of_call(task: AnyTask, *call: Any) -> str:
-    """One text for the task and what tells its calls apart; a digest stands for one that is too long."""
+    """Build a deduplication id from the task's path and the call; hash it if it is too long."""
     text = json.dumps([task.module_path, *call], sort_keys=True, ensure_ascii=False)
     return text if len(text.encode()) <= MAX_BYTES else sha256(text.encode()).hexdigest()

@@ -1,4 +1,4 @@
-"""Put a task in line: one statement, and the signal `task_enqueued`."""
+"""Enqueues a task in one statement, and sends the signal `task_enqueued`."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ Call = tuple[list[Any], dict[str, Any]]
 
 
 def begin(backend: BaseTaskBackend, task: AnyTask, call: Call, options: Options) -> Operation:
-    """In the body of a workflow a recorded step; anywhere else, other tasks too, done when it is called."""
+    """Enqueue a task: as a recorded step in a workflow body, and directly elsewhere, even in a task."""
     name, (args, kwargs) = task.module_path, call
     kept: dict[str, Any] = {"headers": header(task), "makes_queue": True}
 
@@ -52,7 +52,7 @@ def begin(backend: BaseTaskBackend, task: AnyTask, call: Call, options: Options)
 def _told(
     backend: BaseTaskBackend, task: AnyTask, call: Call, enqueued: EnqueueResult
 ) -> TaskResult[..., Any]:
-    """The result of what was enqueued, or of the run that was there before and is the same."""
+    """Return the TaskResult of a new run and send `task_enqueued`, or return that of the existing run."""
     if enqueued.created_at is None:
         return backend.get_result(enqueued.id)
     args, kwargs = call

@@ -1,4 +1,4 @@
-"""A task as the body of a run: found by its path, called as django.tasks says, its signals sent."""
+"""Runs a task as the body of a run: imports it, calls it and sends the signals of django.tasks."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ from django_durable.tasks.results import header, result_of, result_of_first_atte
 from django_durable.tasks.scheduled_task import ScheduledTask
 from django_durable.workflows.context import running_workflow, surrounding
 
-DELAY = "_django_durable_delay"  # on an error: the seconds until the next attempt
+DELAY = "_django_durable_delay"  # an attribute set on an error: the seconds until the next attempt
 ENDS = (Cancel, DeadlinePassed, Fail)  # control flow after which the task is over
 
 logger = logging.getLogger("django_durable.tasks")
@@ -60,7 +60,7 @@ class TaskDeclaration(WorkflowDeclaration):
 
 
 class TaskRetries(RetryPolicy):
-    """Says what `TaskAttempt.delay` decided where the error was caught, with the task's result at hand."""
+    """Reports what `TaskAttempt._delay` decided when it caught the error and had the TaskResult."""
 
     def allows(self, error: BaseException) -> bool:
         return DELAY in vars(error)
@@ -70,7 +70,7 @@ class TaskRetries(RetryPolicy):
 
 
 def find_task(name: str) -> TaskDeclaration | None:
-    """The task at this path, its module imported if need be; None if there is no task."""
+    """Import the task at this dotted path and return its declaration; None if there is no such task."""
     module_name, _, attribute = name.rpartition(".")
     if not module_name or module_name.partition(".")[0] in sys.stdlib_module_names:
         return None
@@ -114,7 +114,7 @@ def _body(task: AnyTask) -> Callable[..., Any]:
 
 
 def _async_body(task: AnyTask) -> Callable[..., Any]:
-    """Results and signals may ask the database, which an event loop must not wait for."""
+    """Wrap an async task. Results and signals run in a thread, because they may query the database."""
 
     async def body(*args: Any, **kwargs: Any) -> Any:
         attempt = await sync_to_async(TaskAttempt.begin)(task, args, kwargs)
@@ -132,7 +132,7 @@ def _async_body(task: AnyTask) -> Callable[..., Any]:
 
 
 class TaskAttempt:
-    """One attempt of a task: its result as far as it is known, and the signals that tell of it."""
+    """One attempt of a task; it updates the TaskResult and sends the signals."""
 
     def __init__(self, task: AnyTask, run: Run, result: TaskResult[..., Any]) -> None:
         self.task = task
@@ -145,7 +145,7 @@ class TaskAttempt:
         within = surrounding()
         assert within is not None, "a task's body is called by a worker"
         run = within.run
-        if run.attempt:  # the row knows the earlier ones
+        if run.attempt:  # earlier attempts are stored in the row
             result = result_of(WorkflowStatus.objects.using(statements.alias()).get(pk=run.id))
         else:
             result = result_of_first_attempt(run, list(args), kwargs)
@@ -170,9 +170,9 @@ class TaskAttempt:
         self._send(task_finished)
 
     def failed(self, error: BaseException) -> None:
-        """Called where the error is handled: receivers find its traceback by `sys.exc_info()`."""
+        """Handle a failure. Call it in the `except` block, so that receivers can use `sys.exc_info()`."""
         if isinstance(error, ControlFlow) and not isinstance(error, ENDS):
-            return  # it waits, or somebody else has it
+            return  # the run waits, or another worker has it
         if is_outage(error, statements.alias()):
             return  # the body is called again once the database is back
         path = f"{type(error).__module__}.{type(error).__qualname__}"
@@ -187,7 +187,7 @@ class TaskAttempt:
             vars(error)[DELAY] = delay
 
     def _delay(self, error: BaseException) -> float | None:
-        """Seconds until the next attempt; None: there is none."""
+        """Return the seconds until the next attempt, or None if there is none."""
         failures = self.run.attempt + 1
         if isinstance(error, ControlFlow) or failures >= self.run.max_attempts:
             return None
@@ -211,6 +211,6 @@ class TaskAttempt:
             object.__setattr__(self.result, name, value)
 
     def _send(self, signal: Signal) -> None:
-        """Outside of the body: what receivers enqueue is no step of it, and their errors are logged."""
+        """Send a signal outside the body, so that receivers add no steps; their errors are logged."""
         with running_workflow(None):
             signal.send_robust(type(self.backend), task_result=self.result)

@@ -1,4 +1,4 @@
-"""Django's backends for development and tests, which take the options of this one's tasks and ignore them."""
+"""Versions of Django's test backends that accept and ignore the options of DurableTask."""
 
 from __future__ import annotations
 

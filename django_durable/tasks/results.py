@@ -1,4 +1,4 @@
-"""The row of a run as a TaskResult."""
+"""Converts the row of a run into a TaskResult."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from django_durable.payloads.recorded_exceptions import summary
 from django_durable.statuses import Status
 from django_durable.tasks.contract import AnyTask, TaskError, TaskResult, TaskResultStatus
 
-HEADER = "task"  # of a run that was enqueued as a task: its backend, and run_after
-UNKNOWN_WORKER = ""  # of attempts so long ago that they are not kept
+HEADER = "task"  # the run header that holds a task's backend and run_after
+UNKNOWN_WORKER = ""  # for old attempts whose details are no longer stored
 
 STATUSES: Mapping[str, TaskResultStatus] = {
     Status.DELAYED: TaskResultStatus.READY,
@@ -35,13 +35,13 @@ STATUSES: Mapping[str, TaskResultStatus] = {
 
 
 def header(task: AnyTask) -> dict[str, Any]:
-    """What the row cannot say of the task otherwise."""
+    """Return the header with the task's settings that have no column in the run's row."""
     run_after = None if task.run_after is None else task.run_after.isoformat()
     return {HEADER: {"backend": task.backend, "run_after": run_after}}
 
 
 def result_of(run: WorkflowStatus) -> TaskResult[..., Any]:
-    """Raises ImportError if the task is not in this release."""
+    """Build the TaskResult of a run; raises ImportError if this release lacks the task."""
     task = _task_of(run.name, run.queue, run.priority, run.headers)
     args, kwargs = serializer.decode_call(run.input, run.serialization)
     failed = run.failed_attempts or []
@@ -67,7 +67,7 @@ def result_of(run: WorkflowStatus) -> TaskResult[..., Any]:
 
 
 def result_of_first_attempt(run: Run, args: list[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
-    """The same for a run that was just claimed, without a look at its row."""
+    """Build the TaskResult of a run that was just claimed, without a query."""
     task = _task_of(run.name, run.queue, -run.rank, run.headers)
     return TaskResult(
         task=task,
@@ -97,14 +97,14 @@ def _last_error(run: WorkflowStatus) -> list[TaskError]:
 
 
 def _workers(run: WorkflowStatus, failed: list[dict[str, Any]]) -> Iterator[str]:
-    """One for each attempt, so the same one may come again."""
+    """Yield the worker id of each attempt; ids may repeat."""
     yield from (attempt["executor"] or UNKNOWN_WORKER for attempt in failed)
     if run.started_at is not None:
         yield str(run.executor_id or run.last_executor or UNKNOWN_WORKER)
 
 
 def _task_of(name: str, queue: str, priority: int, headers: str | dict[str, Any]) -> AnyTask:
-    """The task as it was enqueued. It is not validated: its queue may be gone from the settings."""
+    """Rebuild the task as it was enqueued, without validation: its queue may be gone from the settings."""
     declared: AnyTask = import_string(name)
     given = json.loads(headers) if isinstance(headers, str) else headers
     kept = given.get(HEADER) or {}
@@ -124,5 +124,5 @@ def _task_of(name: str, queue: str, priority: int, headers: str | dict[str, Any]
 
 
 def as_django_reads(instant: datetime) -> datetime:
-    """As Django reads instants: naive where USE_TZ is off."""
+    """Make a datetime naive if USE_TZ is off, as the ORM does."""
     return instant if settings.USE_TZ else timezone.make_naive(instant, timezone.get_default_timezone())

@@ -1,4 +1,4 @@
-"""What a schedule needs to know of a task: how its runs are enqueued, as if somebody had called it."""
+"""Lets a schedule enqueue a task with the same options as a direct call."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from django_durable.tasks.contract import AnyTask
 
 
 class ScheduledTask:
-    """A task with the arguments of its schedule; its module is still being loaded when that is declared."""
+    """A task with its schedule's arguments. Lookups are lazy, as its module may still be loading."""
 
     def __init__(self, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
         self.name = self.origin = task.module_path
@@ -29,7 +29,7 @@ class ScheduledTask:
 
     @property
     def options(self) -> Options:
-        """Those that the task and its backend give to such a call."""
+        """The enqueue options that the task and its backend set for this call."""
         backend: Any = self._task.get_backend()  # a DurableBackend, as only its tasks come here
         options: Options = backend.options_of(self._task, *self._call)
         return options.changed(id=None, on_duplicate="reject")

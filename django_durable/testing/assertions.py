@@ -1,4 +1,4 @@
-"""Say what must have been enqueued."""
+"""Assertions about enqueued runs."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class Enqueued(NamedTuple):
 
 
 def enqueued(workflow: Any = None, *, queue: str | None = None) -> list[Enqueued]:
-    """What has not begun, in the order of its enqueue; of one workflow function (or its name), if given."""
+    """Return the delayed and queued runs in enqueue order, optionally of one workflow (or name) or queue."""
     rows = WorkflowStatus.objects.filter(status__in=NOT_BEGUN)
     if workflow is not None:
         rows = rows.filter(name=_name(workflow))
@@ -39,9 +39,9 @@ def enqueued(workflow: Any = None, *, queue: str | None = None) -> list[Enqueued
 
 
 def assert_enqueued(workflow: Any, *args: Any, **kwargs: Any) -> Enqueued:
-    """A run with just these arguments has been enqueued and has not begun; returns the first such.
+    """Assert that a run with exactly these arguments waits to start, and return the first match.
 
-    By position, by name or by default is the same, where the function is known here.
+    If the function is registered here, positional, keyword and default arguments compare as equal.
     """
     found = enqueued(workflow)
     wanted = _call(workflow, args, kwargs)
@@ -55,7 +55,7 @@ def assert_enqueued(workflow: Any, *args: Any, **kwargs: Any) -> Enqueued:
 
 
 def assert_not_enqueued(workflow: Any) -> None:
-    """No run of it waits for its start."""
+    """Assert that no run of the workflow waits to start."""
     found = enqueued(workflow)
     if found:
         raise AssertionError(f"{len(found)} runs of {_name(workflow)!r} are enqueued: {found!r}")
@@ -65,7 +65,7 @@ def _call(workflow: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     try:
         declaration = workflows.get(workflow) if isinstance(workflow, str) else workflow.declaration
         return declaration.arguments(args, kwargs)
-    except (UnknownWorkflow, TypeError):  # not here, or a call that does not fit it
+    except (UnknownWorkflow, TypeError):  # not registered, or the arguments do not fit
         return args, kwargs
 
 

@@ -1,4 +1,4 @@
-"""Let time pass for workflows without waiting: the instants that are stored move, the clock does not."""
+"""Simulates the passing of time by moving stored timestamps; the real clock does not change."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ TIMERS = ["durable.sleep", "durable.recv.timer", "durable.get_event.timer", "dur
 
 
 def shift(by: timedelta | float) -> None:
-    """Let so much time pass for all runs: delays, debounces, sleeps, timeouts, deadlines and rate windows.
+    """Advance time for all runs: delays, debounces, sleeps, timeouts, deadlines and rate windows.
 
     Leases of workers do not move: a run that is claimed stays claimed.
     """
@@ -27,7 +27,7 @@ def shift(by: timedelta | float) -> None:
 
 
 class Clock:
-    """What `freeze` gives: time passes only when it is told to."""
+    """The clock that `freeze()` yields; `shift()` advances it."""
 
     def shift(self, by: timedelta | float) -> None:
         shift(by)
@@ -35,7 +35,7 @@ class Clock:
 
 @contextmanager
 def freeze() -> Iterator[Clock]:
-    """Within the block no body waits in place: every wait leaves the worker, until the clock is shifted."""
+    """Suspend a run at every wait in the block, even a short one, so that the test can shift the clock."""
     current = dict(getattr(django_settings, "DURABLE", {}))
     with override_settings(DURABLE={**current, "SUSPEND_AFTER": 0.0}):
         yield Clock()

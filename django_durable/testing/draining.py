@@ -1,4 +1,4 @@
-"""Run what is ready, here and now: no worker, no other thread, the test's own connection and transaction."""
+"""Executes ready runs without a worker, in the test's own thread, connection and transaction."""
 
 from __future__ import annotations
 
@@ -36,12 +36,11 @@ class EndlessDrain(AssertionError):
 
 
 def drain(*queues: str, most: int = MOST) -> int:
-    """Run all that is ready, and what becomes ready meanwhile; returns how many executions that took.
+    """Execute runs until none is ready, and return the number of executions.
 
-    What waits for a time that has not come stays: see `shift`. Limits, versions and pauses hold as for
-    a worker. Declared queues that are not there are made. Raises InvalidOption for one that nobody made,
-    EndlessDrain after `most` executions, and InsideTransaction within atomic(), other than that of the
-    TestCase.
+    Runs that wait for a later time stay: see `shift`. Limits, versions and pauses apply as for a worker.
+    Missing declared queues are created. Raises InvalidOption for an unknown queue, EndlessDrain after `most`
+    executions, and InsideTransaction inside any atomic() but the TestCase's own.
     """
     databases = routing.visible()
     for using in databases:
@@ -58,12 +57,12 @@ def drain(*queues: str, most: int = MOST) -> int:
 
 
 def _drain_database(using: str, queues: tuple[str, ...], executions: int, most: int) -> int:
-    """Returns `executions` plus those that it made."""
+    """Drain one database, and return the updated count of executions."""
     with _executor(using) as executor:
         claimer, runner = Claimer(executor, using), Runner(DirectRecorder(using), using)
         while runs := _ready(claimer, queues, using):
             for run in runs:
-                copy_context().run(runner.run, run)  # what a body activates is its own, as in a worker
+                copy_context().run(runner.run, run)  # isolate context variables, as a worker does
             executions += len(runs)
             _take_back(executor, using)
             if executions > most:
@@ -105,7 +104,7 @@ def _ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[Run]:
 
 
 def _take_back(executor: UUID, using: str) -> None:
-    """Put in line what `crash_at` left behind, as another worker would."""
+    """Recover the runs that `crash_at` left behind, as another worker would."""
     with transaction.atomic(using=using):
         give_back(executor, MOST, using)
 

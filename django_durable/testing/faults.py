@@ -1,4 +1,4 @@
-"""Let steps fail and workers die where a test says so."""
+"""Injects step failures and worker crashes in tests."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ MOMENTS = ("before", "after")
 
 
 class Hits:
-    """How often the fault struck."""
+    """Counts how often the fault was injected."""
 
     def __init__(self) -> None:
         self.count = 0
@@ -49,7 +49,7 @@ def crash_at(step: Any, *, when: Literal["before", "after"] = "before", times: i
 
 
 class Crash(Superseded):
-    """The end of a worker as its body sees it: it writes nothing any more."""
+    """A simulated worker crash, after which the execution writes nothing more."""
 
     def __init__(self, fence: Fence) -> None:
         super().__init__(fence)
@@ -84,7 +84,7 @@ def _interrupting(name: str, when: str, times: int, error: Callable[[], Error | 
 
 
 def _name(step: Any) -> str:
-    made = step.func if isinstance(step, partial) else step  # of a step that is an instance's method
+    made = step.func if isinstance(step, partial) else step  # unwrap a step that is bound to an instance
     if isinstance(made, Step):
         return made.name
     if not isinstance(step, str):

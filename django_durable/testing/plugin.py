@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def durable_drain(db: None) -> Callable[..., int]:
-    """`django_durable.testing.drain`."""
+    """Provide `django_durable.testing.drain`."""
     from django_durable.testing.draining import drain  # needs the models
 
     return drain
@@ -21,7 +21,7 @@ def durable_drain(db: None) -> Callable[..., int]:
 
 @pytest.fixture
 def durable_clock(db: None) -> Iterator[Clock]:
-    """A clock that stands still but for `durable_clock.shift(...)`."""
+    """Run the test inside `freeze()`; advance time with `durable_clock.shift(...)`."""
     from django_durable.testing.clock import freeze  # needs the models
 
     with freeze() as clock:
