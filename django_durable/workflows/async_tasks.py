@@ -1,13 +1,13 @@
-"""Counts the tasks that an async body starts, and stops them with it.
+"""Identifies the tasks that an async body starts, and records the calls that are cancelled in them.
 
-Which task it is, is told when it is started; which of them comes to its next call first depends on chance.
+A task is identified when it starts, because the order in which tasks reach their calls is not deterministic.
 
-A cancel ends the wait for a call: of `asyncio.timeout`, of a group whose other task failed, of the body
-itself. A replay must not find what the call would have given, or it would go another way. There the call
-waits for the same cancel, as whatever sent it sends it again; if none comes, the call is made.
+`asyncio.timeout`, a failing TaskGroup or the body itself may cancel a durable call. A replay must not see
+that call's result, or it would take another path. So it waits for the same cancellation, and makes the call
+only if none comes.
 
-asyncio logs an error for each task whose exception was never retrieved, when the task is thrown away: often
-after the execution, so the loop is told once and for all.
+asyncio logs a task's unretrieved exception when it collects the task, often after the execution. So the
+handler that silences the package's control-flow exceptions stays on the loop permanently.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ DEEPEST = 10  # frames between the start of a task and as_completed
 
 @contextmanager
 def counted_apart(context: WorkflowContext) -> Iterator[None]:
-    """Within the block each task that this body starts is a branch of it."""
+    """Make each task that the body starts within the block a branch of it."""
     loop = asyncio.get_running_loop()
     be_quiet_about_ends(loop)
     before = loop.get_task_factory()
@@ -57,14 +57,14 @@ def counted_apart(context: WorkflowContext) -> Iterator[None]:
 
 
 class CountingTaskFactory:
-    """Makes tasks as the factory `before` does, and notes which branch of which run each one is."""
+    """Wraps the task factory `before`, and assigns each task to a branch of its run."""
 
     def __init__(self, before: Any = None) -> None:
         self.before = before
 
     def __call__(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
         place, run = place_here.get(), current()
-        if place is None or run is None:  # nothing that a step starts counts: a recorded step starts nothing
+        if place is None or run is None:  # tasks of a step do not count: a replay does not start them
             return self._make(loop, work, **options)
         in_order = not _is_started_as_completed()
         own = TaskScope(
@@ -83,14 +83,14 @@ class CountingTaskFactory:
 
 
 def _context_of(own: TaskScope, place: TaskScope, context: Context) -> Context:
-    """A context that several tasks are given is that of the first; each other gets a copy."""
+    """Return the context for a new task. If tasks share one, all but the first get a copy."""
     context = context if context.get(place_here) is place else context.copy()
     context.run(place_here.set, own)
     return context
 
 
 def _kind_of(work: Any) -> str:
-    """The function that a task runs; of one that libraries put around another coroutine, that other's."""
+    """Return the name of the function that a task runs, skipping coroutines that wrap another."""
     for _ in range(DEEPEST):
         frame = getattr(work, "cr_frame", None)
         arguments = [] if frame is None else map(frame.f_locals.get, frame.f_code.co_varnames)
@@ -102,7 +102,7 @@ def _kind_of(work: Any) -> str:
 
 
 def _is_started_as_completed() -> bool:
-    """asyncio.as_completed makes a set of what it is given, so it starts coroutines in an order of chance."""
+    """Whether asyncio.as_completed starts this task. It uses a set, so its order is arbitrary."""
     frame: FrameType | None = sys._getframe(1)
     for _ in range(DEEPEST):
         if frame is None:
@@ -121,13 +121,13 @@ class AsyncCall(NamedTuple):
 
     title: str
     number: int
-    place: int  # in the order in which the calls of the history ended
+    place: int  # its position among the recorded calls, by time of completion
 
 
 async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
-    """Record that the body waits no longer, unless the call is recorded, or the run ends here anyway.
+    """Record that the call was cancelled, unless it has a checkpoint or the execution is ending.
 
-    If the cancel ends the body, the call is what failed.
+    If the cancellation ends the body, this call counts as the one that failed.
     """
     context.note_failure(cancel, (call.number,))
     refuse_to_record(context, call)
@@ -136,7 +136,7 @@ async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseExcepti
 
 
 def refuse_to_record(context: WorkflowContext, call: AsyncCall) -> None:
-    """What a step that still goes on will give is not recorded any more."""
+    """Keep the result of a cancelled step that is still running from being recorded."""
     context.given_up.setdefault(call.number, context.calls)
 
 
@@ -152,7 +152,7 @@ def _record(context: WorkflowContext, call: AsyncCall) -> None:
 
 
 async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
-    """Wait to be cancelled as the first time; returns if that does not come."""
+    """Wait for the recorded cancellation to repeat. If it does not, delete its record and return."""
     kept = json.loads(context.history[call.number].output or "{}")
     if kept["call"] != call.title:
         context.broken_by = UnexpectedStep(context.run.id, call.number, kept["call"], call.title)
@@ -180,7 +180,7 @@ ENDS = (DeadlinePassed, GivenUp, Superseded, Suspended)
 
 
 class QuietAboutEnds:
-    """A handler of a loop's complaints, in front of the one that it had."""
+    """An exception handler for the loop that ignores ENDS and passes the rest to the previous handler."""
 
     def __init__(self, before: Any) -> None:
         self.before = before
@@ -201,7 +201,7 @@ def be_quiet_about_ends(loop: asyncio.AbstractEventLoop) -> None:
 
 
 def _is_an_end(error: BaseException | None) -> bool:
-    """So is a group of nothing else, as a TaskGroup raises it."""
+    """Whether the error is one of ENDS, or an exception group that holds only those."""
     if isinstance(error, BaseExceptionGroup):
         return error.split(ENDS)[1] is None
     return isinstance(error, ENDS)

@@ -30,12 +30,12 @@ class AtomicStep:
         self.attempts = attempts
         self.step = attempts.step
         self.body = body
-        # what refused the result: another try would give the same
+        # the error from serializing the result; a retry would raise it again
         self.unstorable: BaseException | None = None
         self.reached_commit = False
 
     def run(self) -> Operation:
-        """How the step ended, and whether its checkpoint is committed (a failure's is not)."""
+        """Run the step. Returns its outcome, and whether its checkpoint is committed (only on success)."""
         conflicts = Conflicts()
         lost = LostConnections(self.step.title, self.context.run.id, self.context.using)
         while True:
@@ -80,7 +80,7 @@ class AtomicStep:
             return has_step(self.context.run.id, self.attempts.number or 0, using)
 
     def _found(self) -> StepOutcome:
-        """How an earlier try ended that was committed although its answer got lost."""
+        """Return the outcome of an earlier attempt that committed although its response was lost."""
         run, number, using = self.context.run, self.attempts.number or 0, self.context.using
         recorded = through_outages(lambda: read_step(run.id, number, using), using)
         return self.attempts.succeeded(replayed(recorded))

@@ -12,7 +12,7 @@ from django_durable.workflows.sleep import begin
 
 
 def begin_anew(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
-    """Raises TypeError for arguments that the function does not take, NotSerializable for others."""
+    """Restart the run with these arguments; raises TypeError or NotSerializable for invalid ones."""
     context = required("continue_as_new()")
     begin(context, "continue_as_new()")
     declaration = workflows.get(context.run.name)

@@ -26,14 +26,14 @@ R = TypeVar("R")
 
 
 async def in_thread(work: Callable[[], R]) -> R:
-    """Have blocking work done that is no part of the body."""
+    """Run blocking work that is not part of the body on a thread."""
     return await sync_to_async(work, thread_sensitive=True)()
 
 
 async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> Any:
-    """What `work` returns, or raises; CancelledError if cancelled, once it has ended or cannot begin.
+    """Run `work` on a thread. If it has started, a cancellation is raised only after it has ended.
 
-    `on_cancel` is told of a cancel while the work goes on. What ends the execution goes before the cancel.
+    `on_cancel` is called at once in that case. An error that ends the execution wins over the cancellation.
     """
     future: Future[Any] = Future()
     try:
@@ -50,7 +50,7 @@ async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> A
 
 
 async def surely(work: Callable[[], None]) -> None:
-    """Have it done, whatever is cancelled meanwhile."""
+    """Run `work` on a thread to its end, ignoring cancellations."""
     done: list[bool] = []
 
     def noting() -> None:
@@ -65,7 +65,7 @@ async def surely(work: Callable[[], None]) -> None:
 
 
 async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
-    """Return once its write is answered; a cancel, of which `on_cancel` is told, is raised after that."""
+    """Wait for the receipt's write. A cancellation calls `on_cancel`, and is raised after the write."""
     loop = asyncio.get_running_loop()
     answers = _answers.get(loop) or _answers.setdefault(loop, Answers(loop))
     cancel: asyncio.CancelledError | None = None
@@ -79,15 +79,15 @@ async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
             cancel = error
             on_cancel()
     if cancel is not None:
-        receipt.wait()  # raises what ended the run, which goes before the cancel
+        receipt.wait()  # an error that ended the run wins over the cancellation
         raise cancel
 
 
 class Answers:
-    """Tells an event loop what was answered on other threads: many answers in one call of the loop."""
+    """Resolves a loop's futures from other threads, many in one callback."""
 
     def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
-        self._loop = ref(loop)  # which keeps this object
+        self._loop = ref(loop)  # weak, as the loop keeps this object alive
         self._answered: deque[asyncio.Future[None]] = deque()
         self._is_called = False
 
@@ -115,7 +115,7 @@ def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
         return
     try:
         with looked_up_at_once():
-            # asgiref gives the body what the work has set in its context, half done after a cancel
+            # use a copy: asgiref passes context changes to the body, even partial ones after a cancel
             result = copy_context().run(work)
     except BaseException as error:
         _note_outage(error)
@@ -143,4 +143,4 @@ async def _end_of(future: Future[Any]) -> None:
             await asyncio.wait([waiter])
         except asyncio.CancelledError:
             continue
-    waiter.exception()  # it is looked at, or the loop would complain
+    waiter.exception()  # retrieve it, or the loop would log it

@@ -1,4 +1,4 @@
-"""Knows what the tasks of an async body are at: once all of them wait, the body can leave its worker."""
+"""Tracks the tasks of an async body, so that the run can suspend once all of them wait."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from django_durable.workflows.step_numbers import TaskScope
 class Branches:
     """The tasks that an async body started, how many are inside durable calls, and what those wait for."""
 
-    tasks: dict[asyncio.Task[Any], TaskScope] = field(default_factory=dict)  # that have not ended
+    tasks: dict[asyncio.Task[Any], TaskScope] = field(default_factory=dict)  # unfinished tasks
     running: int = 0
     waits: list[Wait] = field(default_factory=list)
     leaves: asyncio.Event = field(default_factory=asyncio.Event)

@@ -25,7 +25,7 @@ from django_durable.workflows.writes_of_bodies import watch_connections
 
 
 def due_of(run: Run) -> float | None:
-    """The run's deadline on this process's monotonic clock; both instants of the row are the database's."""
+    """Convert the run's deadline from the database's clock to this process's monotonic clock."""
     if run.deadline is None:
         return None
     return time.monotonic() + (run.deadline - run.started_at).total_seconds()
@@ -37,7 +37,7 @@ def call_body(
     args: tuple[Any, ...],
     kwargs: dict[str, Any],
 ) -> Any:
-    """Return what the body returns; raise what it raises, or why the run was lost in spite of what it does.
+    """Call the body and return its result. If the run was lost, raise that even if the body caught it.
 
     The checkpoint that the body recorded last may not be committed yet when it returns; it is when it raises.
     """
@@ -64,7 +64,7 @@ async def acall_body(
     args: tuple[Any, ...],
     kwargs: dict[str, Any],
 ) -> Any:
-    """The same for an async body, on the loop that runs."""
+    """Call an async body on the running loop, as `call_body` calls a sync one."""
     try:
         with running_workflow(context), restored(context.run.headers, context.run.id):
             value = await _call_async(context, declaration, args, kwargs)
@@ -85,13 +85,13 @@ def _call_blocking(declaration: WorkflowDeclaration, args: tuple[Any, ...], kwar
     try:
         return declaration.function(*args, **kwargs)
     except BaseException as error:
-        # the generators that the body holds end here: outside of the run their last calls would be plain ones
+        # close the body's generators now: outside the run, their last calls would not be recorded
         traceback.clear_frames(error.__traceback__)
         raise
 
 
 def _meant(context: WorkflowContext, error: BaseException) -> BaseException:
-    """Why the run was lost, if it was; else the error, taken out of the group that a TaskGroup put it in."""
+    """Choose the error to raise: why the run was lost, a ControlFlow alone in a group, or `error`."""
     if context.broken_by is not None:
         return context.broken_by
     inner = error
@@ -132,7 +132,7 @@ async def _call_and_end_generators(
     except BaseException as error:
         before = set(context.branches.tasks)
         traceback.clear_frames(error.__traceback__)
-        await asyncio.sleep(0)  # the loop makes tasks of their ends, in the order in which the body held them
+        await asyncio.sleep(0)  # let the loop start the tasks that close the generators, in order
         ends = {task for task in context.branches.tasks.keys() - before if _ends_a_generator(task)}
         if ends:
             await asyncio.wait(ends)

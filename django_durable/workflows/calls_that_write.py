@@ -34,7 +34,7 @@ from django_durable.workflows.sync_and_async import is_plain_call, perform
 
 
 class WriteResult(NamedTuple):
-    """What an effect gives its caller, and the workflow that it started or found."""
+    """The return value of an effect, and the id of the run that it started or found."""
 
     value: Any = None
     child: str | None = None
@@ -44,19 +44,19 @@ Effect = Callable[[int], WriteResult]
 
 
 def effect(context: WorkflowContext, name: str, do: Effect, *, own_row_first: bool = True) -> Operation:
-    """A recorded call; `do` runs in the transaction that records its value. Takes one number."""
+    """Call `do` in the transaction that records its value. Takes one step number."""
     return _recorded(
         context, name, lambda number: _commit(context, number, name, do, own_row_first=own_row_first)
     )
 
 
 def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Operation:
-    """A recorded look at something that may change. Takes one number."""
+    """Read a value that may change, and record it. Takes one step number."""
     return _recorded(context, name, lambda number: _look_and_keep(context, number, name, read))
 
 
 def _recorded(context: WorkflowContext, name: str, act: Callable[[int], Any]) -> Operation:
-    """What is recorded under the next number, else what acting gives now."""
+    """Replay the checkpoint of the next step number, or call `act` if there is none."""
     if not context.is_async:
         refuse_open_transaction(context, name)
     number = context.take_number()
@@ -67,14 +67,14 @@ def _recorded(context: WorkflowContext, name: str, act: Callable[[int], Any]) ->
 def _commit(
     context: WorkflowContext, number: int, name: str, do: Effect, *, own_row_first: bool = True
 ) -> Any:
-    """Do it and record it; an error is recorded too. A try behind one that committed unheard is undone."""
+    """Call `do` and record its value or error. Rolls back if an earlier attempt has committed."""
     conflicts = Conflicts()
     while True:
         try:
             with read_committed(context.using), transaction.atomic(using=context.using):
                 if own_row_first:
                     lock_own_run(context.fence, context.using)
-                # receivers that it tells are no part of the body
+                # signal receivers are not part of the body
                 with running_workflow(None), routing.DatabaseScope(context.using, pinned=True):
                     done = do(number)
                 _record(context, number, name, done)
@@ -120,7 +120,7 @@ def keep(context: WorkflowContext, number: int, name: str, value: Any) -> Any:
 
 
 def keep_error(context: WorkflowContext, number: int, name: str, error: Exception) -> Any:
-    """The error, recorded; or what an earlier try recorded that succeeded, so that this one could not."""
+    """Record the error and return it as `Raised`, or return the result that an earlier attempt committed."""
     run, error = context.run, locate.explained(error, context.using)
     text = serializer.encode_error(error)
     checkpoint = Checkpoint(run.id, run.token, number, name, None, text, run.serialization)
@@ -139,13 +139,13 @@ def depth(using: str) -> int:
 
 
 def refuse_open_transaction(context: WorkflowContext, call: str) -> None:
-    """A checkpoint inside the body's own transaction would outlive its rollback."""
+    """Raise InsideTransaction in the body's own transaction: a checkpoint would outlive its rollback."""
     if depth(context.using) > context.atomic_depth:
         raise InsideTransaction(call)
 
 
 def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = lambda value: value) -> Any:
-    """What the verb gives; inside a body it is a step, and done once whatever happens to its worker."""
+    """Run a command such as `retry`. Inside a body it is a step, and happens exactly once."""
     if is_plain_call():
         return becomes(act())
     return perform(f"{verb}()", lambda: converted(_begin(verb, act), becomes))
@@ -161,7 +161,7 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
 def change_each(runs: Sequence[RunAddress], change: Callable[[list[str], str], list[str]]) -> list[str]:
     """Call `change` once for each database with its runs, and return all ids that it changed."""
     groups = locate.by_database(runs)
-    # a verb raises for a single id, but a run that is alone in its database is still one of many
+    # a command raises for a single id, but a run that is alone in its database is still one of many
     skipped = (TransitionRefused, WorkflowNotFound) if len(groups) > 1 else ()
     changed: list[str] = []
     for using, ids in groups.items():
@@ -171,7 +171,7 @@ def change_each(runs: Sequence[RunAddress], change: Callable[[list[str], str], l
 
 
 def cancel(runs: Sequence[RunAddress], *, reason: str, cascade: bool) -> Any:
-    """The same for `cancel`. The run whose body asks ends last, by raising Cancel there."""
+    """Cancel runs, as a step inside a body. The caller's own run ends last, by raising Cancel."""
     context, ids = current(), [run.id for run in runs]
     own = None if context is None else context.run.id
     if not cascade and set(ids) == {own}:

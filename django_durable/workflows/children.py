@@ -24,7 +24,7 @@ ENQUEUE_MANY = "durable.enqueue_many"
 
 
 def enqueue(name: str, options: Options, call: Call, *, door: str = "enqueue()") -> Handle:
-    """Put a run in line; inside a body, as its child and a recorded step of it."""
+    """Enqueue a run. Inside a body, the run is a child and the call is a recorded step."""
     if is_plain_call():
         run = launcher.put(name, options, launcher.encoded(name, call))
         return Handle(run.id, routing.routed(options.queue))
@@ -36,9 +36,9 @@ def enqueue_many(name: str, options: Options, calls: list[Call]) -> list[Handle]
 
 
 def call(name: str, options: Options, call: Call, *, is_async: bool, function: str) -> object:
-    """Start a child and wait for its result; the parent leaves its worker meanwhile.
+    """Start a child and wait for its result; the parent suspends meanwhile.
 
-    `function` is what the caller's code calls it.
+    `function` is the workflow's Python name, for error messages.
     """
     if current() is None:
         instead = (
@@ -102,7 +102,7 @@ def _start(context: WorkflowContext, name: str, options: Options, call: Call) ->
 
 
 def _inherited(context: WorkflowContext, options: Options) -> Options:
-    """The parent's deadline as the same instant, unless `timeout=None` declined it."""
+    """Cap the child's deadline at the parent's, unless `timeout=None` opted out."""
     if context.run.deadline is None or not options.inherits_deadline:
         return options
     own: datetime | None = options.deadline

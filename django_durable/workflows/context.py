@@ -1,4 +1,4 @@
-"""Knows which run executes here.
+"""Holds the state of the run that executes in the current context.
 
 Imports no models, so that declarations can be made before Django has loaded them.
 """
@@ -36,12 +36,12 @@ from django_durable.workflows.replay import ResultOrder, SideBySide
 from django_durable.workflows.step_context import step_here
 from django_durable.workflows.step_numbers import LAST, Numbering
 
-EventLoop = Callable[[Awaitable[Any]], Future[Any]]  # has something awaited there
+EventLoop = Callable[[Awaitable[Any]], Future[Any]]  # submits an awaitable to a loop
 StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]
 
-PATCH = "durable.patch:"  # begins the name of a patch's mark
-GIVEN_UP = "durable.given_up"  # what a call is recorded as that an async body was cancelled in
-REFUSALS = 100  # after which a body is taken for one that never ends by itself
+PATCH = "durable.patch:"  # prefix of the name of a patch marker
+GIVEN_UP = "durable.given_up"  # the recorded name of a cancelled call in an async body
+REFUSALS = 100  # refused calls after which a body is assumed to loop forever
 REFUSED_FOR = 0.1  # seconds that each further call takes
 GOES_ON = (
     "the body of workflow %s %s goes on although it was ended (%s): it catches BaseException, "
@@ -58,15 +58,15 @@ logger = logging.getLogger("django_durable.bodies")
 
 @dataclass(eq=False)
 class WorkflowContext:
-    """One execution of one run. What only durable calls need is made at the first of them.
+    """The state of one execution of a run. Parts that only durable calls need are created lazily.
 
-    Numbers are taken at the call, so that concurrent calls are numbered in source order; tasks of an async
-    body count apart. Once the run is lost or has diverged, every further durable call says so again, whatever
-    the body swallowed. Only the `threads` of the body itself may take numbers. `in_flight` is for what was
-    recorded last, until it is known to be committed: a blocking body goes on as far as its next durable call.
+    A call takes its number when it is made, so concurrent calls are numbered in source order; each async task
+    counts separately. Once the run is lost or has diverged, every durable call raises that error, even if the
+    body caught it before. Only the body's own `threads` may take numbers. `in_flight` is the receipt of the
+    last checkpoint until its commit is confirmed: a sync body continues up to its next durable call.
     """
 
-    is_rehearsal: ClassVar[bool] = False  # writes nothing
+    is_rehearsal: ClassVar[bool] = False  # a dry run, which writes nothing
 
     run: Run
     history: dict[int, Recorded]
@@ -76,20 +76,20 @@ class WorkflowContext:
     lost_connections: LostConnections
     atomic_depth: int = 0
     is_async: bool = False
-    # that had messages when this execution began; None: that was not looked at
+    # the topics that had messages when they were last read; None: not read yet
     topics: frozenset[str] | None = None
     topics_until: float = 0.0  # by the monotonic clock; then they are read again
     due: float | None = None  # the deadline, by the monotonic clock
-    event_loop: EventLoop | None = None  # for the async steps of a body that is no coroutine
-    calls: int = 0  # that took a number
+    event_loop: EventLoop | None = None  # runs the async steps of a sync body
+    calls: int = 0  # how many step numbers were taken
     broken_by: BaseException | None = None
     in_flight: Receipt | None = None
     refusals: int = 0
-    given_up: dict[int, int] = field(default_factory=dict)  # by number: the calls until then
+    given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
     began: float = field(default_factory=time.monotonic)
     is_over: bool = False  # an async body has returned, or raised
-    reported_at: float = -math.inf  # its progress, by the monotonic clock
-    asked_at: float = -math.inf  # whether it goes on
+    reported_at: float = -math.inf  # monotonic time of the last progress report
+    asked_at: float = -math.inf  # monotonic time of the last check for cancellation
     threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
 
     @cached_property
@@ -124,7 +124,7 @@ class WorkflowContext:
         return self.step_caller(self, step, args, kwargs)
 
     def take_number(self) -> StepNumber:
-        """The next, once what was recorded before it is committed."""
+        """Wait until the last checkpoint is committed, and return the next step number."""
         if threading.get_ident() not in self.threads:
             raise AnotherThread(self.run.id)
         self.land()
@@ -137,7 +137,7 @@ class WorkflowContext:
         return self.numbering.take()
 
     def _slow_down(self) -> None:
-        """A body that catches all it is told and calls again, for ever maybe, must not keep a core busy."""
+        """Throttle a body that catches every refusal and calls again, so that it does not spin."""
         self.refusals += 1
         if self.refusals == REFUSALS:
             logger.error(GOES_ON, self.run.name, self.run.id, self.broken_by)
@@ -148,7 +148,7 @@ class WorkflowContext:
         """The checkpoint of this number; raises UnexpectedStep if another call was recorded there."""
         recorded = self.history.get(number)
         if recorded is not None and recorded.name == GIVEN_UP and self.is_async:
-            return None  # who drives the call waits for the cancel first
+            return None  # `give_up_again` waits for the cancellation first
         if recorded is not None and recorded.name != name:
             if recorded.name.startswith(PATCH):
                 self.broken_by = UnknownPatch(self.run.id, number, recorded.name, f"calls {name!r} there")
@@ -158,9 +158,9 @@ class WorkflowContext:
         return recorded
 
     def refuse_left_behind(self) -> None:
-        """Note that the code no longer fits if it has gone past a recorded call of a task, or under a key.
+        """Mark the run as diverged if the body skipped a recorded call of a task or key.
 
-        A task that was cancelled may have come further the first time.
+        After a task was cancelled this is not checked: it may have got further the first time.
         """
         if self.broken_by is not None or self.branches.was_one_cancelled:
             return
@@ -169,7 +169,7 @@ class WorkflowContext:
             self.broken_by = CallLeftBehind(self.run.id, row.step, row.name, row.key or "")
 
     def refuse_to_end(self) -> None:
-        """Note, at the end of the body, why it is none: calls are recorded that only other code makes."""
+        """Check at the end of the body for recorded calls that it skipped, which means the code changed."""
         if not self.history:
             return
         self.refuse_left_behind()
@@ -185,13 +185,13 @@ class WorkflowContext:
             logger.warning(FEWER_CALLS, self.run.name, self.run.id, left[0].name, left[0].step)
 
     def record(self, checkpoint: Checkpoint) -> None:
-        """Hand over what a durable call gave; a branch of an async body returns once it is committed."""
+        """Hand a checkpoint to the recorder. In an async body, also wait for its commit."""
         receipt = self.hand_over(checkpoint)
         if receipt is not None:
             self.await_commit(receipt)
 
     def hand_over(self, checkpoint: Checkpoint) -> Receipt | None:
-        """The receipt if the call has to wait for the commit: in flight it would hold up other branches."""
+        """Submit a checkpoint. Async bodies get the receipt, as `in_flight` would block other tasks."""
         try:
             receipt = self.recorder.hand_over(checkpoint)
         except BaseException as error:
@@ -203,13 +203,13 @@ class WorkflowContext:
         return None
 
     def land(self) -> None:
-        """Return once all that was recorded is committed."""
+        """Wait until all checkpoints are committed."""
         receipt, self.in_flight = self.in_flight, None
         if receipt is not None:
             self.await_commit(receipt)
 
     def await_commit(self, receipt: Receipt) -> None:
-        """What keeps it from being committed ends the execution."""
+        """Wait for the commit of a checkpoint. A failure ends the execution."""
         try:
             receipt.wait()
         except BaseException as error:
@@ -220,7 +220,7 @@ class WorkflowContext:
         self.failures.note(error, self.numbering.ordinals(steps), self.calls)
 
     def origin_of(self, error: BaseException) -> FailureOrigin | None:
-        """By the numbers that a retry has to drop, also those that the failure made the body give up."""
+        """Return the steps that a retry must drop, including calls cancelled because of the failure."""
         origin = self.failures.origin_of(error, self.calls)
         if origin is None:
             return None
@@ -237,7 +237,7 @@ class WorkflowContext:
             raise GivenUp(f"call {number} of workflow {self.run.id!r} was given up")
 
     def was_given_up(self, number: int) -> bool:
-        """Whether an earlier execution recorded so."""
+        """Whether an earlier execution recorded this call as cancelled."""
         recorded = self.history.get(number)
         return recorded is not None and recorded.name == GIVEN_UP
 
@@ -247,14 +247,14 @@ class WorkflowContext:
         return self.is_over or self.is_due or self.broken_by is not None
 
     def refuse_live(self, number: int, name: str) -> None:
-        """Raise where nothing but what is recorded may be called."""
+        """Do nothing here. A dry run overrides this to refuse calls that are not recorded."""
 
 
 _workflow: ContextVar[WorkflowContext | None] = ContextVar("durable_workflow", default=None)
 
 
 class running_workflow:
-    """The block belongs to this body; None: what runs in it is no part of one."""
+    """Makes `context` the current run within the block; with None, the block is outside any run."""
 
     __slots__ = ("_context", "_token")
 
@@ -269,12 +269,12 @@ class running_workflow:
 
 
 def current() -> WorkflowContext | None:
-    """The run whose body calls, unless the call comes from inside one of its steps."""
+    """Return the current run's context if called from its body; None in a step or outside a run."""
     return None if step_here.get() is not None else _workflow.get()
 
 
 def surrounding() -> WorkflowContext | None:
-    """The run in whose body or step the call is made."""
+    """Return the current run's context if called from its body or one of its steps."""
     return _workflow.get()
 
 
@@ -288,7 +288,7 @@ def required(call: str) -> WorkflowContext:
 
 
 def refuse_inside(call: str) -> None:
-    """Raise InsideWorkflow where a body calls what a replay could not answer alike."""
+    """Raise InsideWorkflow in a body, for calls whose result could differ in a replay."""
     if current() is not None:
         raise InsideWorkflow(call)
 

@@ -26,7 +26,7 @@ DEBOUNCE = "durable.debounce"
 
 
 class Debounce:
-    """`key` says which calls are one, `period` how long it must be quiet, `max_wait` how long at most."""
+    """Merges calls with the same `key` until none comes for `period`, or `max_wait` has passed."""
 
     def __init__(self, key: str, period: timedelta | float, max_wait: timedelta | float | None) -> None:
         self.key = check_identifier("debounce key", key)
@@ -36,13 +36,13 @@ class Debounce:
             raise InvalidOption("period must be longer than nothing")
 
     def deduplication_id(self, name: str) -> str:
-        """What the key's run of this function holds in its queue; a digest stands for one too long."""
+        """Build the deduplication id from the workflow name and the key; hash it if it is too long."""
         own = json.dumps([name, self.key], ensure_ascii=False)
         return own if len(own.encode()) <= MAX_BYTES else sha256(own.encode()).hexdigest()
 
 
 def enqueue(debounce: Debounce, name: str, options: Options, call: Call) -> Operation:
-    """The one run of the key that has not started; inside a body this is a recorded step."""
+    """Postpone the key's pending run, or enqueue one. Inside a body this is a recorded step."""
     if options.deduplication_id is not None or options.delay is not None or options.run_at is not None:
         raise InvalidOption("a debounced run has its own delay and deduplication_id; leave them out")
     context = current()
@@ -62,7 +62,7 @@ def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Hand
     params: dict[str, Any] = {
         "queue": options.queue or DEFAULT_QUEUE,
         "name": name,
-        "deduplication_ids": [held, debounce.key],  # the key alone: runs in line from before it had a name
+        "deduplication_ids": [held, debounce.key],  # older runs have the key alone as their id
         "period": debounce.period,
         "input": launcher.encoded(name, call),
         "serialization": serializer.own().tag,
@@ -75,7 +75,7 @@ def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Hand
         try:
             run = launcher.put(name, own, params["input"]).id
         except Deduplicated:
-            if attempt == TRIES:  # no debounced run: an ordinary one of the queue holds that id
+            if attempt == TRIES:  # an ordinary run of the queue holds this deduplication id
                 raise
             continue
         statements.change("update_debounce_begun", {"id": run, "max_wait": debounce.max_wait}, using)

@@ -39,16 +39,16 @@ from django_durable.workflows.wait_for_result import EndedRun
 
 
 class End(NamedTuple):
-    """How the body ended here."""
+    """The result or error of the body in the dry run."""
 
     output: str | None = None
     error: BaseException | None = None
 
 
 def against(row: WorkflowStatus, end: End) -> str:
-    """Empty: not at all, or the row tells none."""
+    """Describe how the dry run's end differs from the recorded one; empty if equal or not recorded."""
     if row.status not in (Status.SUCCESS, Status.ERROR):
-        return ""  # it goes on, or something else than its body ended it
+        return ""  # the run is still active, or was ended from outside
     settled = EndedRun(row.id, row.status, row.output, row.error, row.serialization)
     recorded = settled.failure(WorkflowCancelled)
     if recorded is not None and end.error is not None:
@@ -64,13 +64,13 @@ def against(row: WorkflowStatus, end: End) -> str:
 
 
 def _types(error: BaseException) -> set[str]:
-    """Its own, and that of the error whose record it is read from, which was itself when it was recorded."""
+    """Return the error's type name and, for a StepFailed, also that of the original error."""
     own = recorded_exceptions.summary(recorded_exceptions.describe(error)).type
     return {own, error.path} if isinstance(error, StepFailed) else {own}
 
 
 def _same_value(output: str | None, row: WorkflowStatus) -> bool:
-    """By the text, since a value may equal nothing, or by the value, since a set is written in any order."""
+    """Compare results as text (a value may not equal itself), then as values (a set has no order)."""
     if output is None or row.output is None or output == row.output:
         return output == row.output
     return bool(
@@ -86,7 +86,7 @@ def _shown(error: BaseException | None, row: WorkflowStatus) -> str:
 
 
 class Refusals:
-    """The statements that were refused, by their first words, whatever the caller made of the error."""
+    """Collects the first words of each refused write, even if the caller catches the error."""
 
     def __init__(self) -> None:
         self.statements: list[str] = []
@@ -102,7 +102,7 @@ class Refusals:
 
 @contextmanager
 def writing_nothing(using: str) -> Iterator[Refusals]:
-    """Of this database alone. Callbacks for its commit do not run."""
+    """Make this one database read-only for the block. `on_commit` callbacks do not run."""
     refusals = Refusals()
     with transaction.atomic(using=using):
         statements.fetch("set_read_only", {}, using)
@@ -115,14 +115,14 @@ def writing_nothing(using: str) -> Iterator[Refusals]:
 
 @dataclass(frozen=True, slots=True)
 class Replay:
-    """How far the body came. `divergence` says in words where it left its history; empty: nowhere."""
+    """The result of a dry run. `divergence` describes where the body left its history, or is empty."""
 
     workflow_id: str
     name: str
-    steps: int  # recorded
+    steps: int  # the number of recorded steps
     replayed: int
     divergence: str = ""
-    stopped_at: str = ""  # the call that is not recorded yet, where it would go on for real
+    stopped_at: str = ""  # the first unrecorded call, where a real execution would continue
 
     @property
     def fits(self) -> bool:
@@ -130,7 +130,7 @@ class Replay:
 
 
 class ReplayContext(WorkflowContext):
-    """Answers from the history alone, and ends the body at the first call that it lacks.
+    """Replays recorded calls only, and stops the body at the first unrecorded call.
 
     An async body ends once each of its branches has come to such a call.
     """
@@ -153,7 +153,7 @@ class ReplayContext(WorkflowContext):
 
 
 class NoRecorder:
-    """Writes nothing."""
+    """A recorder that refuses all writes."""
 
     blocks = True
 
@@ -165,7 +165,7 @@ class NoRecorder:
 
 
 def replay(workflow_id: str, using: str) -> Replay:
-    """Raises WorkflowNotFound, UnknownWorkflow, or what keeps the arguments from being read."""
+    """Replay a run without writing; raises WorkflowNotFound, UnknownWorkflow, or a decoding error."""
     runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id)
     row = runs.first() if statements.is_storable(workflow_id) else None
     if row is None:
@@ -226,7 +226,7 @@ def _left_over(context: ReplayContext) -> str:
 
 
 def _run(row: WorkflowStatus) -> Run:
-    """As a claim would hand it out, without a deadline and with a token that owns nothing."""
+    """Build a `Run` as a claim would, but without a deadline and with a token that owns nothing."""
     return Run(
         row.id,
         uuid4(),

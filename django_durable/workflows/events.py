@@ -37,7 +37,7 @@ def set_event(key: str, value: Any) -> Operation:
 
 
 def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> Operation:
-    """The value as it is now, or once it is there; None after the timeout, which is 0 outside of bodies."""
+    """Wait for an event's value; None on timeout. Outside a body it waits only if given a timeout."""
     check_identifier("workflow id", run.id)
     check_identifier("event key", key)
     seconds = None if timeout is None else seconds_of("the timeout of get_event()", timeout)
@@ -73,7 +73,7 @@ def _get(
 
 
 def _wait(context: WorkflowContext, event: tuple[str, str], until: float | None) -> Wait:
-    """A publisher that ends publishes no more, so who would wait for ever waits for that too."""
+    """Build the wait for an event. Without a timeout, it also ends when the publishing run ends."""
     publisher = event[0]
     is_over_at_its_end = until is None and publisher != context.run.id
     return Wait(events=(event,), runs=(publisher,) if is_over_at_its_end else ())
@@ -99,16 +99,16 @@ def _read(workflow_id: str, key: str, using: str) -> Any:
 
 
 def _read_or_give_up(workflow_id: str, key: str, using: str) -> Any:
-    """None if it can never come: the run has ended without it. Raises WorkflowNotFound."""
+    """Read an event; return None if its run has ended without it. Raises WorkflowNotFound."""
     found = _read(workflow_id, key, using)
     if found is NOTHING and settled([workflow_id], using):
-        last = _read(workflow_id, key, using)  # what it published before it ended, after the first look
+        last = _read(workflow_id, key, using)  # it may have been set since the first read
         return None if last is NOTHING else last
     return found
 
 
 def set_from_step(key: str, value: Any) -> None:
-    """Guarded, not recorded: a step that is repeated sets it again."""
+    """Set an event if the run is still owned. This is not recorded, so a repeated step sets it again."""
     context = surrounding() or required("set_event()")
     row = _row(context, key, value)
     fenced(lambda number: _set(row, number, context.using))

@@ -45,7 +45,7 @@ HANDLES = "runs as enqueue() returns them, or their ids, and no results"
 
 
 def gather(runs: Sequence[str | Handle], *, return_exceptions: bool) -> Operation:
-    """Every run's result; inside a body each is recorded under a number of its own."""
+    """Wait for the results of all runs. Inside a body, each result gets its own checkpoint."""
     context, ids = current(), _ids("gather()", runs)
     if context is None:
         return _gather_outside(addresses_of(runs), return_exceptions)
@@ -83,12 +83,12 @@ def _gather(
             pairs = zip(numbers, ids, strict=True)
             ended = [_checkpoint(context, number, found, run) for number, run in pairs]
             return _all(write_results(context, ended), return_exceptions, context)
-        yield Wait(runs=(left[-1],))  # most likely the last to end, so that few wakes are in vain
+        yield Wait(runs=(left[-1],))  # probably the last to end, which saves wake-ups
     return _all([replayed(row) for row in recorded if row is not None], return_exceptions, context)
 
 
 def _settled_or_errors(ids: Sequence[str], using: str) -> dict[str, EndedRun | Raised]:
-    """Those that have ended; one that does not exist has ended in WorkflowNotFound."""
+    """Return the ended runs by id, with a WorkflowNotFound for each run that does not exist."""
     ended, missing = settled_and_missing(ids, using)
     hint = f"gather() takes {HANDLES}"
     return {**ended, **{each: Raised(WorkflowNotFound(each, hint)) for each in missing}}
@@ -111,7 +111,7 @@ def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContex
 
 
 def wait_first(runs: Sequence[str | Handle]) -> Operation:
-    """The run that ended first, recorded inside a body."""
+    """Wait for the first run to end, and return its handle. Inside a body this is recorded."""
     context, ids = current(), _ids("wait_first()", runs)
     if not ids or len(set(ids)) < len(ids):
         raise InvalidOption("wait_first() needs one or more workflows, each once")

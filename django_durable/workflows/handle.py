@@ -40,13 +40,13 @@ if TYPE_CHECKING:
 STATUS = "durable.status"
 SHORTEST_POLL = 0.01
 LONGEST_POLL = 0.5
-SILENT_FOR = 3.0  # seconds that result() waits before it looks for a reason
+SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
 
 logger = logging.getLogger("django_durable.result")
 
 
 def id_of(run: str | Handle) -> str:
-    """The id that is meant; raises InvalidIdentifier for what is neither a text nor a handle."""
+    """Return the id of a run given as a string or a handle; raises InvalidIdentifier otherwise."""
     if isinstance(run, Handle):
         return run.id
     if not isinstance(run, str):
@@ -55,22 +55,22 @@ def id_of(run: str | Handle) -> str:
 
 
 def ids_of(runs: str | Handle | Iterable[str | Handle]) -> list[str]:
-    """The ids of many runs, or of one that is given alone; raises InvalidIdentifier."""
+    """Return the ids of one or several runs; raises InvalidIdentifier."""
     return [id_of(run) for run in each_of("workflow id", runs)]
 
 
 def address_of(run: str | Handle) -> RunAddress:
-    """The id that is meant, with the database if a handle knows it; raises InvalidIdentifier."""
+    """Return a run's id, with its database if the handle knows it; raises InvalidIdentifier."""
     return RunAddress(id_of(run), run._using if isinstance(run, Handle) else None)
 
 
 def addresses_of(runs: str | Handle | Iterable[str | Handle]) -> list[RunAddress]:
-    """The same for many runs, or for one that is given alone."""
+    """Return the addresses of one or several runs."""
     return [address_of(run) for run in each_of("workflow id", runs)]
 
 
 def each_of(kind: str, given: Any) -> list[Any]:
-    """A list of what may be given alone: a text is one, not its characters; raises InvalidIdentifier."""
+    """Turn one item or an iterable into a list; a string is one item. Raises InvalidIdentifier."""
     if isinstance(given, str | Handle):
         return [given]
     if not isinstance(given, Iterable) or isinstance(given, bytes | bytearray):
@@ -79,7 +79,7 @@ def each_of(kind: str, given: Any) -> list[Any]:
 
 
 class Handle:
-    """One run. Nothing is read before it is asked for, and nothing read is kept but its database."""
+    """A reference to one run. It queries on each access, and caches only the database alias."""
 
     def __init__(self, id: str | Handle, using: str | None = None) -> None:
         self.id = id_of(id)
@@ -112,7 +112,7 @@ class Handle:
 
     @property
     def status(self) -> Status:
-        """Its status now; inside a body a recorded step."""
+        """The run's current status. Inside a body, reading it is a recorded step."""
         return Status(self._observe())
 
     async def astatus(self) -> Status:
@@ -162,14 +162,14 @@ class Handle:
         return await sync_to_async(lambda: self.result_now)()
 
     def _say_why_waiting(self) -> None:
-        """Warn of what ends only if somebody acts: no worker runs, the queue is paused."""
+        """Log a warning if the wait needs an operator: no worker runs, or the queue is paused."""
         for reason in why_waiting(self.id, self.using):
             if reason.todo:
                 logger.warning("result() of workflow %s still waits: %s", self.id, reason)
                 return
 
     def _ended(self) -> wait_for_result.EndedRun | None:
-        """None too for one that went on, by a retry or a resume, between the two looks."""
+        """Return the ended run, or None if it is active or was restarted between the two queries."""
         if self._columns("status")[0] not in FINAL:
             return None
         return wait_for_result.settled([self.id], self.using).get(self.id)
@@ -177,7 +177,7 @@ class Handle:
     def cancel(self, reason: str = "", *, cascade: bool = False) -> None:
         """Stop the run at its next durable call; raises TransitionRefused if it has ended.
 
-        With `cascade` the runs it started go too. A body that cancels its own run ends there.
+        `cascade` also cancels the runs that it started. A body that cancels its own run ends there.
         """
         answer: Any = calls_that_write.cancel([address_of(self)], reason=reason, cascade=cascade)
         return answer
@@ -199,9 +199,9 @@ class Handle:
         return read
 
     def rewind(self, to_step: int | None = None) -> None:
-        """Put a run that has ended back in line, its history from `to_step` on cut away.
+        """Enqueue an ended run again, and delete its history from `to_step` on.
 
-        Without `to_step` nothing is cut: the body runs again, is answered from its whole record, and goes on.
+        Without `to_step` nothing is deleted: the body replays its whole history and continues.
         """
         return self._do(
             "rewind", lambda ids: resume_retry_rewind.rewind(ids, to_step=to_step, using=self.using)
@@ -210,7 +210,7 @@ class Handle:
     def fork(
         self, from_step: int | None = 1, *, new_id: str | None = None, app_version: str | None = None
     ) -> Handle:
-        """Start a copy that goes on from `from_step`, with the results recorded before it; None: with all."""
+        """Start a copy that keeps the results before `from_step`, or all results if that is None."""
         given: dict[str, Any] = {
             "from_step": from_step,
             "new_id": new_id,
@@ -224,7 +224,7 @@ class Handle:
         return copies
 
     def delete(self) -> None:
-        """Delete a run that has ended, with everything that hangs on it."""
+        """Delete an ended run and its related rows."""
         return self._do("delete", lambda ids: fork_delete_edit.delete(ids, using=self.using))
 
     asteps = twin(steps)
@@ -237,7 +237,7 @@ class Handle:
     adelete = twin(delete)
 
     def seen(self) -> Operation:
-        """The handle itself, once it was seen that there is such a run; inside a body a recorded look."""
+        """Check that the run exists, and return this handle. Inside a body the check is recorded."""
         return converted(self._observation(), lambda status: self)
 
     def _do(self, verb: str, act: Callable[[list[str]], list[str]]) -> Any:

@@ -8,11 +8,11 @@ from django_durable.database import statements
 from django_durable.database.outages import through_outages
 from django_durable.runs.step_record import Recorded
 
-LARGE = 100_000  # bytes of a result that is read when it is asked for, not with the others
+LARGE = 100_000  # bytes; larger results are loaded on demand
 
 
 def read_history(workflow_id: str, using: str) -> dict[int, Recorded]:
-    """Every checkpoint, by its number."""
+    """Return all checkpoints of a run, by step number."""
     rows = statements.fetch("select_steps", {"id": workflow_id, "large": LARGE}, using)
 
     def later(step: int) -> Recorded:
@@ -25,7 +25,7 @@ def read_history(workflow_id: str, using: str) -> dict[int, Recorded]:
 
 
 def read_topics(workflow_id: str, using: str) -> frozenset[str]:
-    """Of the messages that it has not received."""
+    """Return the topics of the messages that the run has not received yet."""
     rows = statements.fetch("select_topics_of_messages", {"id": workflow_id}, using)
     return frozenset(topic for (topic,) in rows)
 
@@ -35,6 +35,6 @@ def has_step(workflow_id: str, number: int, using: str) -> bool:
 
 
 def read_step(workflow_id: str, number: int, using: str) -> Recorded:
-    """One that is known to be there."""
+    """Return one checkpoint, which must exist."""
     (row,) = statements.fetch("select_step", {"id": workflow_id, "step": number}, using)
     return Recorded(*row)

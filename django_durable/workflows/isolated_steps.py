@@ -38,7 +38,7 @@ _processes.set_forkserver_preload(["django_durable.workflows.preloaded"])
 
 
 class IsolatedCall(NamedTuple):
-    """What the process is told: which function it calls, with what, and for which run."""
+    """The input of the child process: the function to call, its arguments, and its run."""
 
     module: str
     function: str
@@ -52,13 +52,13 @@ class IsolatedCall(NamedTuple):
 
 
 async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    """What the function returns or raises there. The process ends when this does, by a cancel for example."""
+    """Call the step in a child process, which is killed when this coroutine ends or is cancelled."""
     here, there = _processes.Pipe()
     process = _processes.Process(target=_main, args=(there, _pickled(step, args, kwargs)))
     try:
         await in_thread(process.start)
         there.close()
-        await _received(step, process, here)  # it is ready, and its time begins
+        await _received(step, process, here)  # the process is ready; the timeout starts now
         async with asyncio.timeout(step.timeout):
             value, error = await _received(step, process, here)
     except TimeoutError:
@@ -85,10 +85,10 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
         args,
         kwargs,
         step.max_memory,
-        step_context()._replace(limit=None),  # which belongs to the event loop here
+        step_context()._replace(limit=None),  # the timeout belongs to this process's event loop
         None if context is None else context.run,
         "default" if context is None else context.using,
-        {alias: connections[alias].settings_dict["NAME"] for alias in connections},  # a test has its own
+        {alias: connections[alias].settings_dict["NAME"] for alias in connections},  # tests change NAME
     )
     try:
         return pickle.dumps(work)
@@ -98,7 +98,7 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
 
 
 async def _received(step: StepDeclaration, process: BaseProcess, connection: Connection) -> Any:
-    """The next that the process sends; raises StepProcessDied."""
+    """Wait for the next message from the process; raises StepProcessDied."""
     loop = asyncio.get_running_loop()
     has_come = asyncio.Event()
     loop.add_reader(connection.fileno(), has_come.set)
@@ -114,7 +114,7 @@ async def _received(step: StepDeclaration, process: BaseProcess, connection: Con
 
 
 def _end(process: BaseProcess) -> None:
-    """With all that it has started."""
+    """Kill the process and all processes that it started."""
     if process.pid is None:
         return
     with suppress(ProcessLookupError, PermissionError):  # it has no group of its own yet, or is gone
@@ -124,7 +124,7 @@ def _end(process: BaseProcess) -> None:
 
 
 def _main(connection: Connection, pickled: bytes) -> None:
-    """The process."""
+    """Run the step and send back its result. This is the entry point of the child process."""
     os.setsid()
     threading.Thread(target=_end_with_worker, args=(connection,), daemon=True).start()
     import django
@@ -136,7 +136,7 @@ def _main(connection: Connection, pickled: bytes) -> None:
 
 
 def _end_with_worker(connection: Connection) -> None:
-    """The worker sends nothing, so that what comes is the end of the line."""
+    """Kill this process group when the pipe closes. The worker never writes, so readable means closed."""
     with suppress(EOFError, OSError):
         connection.poll(None)
     os.killpg(0, signal.SIGKILL)
@@ -158,7 +158,7 @@ def _prepared(work: IsolatedCall) -> Callable[[], Any]:
 
 
 def _result(call: Callable[[], Any]) -> tuple[Any, str | None]:
-    """The value, or the error as text."""
+    """Call the step, and return its value and its serialized error."""
     from django.db import connections
 
     from django_durable.payloads import serializer
@@ -174,7 +174,7 @@ def _result(call: Callable[[], Any]) -> tuple[Any, str | None]:
 
 
 def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
-    """With the run around it, as in the worker."""
+    """Call the function in the context of its step and run, as the worker would."""
     from django_durable.runs.request_context import restored
     from django_durable.runs.save_results import DirectRecorder
 
@@ -189,5 +189,5 @@ def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
 
 
 def _call_no_step(*call: Any) -> NoReturn:
-    """Within a step all others are plain calls."""
+    """Fail if reached: a step that is called inside a step is a plain call."""
     raise AssertionError(call)

@@ -21,7 +21,7 @@ class RunAddress(NamedTuple):
 
 
 def find(ids: Sequence[str]) -> dict[str, str]:
-    """The database of each run that exists; empty where only the current one counts, as in a body."""
+    """Map existing runs to their databases; empty if only the current database counts, as in a body."""
     if not routing.has_several() or routing.pinned() or current() is not None:
         return {}
     return routing.find_rows(WorkflowStatus, filter(statements.is_storable, ids), routing.visible())
@@ -34,7 +34,7 @@ def databases_of(runs: Sequence[RunAddress]) -> list[str]:
 
 
 def database_of(workflow_id: str, known: str | None = None) -> str:
-    """The same for one run."""
+    """Return the database of one run, or the current database if the run does not exist."""
     return known or find([workflow_id]).get(workflow_id) or routing.current()
 
 
@@ -47,7 +47,7 @@ def by_database(runs: Sequence[RunAddress]) -> dict[str, list[str]]:
 
 
 def explained(error: E, using: str) -> E | WorkflowNotFound:
-    """The error of a body's call; if a run was not found, it also says where bodies look."""
+    """Add a hint to a WorkflowNotFound that a body reaches only runs in its own database."""
     if not isinstance(error, WorkflowNotFound) or not routing.has_several():
         return error
     return WorkflowNotFound(

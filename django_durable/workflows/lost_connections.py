@@ -1,7 +1,7 @@
-"""Bounds how often work is done again that loses its connection while the database answers others.
+"""Limits the retries of work that loses its connection while the database is up.
 
-An outage is nobody's fault, and is waited for as long as it takes. A step that ends its own connection, or
-works longer than the server lets one idle, would be called again for ever.
+A real outage is waited out, however long it takes. But without a limit, a step that kills its own connection
+or exceeds the server's idle timeout would be retried forever.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ logger = logging.getLogger("django_durable.outages")
 
 
 class LostConnections:
-    """Of one step, or of one run's body."""
+    """Counts the lost connections of one step or one body."""
 
     def __init__(self, what: str, workflow_id: str | None, using: str) -> None:
         self.what = what
@@ -29,8 +29,8 @@ class LostConnections:
         self.count = 0
 
     def pause(self, error: BaseException) -> float | None:
-        """Return once the database is there: the seconds to wait then; None: that was often enough."""
-        # the driver may not be there when the declarations are made
+        """Wait until the database is up. Returns the back-off in seconds, or None to stop retrying."""
+        # imported late: workflows can be declared without the driver
         from django_durable.database.error_codes import Meaning, meaning_of
         from django_durable.database.outages import await_database
 
@@ -45,7 +45,7 @@ class LostConnections:
         return pause
 
     def allow_again(self, error: BaseException) -> bool:
-        """The same for a thread that can wait; returns after the pause."""
+        """Wait for the database and sleep through the back-off. Returns whether to retry."""
         pause = self.pause(error)
         time.sleep(pause or 0)
         return pause is not None

@@ -38,13 +38,13 @@ logger = logging.getLogger("django_durable.send")
 SEND = "durable.send"
 RECV = "durable.recv"
 RECV_TIMER = "durable.recv.timer"
-FRESH = 0.1  # seconds for which branches go by what one of them has read
+FRESH = 0.1  # seconds for which the branches of a body share one read of the topics
 
 
 def send(
     runs: Sequence[RunAddress], message: Any, topic: str | None, idempotency_key: str | None
 ) -> Operation:
-    """One message to each; all are delivered, or none and WorkflowNotFound is raised."""
+    """Send the message to all runs, or to none if one is missing (WorkflowNotFound)."""
     check_identifier("topic", topic, optional=True)
     check_identifier("idempotency key", idempotency_key, optional=True)
     ids = sorted({check_identifier("workflow id", run.id) for run in runs})
@@ -80,7 +80,7 @@ def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | No
 
 
 def _is_empty(context: WorkflowContext, topic: str) -> bool:
-    """Whether no message was there when this execution began; one that has come since wakes the run."""
+    """Whether the topic had no message at the last read. A message sent since then wakes the run."""
     return context.topics is not None and topic not in context.topics
 
 
@@ -101,7 +101,7 @@ def _recv(
 
 
 def _look(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
-    """The branches of an async body ask together, now and then, under which topics there are messages."""
+    """Poll for a message. The branches of an async body share one periodic query for the topics."""
     if context.is_async and time.monotonic() >= context.topics_until:
         context.topics = through_outages(lambda: read_topics(context.run.id, context.using), context.using)
         context.topics_until = time.monotonic() + FRESH
@@ -109,7 +109,7 @@ def _look(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
 
 
 def _take(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
-    """The oldest message, consumed and recorded in one statement; NOTHING if there is none."""
+    """Consume and record the oldest message in one statement. Returns NOTHING if there is none."""
     params = {
         "id": context.run.id,
         "token": context.run.token,
@@ -128,7 +128,7 @@ def _take(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
 
 
 def _deliver_alone(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
-    """No database commits before all receivers are found. Sorting keeps two senders from deadlocking."""
+    """Deliver from outside a body. Commits once all receivers are found; sorting prevents deadlocks."""
     with ExitStack() as transactions:
         for using, ids in sorted(locate.by_database(runs).items()):
             transactions.enter_context(read_committed(using))

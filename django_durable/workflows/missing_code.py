@@ -1,7 +1,7 @@
-"""Decides when a run comes back whose code this worker does not have.
+"""Decides how long to defer a run whose code this worker does not have.
 
-They keep their places, which may be the first ones. A worker that had thousands of them in line would do
-nothing but claim them and put them off.
+Such runs keep their positions, which may be at the front of the queue. With thousands of them, a worker would
+otherwise do nothing but claim and defer them.
 """
 
 from __future__ import annotations
@@ -12,14 +12,14 @@ A_SECOND = 50
 
 
 class Deferrals:
-    """Of all runs that one process leaves to others. All is seconds, and instants are monotonic."""
+    """Spreads out the runs that one process defers. Times are monotonic seconds."""
 
     def __init__(self) -> None:
-        self._last = 0.0  # by when, at that pace, the last one comes back
+        self._last = 0.0  # when the last deferred run is due at that rate
         self._lock = threading.Lock()
 
     def after(self, least: float, now: float) -> float:
-        """How long the next one stays away: not less than `least`, and behind those before it."""
+        """Return the delay of the next run: at least `least`, and after the runs deferred before it."""
         with self._lock:
             self._last = max(self._last, now) + 1 / A_SECOND
             return max(least, self._last - now)

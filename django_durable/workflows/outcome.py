@@ -1,4 +1,4 @@
-"""Decides what an error makes of its run: failed, cancelled, or tried again later."""
+"""Decides whether an error fails its run, cancels it, or defers it for a retry."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ DEADLINE = "deadline"
 
 
 def outcome_of(error: BaseException, context: WorkflowContext, declaration: WorkflowDeclaration) -> Outcome:
-    """Before a retry of the whole, what led to the failure is dropped from the history."""
+    """Return the outcome for an error. Before a retry, drop the failed steps from the history."""
     origin = context.origin_of(error)
     try:
         outcome = _judged(error, context.run, declaration, origin)
-    except BaseException as fault:  # a value of the user's that cannot even be looked at
+    except BaseException as fault:  # inspecting the user's exception raised
         unreadable = _unreadable(error, fault)
         return Failed(serializer.encode_error(unreadable), unreadable)
     if isinstance(outcome, Deferred) and outcome.failures and origin is not None:
@@ -84,7 +84,7 @@ def _told(error: BaseException, origin: FailureOrigin | None) -> str:
 
 
 def _unreadable(error: BaseException, fault: BaseException) -> InvalidOption:
-    """With the lines of the body that led to it, and nothing else of either."""
+    """Build a substitute for an error that cannot be inspected, with only its type and traceback."""
     told = InvalidOption(
         f"the body ended with {type_name(type(error))}, and looking at that raised "
         f"{type_name(type(fault))}; raise it with plain values"
@@ -93,7 +93,7 @@ def _unreadable(error: BaseException, fault: BaseException) -> InvalidOption:
 
 
 def _retried(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -> Outcome:
-    """Drops first: a crash between the two repeats what failed, which is what the retry would do."""
+    """Drop the failed steps before deferring. A crash in between repeats them, as the retry would."""
     delay = timedelta(seconds=retry.seconds)
     try:
         through_outages(lambda: _drop(context, origin, delay), context.using)

@@ -1,7 +1,7 @@
-"""Makes sure that only the worker which holds a run writes to it.
+"""Makes sure that only the worker which owns a run writes to it.
 
-The order of locks: the rows of others first where somebody may hold those and wait for us (a receiver that is
-about to suspend), else the run's own row first, so that a superseded execution does nothing.
+The run's own row is normally locked first, so that a superseded execution does nothing. Other rows come first
+if their holder may be waiting for this run's row, as a receiver that is about to suspend does.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ R = TypeVar("R")
 
 
 def fenced(do: Callable[[int], Any]) -> Any:
-    """Do it from inside a step of the surrounding run, in one transaction: guarded, not recorded."""
+    """Call `do` with the current step number, in a transaction that checks ownership. Records nothing."""
     context = surrounding()
     assert context is not None
     number = step_number() or context.numbering.last
@@ -28,9 +28,9 @@ def fenced(do: Callable[[int], Any]) -> Any:
 
 
 def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
-    """What `act` gives; in a step, only while the run is this execution's, up to the commit.
+    """Call `act`. Inside a step, do so in a transaction that commits only if the run is still owned.
 
-    Raises Superseded, from inside a step alone: what a body does is guarded by the record of it.
+    Raises Superseded only inside a step. In a body, writing the checkpoint checks ownership.
     """
     context = surrounding()
     if context is None or current() is not None:

@@ -10,7 +10,7 @@ from django_durable.workflows.sleep import begin
 
 
 def patch(name: str) -> Operation:
-    """True for a run that was not yet here, which is marked; False, taking no number, for one that was."""
+    """Record a marker and return True; return False, taking no number, if old code passed this point."""
     context, marker = _marker(name, "patch()")
     recorded = context.history.get(context.numbering.next)
     if recorded is not None and recorded.name != marker:
@@ -22,7 +22,7 @@ def patch(name: str) -> Operation:
 
 
 def deprecate_patch(name: str) -> Operation:
-    """For when no run of the old branch is left: takes the mark's number in those that bear it."""
+    """Skip the patch's marker in runs that have it. Use this once no run of the old branch is left."""
     context, marker = _marker(name, "deprecate_patch()")
     recorded = context.history.get(context.numbering.next)
     if recorded is not None and recorded.name == marker:

@@ -6,5 +6,5 @@ from contextlib import suppress
 
 import django
 
-with suppress(Exception):  # each step loads it too, and tells what is wrong
+with suppress(Exception):  # each step calls it again, and reports the error
     django.setup()

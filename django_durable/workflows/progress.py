@@ -1,4 +1,4 @@
-"""progress() and cancelled(): how a long step reports how far it is, and learns that it need not go on."""
+"""progress() and cancelled(): a long step reports its progress, and checks whether it should stop."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from django_durable.workflows.events import set_from_step
 from django_durable.workflows.replay import Operation, at_once
 from django_durable.workflows.sync_and_async import is_on_loop
 
-PROGRESS = "progress"  # the event that it is
-INTERVAL = 1.0  # seconds between two fractions that are written, and between two questions
+PROGRESS = "progress"  # the key of the event
+INTERVAL = 1.0  # minimum seconds between writes of a fraction, and between polls for cancellation
 
 
 def progress(done: float | str) -> Operation:
-    """Outside of runs nobody hears of it."""
+    """Publish the progress as an event. Does nothing outside a run."""
     return at_once(lambda: _report(done))
 
 
@@ -32,7 +32,7 @@ def _report(done: float | str) -> None:
 
 
 def is_cancelled() -> bool:
-    """A worker looks after its runs; in any other process the run asks for itself, unless it is async."""
+    """Whether the run should stop. A worker polls for its runs; elsewhere, sync code polls here."""
     context = surrounding()
     if context is None:
         return False

@@ -1,4 +1,4 @@
-"""Tells what a run has recorded of its durable calls."""
+"""Lists the recorded durable calls of a run."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class RecordedStep:
     completed_at: datetime
 
     def value(self) -> Any:
-        """What the call gave, read now: its value, or its error raised."""
+        """Load the call's result: return its value, or raise its error."""
         return perform("value()", lambda: at_once(self._read))
 
     def _read(self) -> Any:
@@ -44,7 +44,7 @@ class RecordedStep:
 
 
 def read(workflow_id: str, using: str) -> list[RecordedStep]:
-    """In the order of the calls; timers are parts of calls."""
+    """Return a run's recorded calls in order, without the timers that belong to them."""
     rows = StepOutput.objects.using(using).filter(workflow_id=workflow_id, step__gt=0)
     calls = rows.exclude(name__endswith=".timer").annotate(failed=Q(error__isnull=False)).order_by("step")
     columns = ("step", "name", "key", "attempts", "failed", "child", "started_at", "completed_at")

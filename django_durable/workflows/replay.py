@@ -1,15 +1,15 @@
-"""Answers calls that were recorded, in their old order, instead of making them again.
+"""Replays recorded calls in their original order, and defines the types of a durable call.
 
-Recorded calls could all answer at once, and which branch came first would be another question each time. So
-each waits for those that had ended before it. Between two, whoever waits for the first comes to act on it, in
-the first execution as at a replay. A call without a record comes after all that have one.
+If all recorded calls returned at once, branches could continue in a different order each time. So
+`ResultOrder` holds each result until the earlier ones are delivered, and lets the body react between two
+results, in the first execution as in a replay. Unrecorded calls come after all recorded ones.
 
-It yields what it has to wait for: `Pause` (seconds, here), `Wait` (long: the run may leave the worker), `Try`
-(the body of an async step), or `Commit` (of what an async body has recorded). It must look again after every
-yield. What it returns is the call's value, or `Raised`.
+A durable call is a generator (`Operation`) that yields what it waits for: `Pause` (short), `Wait` (the run
+may suspend), `Try` (the body of an async step) or `Commit` (a checkpoint of an async body). It must check
+again after each yield. It returns the call's value, or `Raised`.
 
-Tasks that make one call each begin in order, so a replay numbers those alike. A task that makes another one
-while such a call of a second task may come at any moment is refused: which of the two is first is chance.
+`SideBySide` checks the tasks of a sync body. Tasks with one call each start in order, so they replay alike. A
+task's second call is refused if it could race with a call of another task.
 """
 
 from __future__ import annotations
@@ -29,19 +29,19 @@ from django_durable.payloads.recorded_exceptions import as_recorded
 from django_durable.runs.step_record import Receipt, Recorded
 from django_durable.workflows.step_numbers import Numbering
 
-TURNS = 24  # of the event loop, in which the branches that wait for a call come to their next ones
-PATIENCE = 0.1  # seconds for a call to be made that had ended earlier: its branch may be at work meanwhile
+TURNS = 24  # loop iterations for branches to get from a result to their next call
+PATIENCE = 0.1  # seconds to wait for an earlier recorded call, whose branch may still be busy
 LAST = 1 << 62
-LEAVING = LAST + 1  # of who gets nothing, and may leave the worker once all that is recorded was given
+LEAVING = LAST + 1  # the position of a branch that may suspend once all results are delivered
 STARTS = "durable.enqueue"
 TIMERS = ("durable.recv.timer", "durable.get_event.timer", "durable.result.timer")
 SLEEP = "durable.sleep"
 UNCHANGING = frozenset({type(None), bool, int, float, str})
-NEAR = 0.001  # seconds by which a float of the epoch may miss its instant, and more
+NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
 
 
 class EndOfHistory(ControlFlow):
-    """A call without a record, where nothing but the record may answer."""
+    """A dry run reached a call that is not recorded."""
 
     def __init__(self, number: int, name: str) -> None:
         super().__init__(f"call {number}, {name}")
@@ -54,13 +54,13 @@ class Waiter(NamedTuple):
 
 
 class ResultOrder:
-    """The places of the recorded calls of one execution, and who waits for its turn; of the loop alone."""
+    """Delivers results to an async body in their recorded order. Use it only on the event loop."""
 
     def __init__(self, history: Mapping[int, Recorded], numbering: Numbering) -> None:
         ended = sorted(filter(_has_ended, history.values()), key=lambda row: (row.completed_at, row.step))
         self._places = {row.step: place for place, row in enumerate(ended)}
         self._starts = {row.step for row in ended if row.name == STARTS and row.error is None}
-        self._left = dict.fromkeys(range(len(ended)))  # in order, those that were not given yet
+        self._left = dict.fromkeys(range(len(ended)))  # undelivered positions, in order
         self._numbering = numbering
         self._waiters: list[Waiter] = []
         self._to_be_given_up: set[int] = set()
@@ -73,7 +73,7 @@ class ResultOrder:
         return number in self._places
 
     def place_of(self, numbers: Sequence[int]) -> int:
-        """Of the call that took these numbers, which is made now."""
+        """Return the position in the delivery order of the call that just took these numbers."""
         places = sorted(self._places[number] for number in numbers if number in self._places)
         only_started = len(numbers) > 1 and numbers[0] in self._starts and numbers[1] not in self._places
         own = LAST if only_started or not places else places.pop()
@@ -83,7 +83,7 @@ class ResultOrder:
 
     @contextmanager
     def until_given_up(self, place: int) -> Iterator[None]:
-        """Whatever ended later waits as long as it takes within the block for a call to be given up again."""
+        """Hold back later results, without a timeout, while a call waits to be cancelled again."""
         self._to_be_given_up.add(place)
         try:
             yield
@@ -93,8 +93,8 @@ class ResultOrder:
             self._look_again()
 
     async def turn(self, place: int = LAST) -> None:
-        """Return once all that had ended before was given to the body."""
-        if not self._numbering.body.tasks:  # one thing after the other
+        """Wait until all earlier results are delivered to the body."""
+        if not self._numbering.body.tasks:  # without tasks, calls are sequential
             self._left.pop(place, None)
             return
         if place >= LAST and not self._is_turning and not self._waiters and not self._left:
@@ -144,7 +144,7 @@ class ResultOrder:
         self._look_again()
 
     def _pass_over(self) -> None:
-        """What is not called again as the first time, by other code for example."""
+        """Skip recorded calls that the body does not repeat, for example after a code change."""
         self._patience = None
         first = self._waiters[0].place
         self._left = dict.fromkeys(
@@ -154,7 +154,7 @@ class ResultOrder:
 
 
 def _has_ended(row: Recorded) -> bool:
-    """A sleep is recorded when it begins, and its row is touched again at its end."""
+    """Whether the recorded call has ended. A sleep is recorded at its start, and updated at its end."""
     if row.step < 0 or row.name in TIMERS:
         return False
     if row.name != SLEEP:
@@ -163,7 +163,7 @@ def _has_ended(row: Recorded) -> bool:
 
 
 def replayed(recorded: Recorded) -> Any:
-    """What the call gives again: its value, or Raised."""
+    """Decode a checkpoint into its value, or into `Raised`."""
     if recorded.later is not None:
         recorded = recorded.later()
     if recorded.error is not None:
@@ -172,12 +172,12 @@ def replayed(recorded: Recorded) -> Any:
 
 
 def as_replayed(value: Any, output: str, tag: str) -> Any:
-    """What each replay gives for this value, recorded as `output`: nobody else holds it, or can change it."""
+    """Return the value as a replay would decode it from `output`: a copy that no other code can change."""
     return value if type(value) in UNCHANGING else serializer.decode(output, tag)
 
 
 def raised(error: BaseException, record: str, number: int) -> Raised:
-    """What each replay raises for this error, recorded as `record`."""
+    """Return the error as a replay would raise it from `record`."""
     return Raised(as_recorded(error, record), (number,))
 
 
@@ -191,25 +191,25 @@ class Pause(NamedTuple):
 
 
 class NonBlocking(NamedTuple):
-    """A call whose first turn touches no database: an event loop may run that turn itself."""
+    """A call that sends no query before its first yield, so that part can run on the event loop."""
 
     operation: Operation
 
 
 class Try(NamedTuple):
-    """Gives the value and the error of one try of an async step; one of them is None."""
+    """A request to await one attempt of an async step, which returns (value, error)."""
 
     body: Awaitable[tuple[Any, BaseException | None]]
 
 
 class Commit(NamedTuple):
-    """The call returns once this is committed."""
+    """A request to wait until a checkpoint is committed."""
 
     receipt: Receipt
 
 
 class FromRecord(NamedTuple):
-    """A call that its record answers at once, without the database."""
+    """A call that is replayed from its checkpoint without a query."""
 
     recorded: Recorded
 
@@ -225,18 +225,18 @@ class Raised(NamedTuple):
 
 
 def is_light(recorded: Recorded) -> bool:
-    """Whether answering from this record asks no database, as for a large result or a model instance."""
+    """Whether the checkpoint replays without a query. Large results and model instances need one."""
     return recorded.later is None and not (may_hold(recorded.output) or may_hold(recorded.error))
 
 
 def converted(operation: Operation, becomes: Callable[[Any], Any]) -> Operation:
-    """The same call, whose value becomes another one; an error stays as it is."""
+    """Run the operation and apply `becomes` to its value. Errors pass through."""
     value = yield from operation
     return value if isinstance(value, Raised) else becomes(value)
 
 
 def at_once(result: Any) -> Operation:
-    """A call that has nothing to wait for: a result, or a function that gives it when the call is run."""
+    """Make an operation that never waits, from a result or from a function that returns one."""
     return result() if callable(result) else result
     yield
 
@@ -264,7 +264,7 @@ class SideBySide:
 
     @contextmanager
     def calling(self) -> Iterator[None]:
-        """Raises AsyncBodyNeeded for a call that might as well have come after one of another task."""
+        """Track a call of the current task; raises AsyncBodyNeeded if it races with another task's."""
         task = asyncio.current_task()
         if task is None:
             yield

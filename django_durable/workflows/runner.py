@@ -53,7 +53,7 @@ from django_durable.workflows.stop import Execution, Executions, Stop
 
 
 def _history_and_topics(run: Run, using: str) -> tuple[dict[int, Recorded], frozenset[str]]:
-    # the topics last: a message that comes meanwhile wakes the run, and one that is known is looked for
+    # read the topics last: a later message wakes the run, and an earlier one is in this result
     return _history(run, using, again=True), through_outages(lambda: read_topics(run.id, using), using)
 
 
@@ -64,7 +64,7 @@ def _history(run: Run, using: str, *, again: bool = False) -> dict[int, Recorded
 
 
 def _execute_once(context: WorkflowContext, declaration: WorkflowDeclaration, stop: Stop) -> Outcome | None:
-    """None: the body runs again at once, since the database was away or what it waits for is there."""
+    """Call the body once. Returns None to call it again, after an outage or a wait that is already over."""
     given = _arguments(context, declaration)
     if not isinstance(given, Arguments):
         return given
@@ -95,18 +95,18 @@ async def _aexecute_once(
             return _conclude(context, declaration, value)
         return await in_thread(partial(_conclude, context, declaration, value, error))
     finally:
-        del error  # whose traceback holds this frame
+        del error  # its traceback holds this frame
 
 
 class Arguments(NamedTuple):
-    """What the body is called with; read anew for each call, as a body may change what it is given."""
+    """The arguments of a body. They are decoded for each call, as the body may mutate them."""
 
     args: tuple[Any, ...]
     kwargs: dict[str, Any]
 
 
 def _arguments(context: WorkflowContext, declaration: WorkflowDeclaration) -> Arguments | Outcome | None:
-    """Or the outcome of a run whose arguments cannot be read; None if the database was away meanwhile."""
+    """Decode the run's arguments. Returns `Failed` if they are invalid, or None after an outage."""
     run = context.run
     try:
         with looked_up_at_once() if declaration.is_async else nullcontext():
@@ -117,7 +117,7 @@ def _arguments(context: WorkflowContext, declaration: WorkflowDeclaration) -> Ar
     except BaseException as unreadable:
         if not is_outage(unreadable, context.using):
             return Failed(serializer.encode_error(unreadable), unreadable)
-        await_database(context.using)  # a row that they refer to was looked up
+        await_database(context.using)  # loading a model instance among them failed
         return None
     return given
 
@@ -128,7 +128,7 @@ def _conclude(
     value: Any = None,
     error: BaseException | None = None,
 ) -> Outcome | None:
-    """What the end of the body makes of its run."""
+    """Turn the body's value or error into an outcome. Returns None to call the body again."""
     run = context.run
     if error is None:
         try:
@@ -149,7 +149,7 @@ def _conclude(
 
 
 def _begin_anew(run: Run, given: BegunAnew, using: str) -> Outcome:
-    """The run wakes at once, in whatever worker: other runs, and a worker that stops, come in between."""
+    """Reset the run and suspend it for no time, so that other runs or a shutdown can come first."""
     params = {**run.fence._asdict(), "id": run.id, "input": given.input, "serialization": given.serialization}
     held = through_outages(lambda: statements.fetch("update_begun_anew", params, using), using)
     return Waiting(Wait(until=run.started_at)) if held else Overtaken()
@@ -177,7 +177,7 @@ logger = logging.getLogger("django_durable.outcomes")
 
 
 class Runner:
-    """Runs what a claim took; every write goes through `recorder`."""
+    """Executes claimed runs; every write goes through `recorder`."""
 
     def __init__(self, recorder: Recorder, using: str, event_loop: EventLoop | None = None) -> None:
         self.recorder = recorder
@@ -187,10 +187,10 @@ class Runner:
         self.executions = Executions()
 
     def run(self, run: Run, then: Told = lambda outcome, held: None) -> Outcome:
-        """Execute `run` to its outcome and hand that to the recorder; raises nothing of the body's.
+        """Execute `run` and hand its outcome to the recorder. Errors of the body are not raised.
 
-        `then` learns the outcome, and whether the run was still this execution's when it was written.
-        The span of the execution is reported after that, so that no log calls an outcome one that is not.
+        `then` receives the outcome, and whether this execution still owned the run at the write. The span is
+        reported after that, so that logs never show an outcome that was not written.
         """
         with Execution(run, self.executions) as execution, routing.DatabaseScope(self.using):
             try:
@@ -201,7 +201,7 @@ class Runner:
         return outcome
 
     async def arun(self, run: Run, then: Told = lambda outcome, held: None) -> Outcome:
-        """The same for a run with an async body, on the event loop that it shares with others."""
+        """Execute an async run on the shared event loop; see `run`."""
         with Execution(run, self.executions) as execution, routing.DatabaseScope(self.using):
             try:
                 outcome = _parked(run) or await self._aexecute(run, workflows.get(run.name), execution.stop)
@@ -211,9 +211,9 @@ class Runner:
         return outcome
 
     def _execute(self, run: Run, declaration: WorkflowDeclaration, stop: Stop) -> Outcome:
-        """The outcome, of which nothing is written but a wait for others.
+        """Call the body until it has an outcome. Only a wait for a message, event or run is written here.
 
-        Raises UnknownSerialization, or Refused by a receiver that keeps the run from leaving or a retry.
+        Raises UnknownSerialization, or Refused if a signal receiver rejects a suspend or a retry.
         """
         note_connection(self.using)
         if declaration.is_async:
@@ -232,7 +232,7 @@ class Runner:
         return Overtaken()
 
     async def _aexecute(self, run: Run, declaration: WorkflowDeclaration, stop: Stop) -> Outcome:
-        """The same for an async body. What may ask the database leaves the event loop for a thread."""
+        """Call an async body until it has an outcome. Database work runs on a thread."""
         due, read = due_of(run), partial(_history_and_topics, run, self.using)
         history, topics = await in_thread(read) if run.has_history else ({}, None)
         lost = LostConnections(f"the body of {run.name}", run.id, self.using)
@@ -259,12 +259,12 @@ class Runner:
             self.recorder.end(Ending(run.fence, outcome), written)
 
     def _put_off(self, run: Run, reason: BaseException) -> Outcome:
-        if isinstance(reason, Refused):  # by a receiver: that the run leaves to wait, or goes on
+        if isinstance(reason, Refused):  # a signal receiver rejected a suspend or a retry
             return _tried_later(run, reason)
         return self._left_to_others(run, reason)
 
     def _left_to_others(self, run: Run, not_here: BaseException) -> Outcome:
-        """Another worker may have the code; each deferral is a tenth of the run's age, so it is never hot."""
+        """Defer a run for a worker that has its code. The back-off is a tenth of the run's age."""
         with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(not_here)):
             age = (run.started_at - run.created_at).total_seconds()
         seconds = self._deferrals.after(max(age / 10, SHORTEST_DEFERRAL), time.monotonic())
@@ -273,7 +273,7 @@ class Runner:
 
 
 def _parked(run: Run) -> Outcome | None:
-    """The outcome of a run that was claimed too often."""
+    """Return `Parked` if the run was claimed too often, else None."""
     if run.claims <= settings().max_recovery_attempts + 1:
         return None
     return Parked(serializer.encode_error(WorkflowParked(run.id)))

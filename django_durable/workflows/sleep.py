@@ -27,7 +27,7 @@ RETRIES = "durable.retries"
 
 
 def rest(context: WorkflowContext, attempts: Attempts, seconds: float) -> Operation:
-    """Wait before the next try. Raises Superseded, or DeadlinePassed, where there shall be none."""
+    """Wait before a step's next attempt; raises Superseded or DeadlinePassed if the run must stop."""
     is_short = seconds <= settings().suspend_after
     until = 0.0 if is_short else now(context.using) + seconds
     _remember(context, attempts, until)
@@ -39,7 +39,7 @@ def rest(context: WorkflowContext, attempts: Attempts, seconds: float) -> Operat
 
 
 def rest_if_lost(context: WorkflowContext, lost: LostConnections, error: BaseException) -> Operation:
-    """Whether to try again after an outage, as soon as the database is there; raises as `rest` does."""
+    """Wait for the database after an outage, and return whether to retry. Raises as `rest` does."""
     pause = lost.pause(error)
     if pause:
         yield Pause(pause)
@@ -48,7 +48,7 @@ def rest_if_lost(context: WorkflowContext, lost: LostConnections, error: BaseExc
 
 
 def _refuse_if_lost(context: WorkflowContext) -> None:
-    """Tries of one step may go on for hours, and nothing is written between them that would tell."""
+    """Raise if the run is overdue or lost. Retries may go on for hours with no write that detects it."""
     if context.is_due:
         raise DeadlinePassed(context.run.id)
     if not through_outages(lambda: still_owned({context.fence}, context.using), context.using):
@@ -56,7 +56,7 @@ def _refuse_if_lost(context: WorkflowContext) -> None:
 
 
 def remembered(context: WorkflowContext, attempts: Attempts) -> Operation:
-    """Go on with the tries that were made before the run left its worker, or its worker ended."""
+    """Restore a step's failed attempts from an earlier execution, and wait out the back-off."""
     row = context.history.get(-(attempts.number or 0))
     if row is not None:
         kept = json.loads(row.output or "{}")
@@ -87,14 +87,14 @@ def _remember(context: WorkflowContext, attempts: Attempts, until: float) -> Non
 
 
 def seconds_left(context: WorkflowContext, until: float) -> float:
-    """Until the instant; asks no clock where the claim came after it."""
+    """Return the seconds left until `until`. Reads no clock if the run was claimed after it."""
     if until <= context.run.started_at.timestamp():
         return 0.0
     return until - now(context.using)
 
 
 def timer(context: WorkflowContext, number: int, name: str, seconds: float) -> float:
-    """The instant that this timer was set to when it was first reached, which may be now."""
+    """Return the Unix time at which a timer ends. The first call computes and records it."""
     recorded = context.find(number, name)
     if recorded is not None:
         return float(recorded.output or 0)
@@ -106,7 +106,7 @@ def timer(context: WorkflowContext, number: int, name: str, seconds: float) -> f
 
 
 def note_end(context: WorkflowContext, number: int, until: float) -> None:
-    """Record that a sleep ended now, which a replay asks where other branches go on meanwhile."""
+    """Record when a sleep ended, so that a replay can order it among the calls of other branches."""
     if context.is_rehearsal:
         return
     params = {"id": context.run.id, "token": context.run.token, "step": number, "until": until}
@@ -117,7 +117,7 @@ def note_end(context: WorkflowContext, number: int, until: float) -> None:
 
 
 def seconds_of(name: str, delay: timedelta | float) -> float:
-    """Raises InvalidOption for what is no length of time."""
+    """Convert a duration to seconds; raises InvalidOption if it is invalid."""
     return given_duration(name, delay).total_seconds()
 
 
@@ -154,7 +154,7 @@ def look_until(
     *,
     has_looked: bool = False,
 ) -> Operation:
-    """What `look` finds, however long it takes; NOTHING once the instant has passed."""
+    """Poll `look` until it finds a value, and return that. Returns NOTHING once `until` has passed."""
     pauses = growing_pauses()
     while True:
         found = NOTHING if has_looked else look()
@@ -171,7 +171,7 @@ def look_until(
 
 
 def growing_pauses() -> Iterator[float]:
-    """Seconds between looks at something that may come any moment."""
+    """Return growing poll intervals, in seconds."""
     return chain((0.005, 0.01, 0.02, 0.05, 0.1, 0.2), repeat(0.5))
 
 

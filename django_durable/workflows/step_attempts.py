@@ -24,14 +24,14 @@ from django_durable.workflows.step_context import StepContext, running_step
 from django_durable.workflows.sync_and_async import perform
 from django_durable.workflows.threads_of_bodies import refuse_threads_of_bodies
 
-KEPT_ERRORS = 10  # of the tries of a step, the last ones
+KEPT_ERRORS = 10  # how many of a step's latest errors are kept
 
 Body = Callable[[], Any]
 Result = tuple[Any, BaseException | None]
 
 
 class StepOutcome(NamedTuple):
-    """What came of a step: a value or the error its caller shall see; `seconds` covers all attempts."""
+    """The value or error that a step's caller gets; `seconds` covers all attempts."""
 
     value: Any
     error: BaseException | None
@@ -54,25 +54,25 @@ class Attempts:
         self.started = time.monotonic()
 
     def context(self, limit: asyncio.Timeout | None = None) -> StepContext:
-        """Of the next try; `limit` ends an async one."""
+        """Return the context of the next attempt; `limit` is the timeout of an async step."""
         due = None if self.step.timeout is None else time.monotonic() + self.step.timeout
         number = None if self.number is None else int(self.number)
         return StepContext(self.workflow_id, number, self.step.name, self.failures + 1, due, limit)
 
     @property
     def records(self) -> list[str]:
-        """The errors kept, as text; called once for each failure, it writes each error once."""
+        """Serialize the latest error and return all kept ones. Read this only once per failure."""
         self._records.append(recorded_exceptions.describe(self.errors[-1]))
         return list(self._records)
 
     def go_on(self, records: Sequence[str], failures: int | None) -> None:
-        """After the failures of an earlier execution; older releases kept all errors and no count."""
+        """Restore the failures of an earlier execution. Older releases kept all errors and no count."""
         self.failures = len(records) if failures is None else failures
         self._records.extend(records)
         self.errors.extend(map(recorded_exceptions.restore, self._records))
 
     def failed(self, error: BaseException, *, again: bool = True) -> StepOutcome | float:
-        """Note a failure: how the step ended, or the seconds to wait before the next try."""
+        """Count a failure. Returns the step's outcome, or the seconds until the next attempt."""
         self.errors.append(error)
         self.failures += 1
         tries = self.failures
@@ -85,7 +85,7 @@ class Attempts:
         return self._end(None, StepRetriesExhausted(self.step.name, self.errors, tries) if spent else error)
 
     def _report(self, error: BaseException, pause: float | None) -> None:
-        """`pause` is None for the last try. The caller of a plain call gets that one's error itself."""
+        """Report a failed attempt, except the last (`pause` is None) outside a run: the caller sees it."""
         run = surrounding()
         if pause is not None or run is not None:
             facts = {"step": self.step.name, "attempt": self.failures, "next_in": pause}
@@ -106,14 +106,14 @@ class Attempts:
 
 
 def body_of(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Body:
-    """One call of the step's function, here or in a process of its own; that one is awaited."""
+    """Bind the step's function to its arguments. For an isolated step, the call must be awaited."""
     if step.isolated:
         return partial(call_isolated, step, args, kwargs)
     return partial(step.function, *args, **kwargs)
 
 
 def try_once(attempts: Attempts, body: Body) -> Operation:
-    """(value, error) of one try; an async body is awaited by whoever drives the call."""
+    """Make one attempt and return (value, error). An async body is yielded for the caller to await."""
     if attempts.step.is_async or attempts.step.isolated:
         result: Result = yield Try(_awaited(attempts, body))
         return result
@@ -122,7 +122,7 @@ def try_once(attempts: Attempts, body: Body) -> Operation:
             return body(), None
     except ControlFlow:
         raise
-    except BaseException as error:  # a body's SystemExit is its failure, not the worker's end
+    except BaseException as error:  # SystemExit fails the step and does not end the worker
         return None, error
 
 
@@ -177,7 +177,7 @@ def _plainly(step: StepDeclaration, body: Body) -> Operation:
 
 
 def _try_in_transaction(attempts: Attempts, body: Body) -> Operation:
-    """One try of an atomic step: nothing of it stays if it fails."""
+    """Make one attempt of an atomic step, and roll it back if it fails."""
     try:
         with transaction.atomic(using=statements.alias()), running_step(attempts.context()):
             return body(), None

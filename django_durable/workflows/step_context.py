@@ -1,4 +1,4 @@
-"""Knows which step executes here, and lets tests put faults in its way."""
+"""Tracks the current step, and lets tests inject faults around it."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class StepContext(NamedTuple):
     name: str
     attempt: int = 1
     due: float | None = None
-    limit: asyncio.Timeout | None = None  # of an async one
+    limit: asyncio.Timeout | None = None  # the timeout of an async step
 
     def remaining(self) -> float | None:
         """Seconds left of this attempt's timeout, below 0 once it is over; None: it has none."""
@@ -33,7 +33,7 @@ step_here: ContextVar[StepContext | None] = ContextVar("durable_step", default=N
 
 @contextmanager
 def untimed() -> Iterator[None]:
-    """What is awaited in the block does not count for the timeout of the step around it."""
+    """Pause the timeout of the current async step during the block."""
     step = step_here.get()
     due = None if step is None or step.limit is None else step.limit.when()
     if step is None or step.limit is None or due is None:
@@ -47,10 +47,10 @@ def untimed() -> Iterator[None]:
         step.limit.reschedule(due + time.monotonic() - began)
 
 
-# faults that tests put in the way of steps: called before a body and after it, may raise
+# hooks for tests to inject faults: called before and after a step's body, and may raise
 interruptions: list[Callable[[StepContext, str], None]] = []
 
-# what surrounds the body of each step, as the span of a trace does
+# context managers that wrap each step's body, such as tracing spans
 around_steps: list[Callable[[StepContext], AbstractContextManager[None]]] = []
 
 

@@ -1,13 +1,11 @@
-"""Numbers the calls of a run, and finds their records again at a replay.
+"""Numbers the calls of a run, and finds their checkpoints in a replay.
 
-Calls are numbered in the order in which they are made, so a cut at a number leaves what was called before.
-While the body alone calls, the number says which call it is. Calls in tasks come in an order of chance: there
-the record bears a key, made of the function that the task runs, which of its kind it is among those that its
-starter started, and which call of the task. What other tasks are started makes no difference. `keyed()` gives
-calls a key of the project's choice.
+Calls are numbered in the order in which they are made, so cutting the history at a number keeps all earlier
+calls. Without tasks, the number identifies a call. Calls in tasks have no fixed order, so their checkpoints
+also have a key: the task's function, its index among its parent's tasks with that function, and the call's
+index in the task. Other tasks do not affect the key. `keyed()` lets the project choose one.
 
-Runs that older releases began count the tasks themselves, and have numbers of their own for the calls of each
-(OldNumbers); they go on so.
+Runs that began under older releases keep their scheme, which gives each task its own numbers (`OldNumbers`).
 """
 
 from __future__ import annotations
@@ -24,29 +22,29 @@ from typing import Any
 from django_durable.exceptions import TooManyBranches, UncountedTask, UnorderedTask
 from django_durable.runs.step_record import Recorded, StepNumber
 
-FIRST = 1_000_000  # of the numbers that older releases gave the calls of tasks
+FIRST = 1_000_000  # the lowest number that older releases gave to calls in tasks
 WIDTH = 1_000
 SCATTERED = 1 << 30
-LAST = (1 << 31) - 1  # of a column of integers; no call bears it
-LONGEST_NAME = 200  # characters of a branch's name; a digest stands for a longer one
+LAST = (1 << 31) - 1  # the maximum of an integer column; no call has this number
+LONGEST_NAME = 200  # characters; a longer branch name is hashed
 
 
 @dataclass(slots=True)
 class Branch:
-    """One line of calls: of the body itself, whose name is empty, of a task, or of those under one key."""
+    """A sequence of calls: those of the body (with an empty name), of one task, or under one key."""
 
     name: str = ""
     calls: int = 0
-    kinds: Counter[str] = field(default_factory=Counter)  # of the tasks that were started here
+    kinds: Counter[str] = field(default_factory=Counter)  # started tasks, by function
     has_place: bool = True
-    path: tuple[int, ...] = ()  # which task of which it is, as older releases counted
+    path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
     @property
     def tasks(self) -> int:
         return self.kinds.total()
 
     def started(self, kind: str = "task", *, in_order: bool = True) -> Branch:
-        """The branch of the task that is started here now; `in_order`: the code says which one that is."""
+        """Create the branch of a new task; `in_order` says whether its start order is deterministic."""
         self.kinds[kind] += 1
         name = f"{self.name}/{kind}.{self.kinds[kind]}"
         if len(name) > LONGEST_NAME:
@@ -58,7 +56,7 @@ class Branch:
 
 
 def number_of(path: tuple[int, ...], call: int) -> int:
-    """The number that older releases gave the `call`-th call there, from 1."""
+    """Return the number that older releases gave to call `call` (from 1) of the branch at `path`."""
     if not path:
         return call
     number = FIRST + path[0] * WIDTH + call - 1
@@ -69,7 +67,7 @@ def number_of(path: tuple[int, ...], call: int) -> int:
 
 
 class OldNumbers:
-    """Of a run that an older release began, with calls in tasks."""
+    """Numbers the calls of a run that has tasks and began under an older release."""
 
     def of(self, branch: Branch, call: int) -> StepNumber:
         return StepNumber(number_of(branch.path, call))
@@ -82,7 +80,7 @@ class OldNumbers:
 
 
 class NumbersInOrder:
-    """Each call that has no record takes the next number."""
+    """Gives a recorded call its old number, and any other call the next number."""
 
     def __init__(self, history: Mapping[int, Recorded]) -> None:
         self._history = history
@@ -91,7 +89,7 @@ class NumbersInOrder:
         self._only_the_body_called = not self._recorded
 
     def of(self, branch: Branch, call: int) -> StepNumber:
-        """The number of that call; of one without a record, if it was made now."""
+        """Return the call's recorded number, or the number that it would take now."""
         if self._only_the_body_called and not branch.name:
             return StepNumber(call)
         key = branch.key_of(call)
@@ -109,12 +107,12 @@ class NumbersInOrder:
         return number
 
     def _of_the_body(self, branch: Branch, call: int) -> int | None:
-        """What it called before there was any branch bears no key."""
+        """Find a call that the body made before it had branches. Such checkpoints have no key."""
         recorded = None if branch.name else self._history.get(call)
         return call if recorded is not None and recorded.key is None else None
 
     def _before_its_timer(self, branch: Branch, call: int) -> int | None:
-        """A wait with a timeout takes two numbers, and its timer is recorded long before its end."""
+        """Find an unfinished wait by its timer, which has the next number and is recorded first."""
         timer = self._recorded.get(branch.key_of(call + 1))
         is_there = (
             timer is not None and timer in self._history and self._history[timer].name.endswith(".timer")
@@ -122,10 +120,10 @@ class NumbersInOrder:
         return timer - 1 if timer is not None and is_there else None
 
     def left_behind(self, started: Mapping[str, Branch]) -> Recorded | None:
-        """A call of a branch that was not started now, though what started it the first time was."""
+        """Return a checkpoint of a branch that this execution did not start, though its parent ran."""
         for key, number in self._recorded.items():
             name = key.rpartition(":")[0]
-            is_known = name.startswith(("/", "="))  # else a digest, which tells nothing of who started it
+            is_known = name.startswith(("/", "="))  # a hashed name does not show its parent
             if (
                 is_known
                 and name not in started
@@ -137,7 +135,7 @@ class NumbersInOrder:
 
 
 class Numbering:
-    """A replay may take the numbers of its branches in another order, and takes the same ones."""
+    """Hands out step numbers. A replay gets the same ones, even if its branches run in another order."""
 
     def __init__(self, workflow_id: str, history: Mapping[int, Recorded] | None = None) -> None:
         self.workflow_id = workflow_id
@@ -148,13 +146,13 @@ class Numbering:
         is_old = any(abs(step) >= FIRST for step in history)
         self._numbers = OldNumbers() if is_old else NumbersInOrder(history)
         in_any_order = any(row.key is not None for row in history.values())
-        # kept from the first call of a branch on
+        # maps step numbers to the order in which they were taken, once a branch has made a call
         self._order: dict[int, int] | None = {} if in_any_order else None
         self._noted: list[StepNumber] | None = None
 
     @property
     def branch(self) -> Branch:
-        """Of the code that calls."""
+        """The branch of the calling code."""
         place = self._place
         return self.body if place is None else place.branch
 
@@ -164,7 +162,7 @@ class Numbering:
 
     @property
     def _place(self) -> TaskScope | None:
-        """Within an async body, or under a key."""
+        """The current scope in an async body or a `keyed()` block, else None."""
         place = place_here.get()
         return place if place is not None and place.numbering is self else None
 
@@ -175,7 +173,7 @@ class Numbering:
         return branch
 
     def keyed(self, key: str) -> Branch:
-        """That of all calls under this key."""
+        """Return the branch of the calls under this key."""
         name = "=" + key.replace("%", "%25").replace("/", "%2F")
         path = (0, int.from_bytes(hashlib.sha256(key.encode()).digest()[:8], "big"))
         return self.branches.setdefault(name, Branch(name, path=path))
@@ -202,7 +200,7 @@ class Numbering:
 
     @contextmanager
     def noting(self) -> Iterator[list[StepNumber]]:
-        """The numbers that are taken within the block."""
+        """Collect the numbers that are taken within the block."""
         noted: list[StepNumber] = []
         self._noted = noted
         try:
@@ -211,7 +209,7 @@ class Numbering:
             self._noted = None
 
     def left_behind(self) -> Recorded | None:
-        """A record that the body asks for no more, as it has gone past where it did the first time."""
+        """Return a checkpoint of a branch that this execution has skipped, or None."""
         return self._numbers.left_behind(self.branches)
 
     def has_taken(self, number: int) -> bool:
@@ -222,11 +220,11 @@ class Numbering:
         return self._order is not None
 
     def ordinals(self, numbers: tuple[int, ...]) -> tuple[int, ...]:
-        """As which call of this execution each number was taken."""
+        """Map step numbers to their positions in this execution's order of calls."""
         return numbers if self._order is None else tuple(self._order[number] for number in numbers)
 
     def taken_from(self, ordinal: int) -> list[int]:
-        """The numbers that were taken then and since, in order."""
+        """Return the step numbers taken from position `ordinal` on, in order."""
         return list(self._order or ())[ordinal - 1 :]
 
     def numbers(self, ordinals: tuple[int, ...]) -> list[int]:
@@ -236,7 +234,7 @@ class Numbering:
 
 @dataclass(slots=True, eq=False)
 class TaskScope:
-    """Where code stands that an async body runs, in one task: the first that calls from there."""
+    """Ties a branch to one task: the first that makes a durable call in this scope."""
 
     numbering: Numbering
     branch: Branch
@@ -244,7 +242,7 @@ class TaskScope:
     has_called: bool = False
 
     def is_of_another_task(self) -> bool:
-        """Whether the code that calls runs in a task that nobody counts apart, with this one's context."""
+        """Whether the caller is an untracked task that inherited this scope from another task."""
         task = current_task()
         self.task = self.task or task
         self.has_called = True
@@ -254,7 +252,7 @@ class TaskScope:
 def current_task() -> asyncio.Task[Any] | None:
     try:
         return asyncio.current_task()
-    except RuntimeError:  # a body that is no coroutine may have no event loop
+    except RuntimeError:  # a sync body may have no event loop
         return None
 
 
@@ -263,7 +261,7 @@ place_here: ContextVar[TaskScope | None] = ContextVar("durable_place", default=N
 
 @contextmanager
 def calls_under(numbering: Numbering, key: str) -> Iterator[None]:
-    """The durable calls in the block, and those of tasks that it starts, are found again by `key`."""
+    """Identify the durable calls in the block, and in the tasks that it starts, by `key`."""
     outer = place_here.get()
     if outer is not None:
         outer.has_called = True

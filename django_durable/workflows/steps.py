@@ -37,7 +37,7 @@ from django_durable.workflows.sync_and_async import perform
 def call_step(
     context: WorkflowContext, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> Any:
-    """The recorded result of this call, or that of running it now, which is handed over to be recorded."""
+    """Return the step's recorded result, or run the step and record its result."""
     return perform(
         step.title,
         lambda: _begin(context, step, args, kwargs),
@@ -63,9 +63,9 @@ def _begin(
 
 
 def _idempotency_key(workflow_id: str, number: StepNumber, name: str) -> str:
-    """Of this step alone: another one may get the number of one that a retry or a rewind dropped.
+    """Build a step's idempotency key. It includes the name, as a retry or rewind may reuse the number.
 
-    In a task the number is not yet certain when the step is called again after a crash; its key is.
+    In a task the number may change after a crash, so the call's key is used instead.
     """
     call = number if number.key is None else sha256(number.key.encode()).hexdigest()[:16]
     return f"{workflow_id}-{call}-{sha256(name.encode()).hexdigest()[:8]}"
@@ -103,7 +103,7 @@ def _attempt_through_outages(context: WorkflowContext, attempts: Attempts, body:
 
 
 def _record(context: WorkflowContext, number: int, step: StepDeclaration, ended: StepOutcome) -> Operation:
-    """Record how the step ended; returns what its record gives, now and at each replay."""
+    """Record the step's outcome, and return it as a replay would."""
     run, failure = context.run, ended.error
     output = error = None
     try:

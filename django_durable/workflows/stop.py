@@ -1,4 +1,4 @@
-"""Knows which runs are executed here, and ends those from outside that this process has no longer."""
+"""Tracks the executions in this process, and stops those whose runs it no longer owns."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from django_durable.workflows.context import WorkflowContext
 
 
 class Stop:
-    """Each durable call of the body raises `reason` from then on; an async body gets a CancelledError too.
+    """Stops a body from outside: its durable calls raise `reason`, and an async body is also cancelled.
 
-    A context manager for the block in which the body is called, which `reaches` names.
+    Call the body inside `with stop.reaches(context)`.
     """
 
     __slots__ = ("_context", "_is_cancelled", "_loop", "_task", "reason")
@@ -31,7 +31,7 @@ class Stop:
         self._is_cancelled = False
 
     def now(self, reason: ControlFlow) -> None:
-        """From any thread."""
+        """Stop the body. Thread-safe."""
         self.reason = self.reason or reason
         context, loop = self._context, self._loop
         if context is not None:
@@ -47,7 +47,7 @@ class Stop:
         return self
 
     def __enter__(self) -> None:
-        if self.reason is not None:  # it came before the body
+        if self.reason is not None:  # stopped before the body began
             self.now(self.reason)
 
     def __exit__(
@@ -59,14 +59,14 @@ class Stop:
         self._is_cancelled = False
 
     def _cancel(self) -> None:
-        """Raise CancelledError where the body awaits; on its loop."""
+        """Cancel the body's task. Call this only on its loop."""
         if self._task is not None and not self._is_cancelled:
             self._is_cancelled = True
             self._task.cancel()
 
 
 class Executions:
-    """Those under way, by their fences."""
+    """The active executions of a runner, by fence."""
 
     def __init__(self) -> None:
         self._stops: dict[Fence, Stop] = {}
@@ -76,14 +76,14 @@ class Executions:
         return set(self._stops)
 
     def expect(self, run: Run) -> Stop:
-        """It begins soon: from now on `stop` reaches it."""
+        """Register a run that is about to start, so that `stop` can reach it."""
         return self._stops.setdefault(run.fence, Stop())
 
     def ended(self, run: Run) -> None:
         del self._stops[run.fence]
 
     def stop(self, fences: Iterable[Fence]) -> None:
-        """End those that lost their runs, as soon as their bodies await or make a durable call."""
+        """Stop these executions at their next await or durable call."""
         for fence in fences:
             stop = self._stops.get(fence)
             if stop is not None:
@@ -91,9 +91,9 @@ class Executions:
 
 
 class Execution:
-    """The block in which a run is executed: `stop` ends it from outside, `span` tells how long it took.
+    """A context manager around one execution: `stop` ends it from outside, and `span` times it.
 
-    The span is reported here only if the execution broke off: else once its outcome is written.
+    The span is reported here only if the execution crashes; otherwise after the outcome is written.
     """
 
     __slots__ = ("_executions", "_run", "_started", "span", "stop")

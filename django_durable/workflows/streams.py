@@ -29,7 +29,7 @@ BATCH = 100
 
 
 class StreamPage(NamedTuple):
-    """What one look at a stream found: new values, and whether it has ended."""
+    """The result of one poll of a stream: new values, and whether the stream has ended."""
 
     run: RunAddress
     values: list[Any]
@@ -70,7 +70,7 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
 
 
 def read_stream(run: RunAddress, key: str, position: int) -> Iterator[Any]:
-    """The values from `position` on, as they come, until the stream is closed or its run has ended."""
+    """Yield the values from `position` on as they arrive, until the stream closes or its run ends."""
     look, pauses = _first(run, key, position)
     while True:
         yield from look.values
@@ -103,7 +103,7 @@ def _first(run: RunAddress, key: str, position: int) -> tuple[StreamPage, Iterat
 
 
 def look_at(run: RunAddress, key: str, position: int) -> StreamPage:
-    """The next values; a writer that has ended can have written no more than this look sees."""
+    """Read the next values and the run's status in one query, so that no final value is missed."""
     using = locate.database_of(*run)
     run = RunAddress(run.id, using)
     params = {"workflow": run.id, "key": key, "position": position, "batch": BATCH}

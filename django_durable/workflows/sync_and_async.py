@@ -41,11 +41,11 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 LOST = (Superseded, Suspended, DeadlinePassed)
-LOOK = 0.5  # seconds between looks whether a run that waits for an async step is lost
-LOOKS_TAKE = 0.002  # seconds, each of them
-LINGER = 0.25  # seconds between looks of a branch that waits while other branches of its body still run
-TURNS = 3  # of the event loop, in which a branch that waits now may make another call
-TURNS_AFTER = 24  # in which those that got a result may act on it
+LOOK = 0.5  # seconds between checks whether a run that waits for an async step is lost
+LOOKS_TAKE = 0.002  # seconds that one poll of a waiting branch takes
+LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
+TURNS = 3  # loop iterations before suspending, in which a branch may make another call
+TURNS_AFTER = 24  # loop iterations before suspending, in which branches may react to a result
 
 _as_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
 
@@ -63,10 +63,10 @@ class _Finished(NamedTuple):
 
 
 def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
-    """The value of the call, or a coroutine of it if an async twin asked or the call is async by itself.
+    """Run a durable call and return its value, or a coroutine if it is async or made through `twin`.
 
-    `begin` takes the call's numbers, so calls are numbered in the order in which they are made. `instead` is
-    what an async body has to await, where that is not the name of the call with the prefix `a`.
+    `begin` takes the step numbers, so calls are numbered in the order in which they are made. `instead` names
+    the async variant for error messages, if that is not the call's name with the prefix `a`.
     """
     context = current()
     if context is None:
@@ -93,7 +93,7 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
 
 
 def is_plain_call() -> bool:
-    """Whether code outside of workflows calls that may block: then the call is nothing but its effect."""
+    """Whether the caller is sync code outside any run, so that the call can be made directly."""
     refuse_threads_of_bodies()
     return surrounding() is None and not _as_coroutine.get() and not is_on_loop()
 
@@ -105,7 +105,7 @@ def is_on_loop() -> bool:
 
 
 def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any, Any, R]]:
-    """The same durable call for async code: numbered when it is called, run when it is awaited."""
+    """Make the async variant of a durable call: numbered when it is called, run when it is awaited."""
 
     @wraps(function)
     def call(*args: P.args, **kwargs: P.kwargs) -> Any:
@@ -149,7 +149,7 @@ async def _awaited(body: Awaitable[Any]) -> Any:
 
 
 def _wait_for(context: WorkflowContext | None, answer: Future[Any]) -> Any:
-    """What is awaited on the event loop is cancelled there once the run is lost."""
+    """Wait for a future of the event loop, and cancel it if the run is lost."""
     while not wait([answer], LOOK).done:
         if context is not None and context.broken_by is not None:
             answer.cancel()
@@ -158,7 +158,7 @@ def _wait_for(context: WorkflowContext | None, answer: Future[Any]) -> Any:
 
 
 def _advance(operation: Operation, answer: Any) -> Any:
-    """The next thing to wait for; a StopIteration must not leave a thread as an exception."""
+    """Advance the operation to its next yield. Wraps its result, as StopIteration cannot cross threads."""
     try:
         return operation.send(answer)
     except StopIteration as end:
@@ -179,7 +179,7 @@ async def _adrive(context: WorkflowContext | None, asked: DurableCall, call: Asy
         else:
             finished = await _adrive_or_give_up(context, asked, call)
     except EndOfHistory:
-        while context is not None:  # until the other branches have come to theirs
+        while context is not None:  # until the other branches reach the end of their history
             await _leave_or_linger(context, Wait())
         raise
     except LOST as loss:
@@ -229,7 +229,7 @@ async def _adrive_on(
 
 
 def _goes_on_here(context: WorkflowContext | None, turn: Any, answer: Any) -> bool:
-    """Whether the next turn asks no database and runs no code of the project, so that the loop may do it."""
+    """Whether the operation can continue on the loop: its next part runs no query or project code."""
     if isinstance(turn, Commit):
         return True
     if context is None or context.recorder.blocks or not isinstance(turn, Try):
@@ -248,7 +248,7 @@ async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable
         case Pause(seconds):
             await asyncio.sleep(seconds)
         case Wait():
-            if context is None:  # only bodies wait long, so it is one that is no async def
+            if context is None:  # only bodies yield Wait, so this is a sync body
                 raise AsyncBodyNeeded
             await _leave_or_linger(context, turn)
         case Try(body):
@@ -256,11 +256,11 @@ async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable
         case Commit(receipt):
             await committed(receipt, on_cancel)
             if context is not None:
-                context.await_commit(receipt)  # which says how it ended
+                context.await_commit(receipt)  # raises if the write was refused
 
 
 async def _leave_or_linger(context: WorkflowContext, wait: Wait) -> None:
-    """Leave the worker once every branch of the body waits; until then look again now and then."""
+    """Suspend the run if all its branches wait. Otherwise return after a pause, to poll again."""
     await context.deliveries.turn(LEAVING)
     branches = context.branches
     branches.waits.append(wait)
@@ -272,7 +272,7 @@ async def _leave_or_linger(context: WorkflowContext, wait: Wait) -> None:
 
 
 def _leave_soon(context: WorkflowContext, turns: int) -> None:
-    """Leave if nothing but waits is under way so many turns of the event loop from now."""
+    """Suspend the run if all its active calls are waiting after `turns` loop iterations."""
     branches = context.branches
     if turns:
         asyncio.get_running_loop().call_soon(_leave_soon, context, turns - 1)
@@ -283,8 +283,8 @@ def _leave_soon(context: WorkflowContext, turns: int) -> None:
 
 
 async def _linger(branches: Branches) -> None:
-    """Raises Suspended as soon as the body leaves."""
-    # long enough for all that wait to look once, or they would never wait at the same time
+    """Sleep until the next poll; raises Suspended as soon as the run suspends."""
+    # long enough for every waiting branch to poll once, or they would never all wait at the same time
     seconds = LINGER + LOOKS_TAKE * len(branches.waits)
     with suppress(TimeoutError):
         async with asyncio.timeout(seconds):  # makes no task, which would count as a branch
@@ -294,6 +294,6 @@ async def _linger(branches: Branches) -> None:
 
 
 def _note(loss: BaseException, context: WorkflowContext | None) -> None:
-    """Once the run is lost, every further durable call of the body says so again."""
+    """Remember that the run is lost, so that every later durable call raises the same error."""
     if context is not None and context.broken_by is None:
         context.broken_by = loss

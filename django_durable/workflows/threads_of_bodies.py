@@ -1,7 +1,7 @@
-"""Knows the threads that a body started: a step called there would be done again at each replay.
+"""Detects threads that a body started: a step called there would run again in each replay.
 
-Python gives a thread nothing of its starter's context. So `watch()` marks, in this process, what bodies start
-by `threading.Thread` and hand to a ThreadPoolExecutor. Threads that a step starts are free to call steps.
+A thread does not inherit its starter's context. So `watch()` patches `threading.Thread` and
+ThreadPoolExecutor to mark the work that bodies start. Threads that a step starts may call steps.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from django_durable.workflows.context import current, surrounding
 
 
 class _Thread(threading.local):
-    """No context variables: asgiref gives a caller what was set in those of its loop's thread."""
+    """The marks of a thread. Not context variables, as asgiref copies those back to the caller."""
 
     started_by: str | None = None
     is_handing_over = False
@@ -34,7 +34,7 @@ def refuse_threads_of_bodies() -> None:
 
 
 def watch() -> None:
-    """Mark such threads from now on, whoever else has put something around their start."""
+    """Patch thread starts once, on top of any other patches, to mark the threads of bodies."""
     if _watching.is_set():
         return
     _watching.set()
@@ -64,7 +64,7 @@ def watch() -> None:
 
 
 def _body() -> str | None:
-    """The run whose body calls, on whichever of its threads; what steps start is theirs."""
+    """Return the run's id if the caller is a body or a thread that it started; None inside a step."""
     if surrounding() is None:
         return _thread.started_by
     context = current()

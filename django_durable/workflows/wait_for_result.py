@@ -37,7 +37,7 @@ RESULT_TIMER = "durable.result.timer"
 
 
 class EndedRun(NamedTuple):
-    """What the row of a run says that has ended."""
+    """The status and payloads of a run that has ended."""
 
     id: str
     status: str
@@ -46,7 +46,7 @@ class EndedRun(NamedTuple):
     serialization: str
 
     def value(self) -> Any:
-        """The body's return value; for any other end its error is raised."""
+        """Return the body's value, or raise the error of a run that did not succeed."""
         error = self.failure(WorkflowCancelled)
         if error is not None:
             raise error
@@ -68,13 +68,13 @@ class EndedRun(NamedTuple):
 
     @property
     def _reason(self) -> str:
-        """Why it was cancelled, as it was given."""
+        """The reason that was given for the cancellation."""
         cancelled = serializer.decode_error(self.error) if self.error else None
         return cancelled.reason if isinstance(cancelled, WorkflowCancelled) else ""
 
 
 def settled(ids: Sequence[str], using: str) -> dict[str, EndedRun]:
-    """Those of the runs that have ended, in the order in which they did; raises WorkflowNotFound."""
+    """Return the ended runs among `ids`, in order of completion; raises WorkflowNotFound."""
     ended, missing = settled_and_missing(ids, using)
     for workflow_id in missing:
         raise WorkflowNotFound(workflow_id)
@@ -82,7 +82,7 @@ def settled(ids: Sequence[str], using: str) -> dict[str, EndedRun]:
 
 
 def settled_and_missing(ids: Sequence[str], using: str) -> tuple[dict[str, EndedRun], list[str]]:
-    """Those of the runs that have ended, in the order in which they did, and the ids that no run has."""
+    """Return the ended runs among `ids` in order of completion, and the ids that do not exist."""
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids).order_by("completed_at")
     rows = list(runs.values_list("id", "status", "output", "error", "serialization"))
     known = {row[0] for row in rows}
@@ -91,7 +91,7 @@ def settled_and_missing(ids: Sequence[str], using: str) -> tuple[dict[str, Ended
 
 
 def refuse_own(context: WorkflowContext, ids: Sequence[str], call: str) -> None:
-    """A body that waits for the end of its own run would wait for ever; raises InvalidOption."""
+    """Raise InvalidOption if a body waits for its own run, which would never end."""
     if context.run.id in ids:
         raise InvalidOption(
             f"workflow {context.run.id!r} waits for its own result by {call}, which could never come; "
@@ -109,7 +109,7 @@ def result(workflow_id: str, timeout: timedelta | float | None) -> Operation:
 
 
 def limit_of(timeout: timedelta | float | None) -> float | None:
-    """Raises InvalidOption for what is no length of time."""
+    """Convert the timeout of result() to seconds; raises InvalidOption if it is invalid."""
     return None if timeout is None else seconds_of("the timeout of result()", timeout)
 
 
@@ -142,7 +142,7 @@ def _look(workflow_id: str, using: str) -> Any:
 
 
 def value_or_error(row: EndedRun, cancelled: type[WorkflowCancelled] = ChildCancelled) -> Any:
-    """The value, or the error as `Raised`."""
+    """Return the run's value, or its error as `Raised`."""
     error = row.failure(cancelled)
     if error is not None:
         return Raised(error)
@@ -152,7 +152,7 @@ def value_or_error(row: EndedRun, cancelled: type[WorkflowCancelled] = ChildCanc
 def result_checkpoint(
     context: WorkflowContext, number: int, found: EndedRun | Raised, workflow_id: str
 ) -> Checkpoint:
-    """The record of the awaited run's own payload, as it was written."""
+    """Build the checkpoint for an awaited run's result. Its output is copied without decoding."""
     run = context.run
     error = (
         locate.explained(found.error, context.using)

@@ -1,4 +1,4 @@
-"""Warns of what a body writes to the database outside of its steps: a replay writes it again."""
+"""Warns when a body writes to the database outside its steps, as a replay repeats the write."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from django_durable.registry import workflows
 from django_durable.workflows.context import current
 
 WRITES = {"INSERT", "UPDATE", "DELETE"}
-OWN = '"durable_'  # begins the names of the package's own tables
+OWN = '"durable_'  # prefix of the package's own tables
 NOT_THE_PROJECT = {"asgiref", "asyncio", "concurrent", "contextlib", "django", "django_durable", "threading"}
 AGAIN = (
     "the body of workflow %s %s writes to the database outside of a step (%s), and does so again whenever it "
@@ -30,7 +30,7 @@ _told: set[tuple[str, str]] = set()
 
 
 def watch_connections() -> None:
-    """Look at what bodies send over the connections of this thread, and over those opened from now on."""
+    """Watch for writes of bodies on this thread's connections, and on all that are opened later."""
     if getattr(_here, "is_watched", False):
         return
     _here.is_watched = True
@@ -41,7 +41,7 @@ def watch_connections() -> None:
 
 def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
     if _look not in connection.execute_wrappers:
-        connection.execute_wrappers.insert(0, _look)  # last: `execute_wrapper` takes its own back
+        connection.execute_wrappers.insert(0, _look)  # at the front: `execute_wrapper` pops the last one
 
 
 def _look(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
@@ -63,7 +63,7 @@ def _warn() -> None:
 
 
 def _line() -> str:
-    """Where the project's code asked for it; an async body waits elsewhere, and is not found."""
+    """Return the project's source line that sent the query. An async body is not on this stack."""
     frame: FrameType | None = sys._getframe(1)
     while frame is not None:
         if frame.f_globals.get("__name__", "").partition(".")[0] not in NOT_THE_PROJECT:
