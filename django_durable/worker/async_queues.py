@@ -1,4 +1,4 @@
-"""Which queues have async runs, which blocking ones: a worker has slots of its own for each."""
+"""Tracks which queues have async runs and which have sync runs, as each kind has its own slots."""
 
 from __future__ import annotations
 
@@ -9,18 +9,18 @@ from django_durable.claimed_run import Run
 from django_durable.exceptions import UnknownWorkflow
 from django_durable.registry import workflows
 
-HOLDS = 60.0  # seconds after its last run of a kind that a queue counts as one with such runs
+HOLDS = 60.0  # seconds for which a queue is expected to have more runs of the same kind
 BOTH = (True, False)
 
 
 class AsyncQueues:
-    """True stands for async. A queue of which nothing is known may have both."""
+    """The kinds of runs seen in each queue; True means async. An unknown queue may have both."""
 
     def __init__(self) -> None:
         self._seen: dict[str, dict[bool, float]] = {}
 
     def note(self, queue: str, is_async: bool) -> None:
-        """A run of this kind was claimed from the queue."""
+        """Note that a run of this kind was claimed from the queue."""
         self._seen.setdefault(queue, {})[is_async] = time.monotonic()
 
     def of(self, queue: str) -> Collection[bool]:
@@ -38,4 +38,4 @@ def is_async(run: Run) -> bool:
     try:
         return workflows.get(run.name).is_async
     except UnknownWorkflow:
-        return False  # it is only put off
+        return False  # the run will only be deferred

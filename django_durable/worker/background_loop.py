@@ -1,4 +1,4 @@
-"""The one loop of the package: a named thread that does its duties when they are due and rests in between."""
+"""Runs periodic jobs on a named background thread, which sleeps until the next job is due."""
 
 from __future__ import annotations
 
@@ -20,26 +20,26 @@ from django_durable.worker.thread_events import Wakeup
 
 SHORTEST_PAUSE = 0.05
 LONGEST_PAUSE = 5.0
-SPREAD = 0.5  # the least part of a pause: a fleet that lost its database does not come back as one
+SPREAD = 0.5  # the smallest fraction of a back-off; jitter keeps workers from reconnecting all at once
 
 logger = logging.getLogger("django_durable.worker")
 
 
 class Job:
-    """One thing that a service does again and again."""
+    """Work that a `JobThread` does periodically."""
 
     name = "job"
 
     def tick(self) -> float:
-        """Do one unit of work; returns the seconds to rest, infinite to rest until woken."""
+        """Do one unit of work. Returns the seconds until the next tick; infinity waits for a wake-up."""
         raise NotImplementedError
 
     def finish(self) -> None:
-        """Do what is left to do at the end; an error here is logged and holds up nothing."""
+        """Clean up when the thread stops. An error is logged and does not block the shutdown."""
 
 
 class JobTimer:
-    """When one duty is due next, and how often it failed since it last succeeded."""
+    """Tracks when a job is due next, and how often it has failed since its last success."""
 
     def __init__(self, job: Job) -> None:
         self.job = job
@@ -48,7 +48,7 @@ class JobTimer:
         self.woken = False
 
     def is_due(self, now: float) -> bool:
-        """A wake-up cuts a rest, but not the pause after a failure."""
+        """Whether the job should run now. A wake-up does not shorten the back-off after a failure."""
         return now >= self.due or (self.woken and not self.failure_log.failures)
 
     def rest(self, now: float) -> float:
@@ -56,10 +56,10 @@ class JobTimer:
 
 
 class JobThread:
-    """Does its duties on a thread and a database connection of its own until it is stopped.
+    """Runs jobs on its own thread and database connection until it is stopped.
 
-    `start` and `stop` may come in any order, any number of times. What a duty raises is logged, once a kind,
-    and the duty is tried again after a pause. A lost connection is closed: the next try has a new one.
+    `start` and `stop` may be called in any order, any number of times. A job that raises is retried after a
+    back-off, and each kind of error is logged once. A lost connection is closed, so the retry reconnects.
     """
 
     def __init__(
@@ -73,7 +73,7 @@ class JobThread:
         interrupt: Callable[[], None] | None = None,
         gives_way: bool = False,
     ) -> None:
-        """`gives_way`: it closes its connection between two rounds while a run waits for one."""
+        """With `gives_way`, the thread closes its connection between rounds while a run waits for one."""
         self.name = name
         self.using = using
         self.jitter = jitter
@@ -102,7 +102,7 @@ class JobThread:
             thread.join()
 
     def stop(self, timeout: float | None = None) -> bool:
-        """Let the tick under way end, then finish; False if that took longer than `timeout` seconds."""
+        """Stop after the current tick. Returns False if that takes longer than `timeout` seconds."""
         self.ask_to_stop()
         thread = self._thread
         if thread is None or thread is threading.current_thread():
@@ -116,7 +116,7 @@ class JobThread:
         self._ring()
 
     def wake(self, job: Job | None = None) -> None:
-        """Cut the rest of one duty, or of all."""
+        """Wake one job, or all jobs."""
         for timer in self._timers:
             if job is None or timer.job is job:
                 timer.woken = True
@@ -138,7 +138,7 @@ class JobThread:
         return 0.0 if since is None else time.monotonic() - since
 
     def cut_connection(self) -> None:
-        """Cut the line to the database under a tick that does not come back: its call then fails."""
+        """Shut down the database socket, so that a query that hangs in a tick fails."""
         if self._socket is not None:
             with suppress(OSError, Error), socket.socket(fileno=self._socket()) as line:
                 line.shutdown(socket.SHUT_RDWR)
@@ -183,7 +183,7 @@ class JobThread:
         self._ticking_since = time.monotonic()
         try:
             rest = timer.job.tick()
-        except BaseException as error:  # a thread has nobody above it who would do better
+        except BaseException as error:  # a thread has no caller that could handle it
             rest = self._failed(timer, error)
         else:
             self._succeeded(timer)
@@ -225,7 +225,7 @@ class JobThread:
         try:
             job.finish()
         except (OperationalError, InterfaceError):
-            hang_up(self.using)  # it may have died while it rested
+            hang_up(self.using)  # the connection may have died while idle
             job.finish()
 
 

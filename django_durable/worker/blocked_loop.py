@@ -1,4 +1,4 @@
-"""Names the run and the line that keep the event loop from all other runs, by a call that does not await."""
+"""Logs the run and the source line that block the event loop."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from django_durable.workflows.context import surrounding
 
 INTERVAL = 0.5
 PLACES = (*map(sysconfig.get_path, ("stdlib", "purelib", "platlib")), str(Path(__file__).parents[1]))
-LIBRARIES = (*(place + os.sep for place in PLACES), "<")  # "<frozen …>" too: where no project has its code
+LIBRARIES = (*(place + os.sep for place in PLACES), "<")  # not project code; "<" is for "<frozen …>"
 BLOCKED = (
     "%s has kept the event loop busy for more than %g s, so no other async run went on meanwhile: "
     "%s:%d, %s. Call what blocks in a step that is a plain def, or by sync_to_async()"
@@ -28,7 +28,7 @@ logger = logging.getLogger("django_durable.bodies")
 
 
 class ReportBlockedLoop(Job):
-    """Looks at the loop's thread from outside, and reports a call that is still there at the next look."""
+    """Samples the stack of the loop's thread, and reports a callback that two samples in a row show."""
 
     name = "blocked loop"
 
@@ -49,7 +49,7 @@ class ReportBlockedLoop(Job):
 
 
 def _frames_of(thread_id: int | None) -> Iterator[FrameType]:
-    """From the innermost to the outermost."""
+    """Yield the stack frames of a thread, innermost first."""
     frame = sys._current_frames().get(thread_id or 0)
     while frame is not None:
         yield frame
@@ -57,7 +57,7 @@ def _frames_of(thread_id: int | None) -> Iterator[FrameType]:
 
 
 def _call_of(frame: FrameType) -> asyncio.Handle | None:
-    """The call that the loop makes, if this is its frame."""
+    """Return the event loop's callback if this frame is the one that runs it."""
     if frame.f_code is not asyncio.Handle._run.__code__:
         return None
     call: asyncio.Handle | None = frame.f_locals.get("self")

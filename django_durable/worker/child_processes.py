@@ -1,4 +1,4 @@
-"""Several worker processes under one command: started, replaced when they die, stopped together."""
+"""Starts several worker processes, replaces any that die, and stops them together."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from django_durable.worker.command_line import heartbeat_of
 from django_durable.worker.shutdown import StopRequests, log_stacks
 
 WATCH = 0.2
-GRACE = 10.0  # seconds beyond their own timeout that workers are waited for
-HEALTHY = 10.0  # seconds after which a death does not count as one at the start
+GRACE = 10.0  # seconds to wait for workers beyond their shutdown timeout
+HEALTHY = 10.0  # seconds after which a crash no longer counts as a failed start
 LONGEST_PAUSE = 30.0
 FAILED = 1  # exit code of a process that an error ended
 
@@ -28,7 +28,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class ChildProcess:
-    """One of the processes: whoever fills it now."""
+    """One supervised worker process. The object is reused when the process is replaced."""
 
     def __init__(self, command: Sequence[str]) -> None:
         self.command = command
@@ -50,7 +50,7 @@ class ChildProcess:
         return self.child is None
 
     def clear(self) -> int:
-        """Take leave of a child that ended; returns its exit code, below zero the signal that killed it."""
+        """Reap the ended process and plan its restart. Returns the exit code; negative for a signal."""
         assert self.child is not None
         code = self.child.wait()
         if self.child.stdin is not None:
@@ -64,7 +64,7 @@ class ChildProcess:
 
 
 class ProcessSupervisor:
-    """Holds no database connection. A child that ends with 0 in a burst is done; any other is replaced."""
+    """Replaces each child that ends, unless it exits with 0 in burst mode. Uses no database connection."""
 
     def __init__(
         self,
@@ -76,7 +76,7 @@ class ProcessSupervisor:
         changes: CodeChanges | None = None,
         heartbeat_file: Path | None = None,
     ) -> None:
-        """With `changes` all are replaced when the code changes, and who cannot start waits for that."""
+        """With `changes`, a code change restarts all children, and a failed child waits for one."""
         self.places = [ChildProcess(command) for command in commands]
         self.requests = requests
         self.shutdown_timeout = shutdown_timeout
@@ -85,7 +85,7 @@ class ProcessSupervisor:
         self.heartbeat_file = heartbeat_file
 
     def run(self) -> int:
-        """Returns the exit code."""
+        """Supervise the children until they are done or stopped. Returns the exit code."""
         logger.info(
             "worker processes: %d", len(self.places), extra={"event": "start", "processes": len(self.places)}
         )
@@ -126,11 +126,11 @@ class ProcessSupervisor:
                 place.starts_at = 0.0
 
     def _beat(self) -> None:
-        """Give the file of all the time of the child that was the last to touch its own."""
+        """Set the time of the shared heartbeat file to the oldest heartbeat of the children."""
         if self.heartbeat_file is None:
             return
         own = [heartbeat_of(self.heartbeat_file, number) for number in range(1, len(self.places) + 1)]
-        with suppress(OSError):  # one has not begun yet
+        with suppress(OSError):  # a child has not started yet
             oldest = min(file.stat().st_mtime for file in own)
             self.heartbeat_file.touch()
             os.utime(self.heartbeat_file, (oldest, oldest))
@@ -171,12 +171,12 @@ FORCE = b"!"
 
 
 def obey(requests: StopRequests, descriptor: int = 0) -> None:
-    """Follow the leash at this file descriptor for as long as the process lives."""
+    """Start a thread that reads the parent's stop requests from this file descriptor."""
     threading.Thread(target=_follow, args=(requests, descriptor), name="durable-leash", daemon=True).start()
 
 
 def pull(child: Popen[bytes], word: bytes) -> None:
-    """Say STOP or FORCE to a child; one that has ended hears nothing."""
+    """Send STOP or FORCE to a child. Does nothing if the child has ended."""
     with suppress(OSError, ValueError):
         os.write(child.stdin.fileno(), word) if child.stdin else None
 
@@ -189,7 +189,7 @@ def _follow(requests: StopRequests, descriptor: int) -> None:
 
 
 def start_again(command: str, options: Sequence[str]) -> list[str]:
-    """The arguments of a new interpreter: by manage.py, as it was called, or by `python -m django`."""
+    """Build the command line of a child: manage.py if this process used it, else `python -m`."""
     return [sys.executable, *subprocess._args_from_interpreter_flags(), *_launcher(), command, *options]  # type: ignore[attr-defined]
 
 

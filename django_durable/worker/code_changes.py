@@ -1,4 +1,4 @@
-"""Notices that the project's code changed, by the same look at its files as runserver takes."""
+"""Detects changes to the project's code by polling its files, as runserver does."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from pathlib import Path
 from django.apps import apps
 from django.utils.autoreload import StatReloader
 
-INTERVAL = 1.0  # seconds between two looks
+INTERVAL = 1.0  # seconds between polls
 INSTALLED = "site-packages"
 
 
 class CodeChanges:
-    """Files of loaded modules, and all others of the project's own apps: new ones count, too."""
+    """Watches loaded modules and all Python files of the project's own apps, including new files."""
 
     def __init__(self) -> None:
         self._reloader = StatReloader()
@@ -24,7 +24,7 @@ class CodeChanges:
         self._looks_at = time.monotonic() + INTERVAL
 
     def next(self) -> Path | None:
-        """A file that changed since the last look, if there is one."""
+        """Return a file that changed since the last poll, or None."""
         if time.monotonic() < self._looks_at:
             return None
         before, self._seen = self._seen, self._times()

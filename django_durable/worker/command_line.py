@@ -1,4 +1,4 @@
-"""The command line of a worker: what it may say, what it comes to, and how it is said again to a child."""
+"""Defines the arguments of `run_queues`, turns them into options, and passes them to child processes."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ HANDED_ON = {
     "settings": "--settings",
     "pythonpath": "--pythonpath",
 }
-MOST = 10**9  # of anything: no thread can wait for ten times as many seconds
+MOST = 10**9  # upper bound of every number: ten times as many seconds overflow a thread's timeout
 FLAGS = {
     "burst": "--burst",
     "no_listen": "--no-listen",
@@ -85,7 +85,7 @@ def add_arguments(parser: ArgumentParser) -> None:
 
 
 def worker_options(given: Mapping[str, Any]) -> WorkerOptions:
-    """Raises what is wrong with the settings it falls back on."""
+    """Build the options from parsed arguments, with defaults from the settings; invalid settings raise."""
     own = settings()
     using = given["database"] or database_of_queues(given["queues"])
     return WorkerOptions(
@@ -118,7 +118,7 @@ def database_of_queues(queues: Iterable[str]) -> str:
 
 
 def child_arguments(given: Mapping[str, Any], number: int) -> list[str]:
-    """The same command line for the `number`-th of several processes."""
+    """Return the arguments for child process `number`."""
     said = ["--child"]
     for name, option in HANDED_ON.items():
         value = given.get(name)
@@ -164,7 +164,7 @@ def _named(kind: str) -> Callable[[str], str]:
 
 
 def _seconds(text: str) -> float:
-    """A number, or a length of time as people write it."""
+    """Parse a number of seconds, or a duration such as "2m"."""
     try:
         return float(text)
     except ValueError:
@@ -187,7 +187,7 @@ def _from(least: float, kind: Callable[[str], float]) -> Any:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WorkerOptions:
-    """Durations are seconds, `max_memory` is MB; `queues` empty means all."""
+    """The options of a worker. Durations are in seconds, `max_memory` in MB; empty `queues` means all."""
 
     using: str
     queues: tuple[str, ...] = ()
@@ -208,5 +208,5 @@ class WorkerOptions:
 
     @property
     def serves_nothing(self) -> bool:
-        """Whether each queue that is named is left out again."""
+        """Whether every selected queue is also excluded."""
         return bool(self.queues) and set(self.queues) <= set(self.exclude)

@@ -1,4 +1,4 @@
-"""What this process does about connections before it works: bounds their waits, and tries one."""
+"""Sets connection timeouts and tests a connection before the worker starts."""
 
 from __future__ import annotations
 
@@ -21,15 +21,15 @@ BOUNDS = {
 
 
 def bound_waits(*aliases: str) -> None:
-    """Bound connecting and dead lines, for connections that are opened from now on."""
+    """Set connect and TCP timeouts for the connections that are opened from now on."""
     for alias in aliases:
         options = connections.settings[alias].setdefault("OPTIONS", {})
         for name, value in BOUNDS.items():
             options.setdefault(name, value)
 
 
-# libpq gives no code for an attempt that failed, so it is known by its words. One in other words, as of a
-# server that speaks another language, is taken for an outage: it is logged, and tried again.
+# libpq gives no error code for a failed connect, so permanent errors are matched by text. Any other text,
+# such as a translated message, counts as an outage: it is logged and retried.
 LASTING = re.compile(
     r"""database\ ".*"\ does\ not\ exist | role\ ".*"\ does\ not\ exist       # 3D000, 28000
     | is\ not\ permitted\ to\ log\ in | \bpg_hba\.conf\b                   # 28000
@@ -45,9 +45,9 @@ ATTEMPT = re.compile(r"^- host: .+?, port: .+?, hostaddr: .+?: (.*)", re.MULTILI
 
 
 def refused_for_good(alias: str) -> str | None:
-    """Try one connection, past any pool; why no waiting will bring it about, in one line.
+    """Try to connect, bypassing any pool. Returns the first line of the error if it is permanent.
 
-    None: it was made, or the database is away and may come back.
+    Returns None if the connection works, or if the database is down and may come back.
     """
     wrapper: Any = connections[alias]
     try:
@@ -60,7 +60,7 @@ def refused_for_good(alias: str) -> str | None:
 
 
 def _is_lasting(error: BaseException, driver: Any) -> bool:
-    """Whether every host that was tried said so."""
+    """Whether every host that was tried gave a permanent error."""
     if isinstance(error, driver.errors.ConnectionTimeout):
         return False
     return all(LASTING.search(told) for told in ATTEMPT.findall(str(error)) or [str(error)])

@@ -1,7 +1,7 @@
-"""How many connections a worker needs, and what it does without where it cannot have them all.
+"""Computes how many connections a worker needs, and adapts the worker if fewer are available.
 
-The lease, and the thread that claims and writes, have theirs before any run begins. Runs take turns with what
-is left: while one waits for a connection, others close theirs at their end; so do notices and maintenance.
+The heartbeat and poller threads connect before any run begins. Runs share the rest: while one waits for a
+connection, other runs close theirs when they end, and so do the listener and maintenance.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.event_loop import DATABASE_THREADS
 
 LEAST = 3  # the lease, claims and results, and one for a run
-WITH_NOTICES = 6  # from so many on a connection is kept to listen on
+WITH_NOTICES = 6  # with fewer connections than this, the worker does not listen
 DEFAULT_POOL = 4  # connections of a psycopg pool whose size is not given
 MISSING = (
     "this worker needs up to %d connections to the database %r, and there is room for %d: %d are missing, "
@@ -33,11 +33,11 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class TooFewConnections(Exception):
-    """A worker could not do anything."""
+    """The worker cannot get the minimum number of connections."""
 
 
 def within_budget(options: WorkerOptions) -> WorkerOptions:
-    """The options that fit what the server or the pool has room for now; raises TooFewConnections."""
+    """Adapt the options to the connections that are available now; raises TooFewConnections."""
     room, limit = room_for_connections(options.using)
     if room < LEAST:
         raise TooFewConnections(TOO_FEW.format(LEAST, options.using, max(room, 0), limit))
@@ -49,7 +49,7 @@ def within_budget(options: WorkerOptions) -> WorkerOptions:
 
 
 def connections_needed(options: WorkerOptions) -> int:
-    """One for each service and slot, and those that all async runs share."""
+    """Count one connection per job thread and slot, plus those that async runs share."""
     shared = DATABASE_THREADS if any(each.is_async for each in workflows) else 0
     return 2 + options.maintains + options.listens + options.slots + shared
 
@@ -57,7 +57,7 @@ def connections_needed(options: WorkerOptions) -> int:
 def room_for_connections(using: str) -> tuple[int, str]:
     """How many connections this process can open, and what limits them."""
     ((left,),) = statements.fetch("select_connections_left", {}, using)
-    room = int(left) + 1  # the one that asked is closed before the worker starts
+    room = int(left) + 1  # this query's connection is closed before the worker starts
     pool = _size_of_pool(connections.settings[using])
     if pool is not None and pool < room:
         return pool, "max_size of the pool"

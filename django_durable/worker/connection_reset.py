@@ -1,6 +1,6 @@
-"""A slot's database sessions between runs: usable, outside any transaction, as the project configured them.
+"""Resets a slot's database sessions between runs to the state that the project configured.
 
-What a run leaves behind (an open or broken transaction, a role, a search path) must not meet the next one.
+The next run must not inherit an open or broken transaction, a role or a search path.
 """
 
 from __future__ import annotations
@@ -19,15 +19,15 @@ from psycopg.pq import TransactionStatus
 
 from django_durable.database.outages import is_connection_wanted
 
-# what outlives a transaction
+# statements whose effect outlives a transaction
 CHANGES_SESSION = re.compile(
     r"\A\W*(?:set\s+(?!local\b|constraints\b|transaction\b)|reset|listen|prepare|discard|create\s+temp)"
     r"|\bset_config\b|\bpg_(?:try_)?advisory_lock",
     re.IGNORECASE,
 )
-OWN = "'durable.before'"  # in what the package sets for its own statements, and puts back itself
+OWN = "'durable.before'"  # marks the package's own session changes, which it undoes itself
 IDLE = 30.0
-HOLDS = 5.0  # seconds that an idle slot with a connection waits, as another one may want it
+HOLDS = 5.0  # seconds until an idle slot checks whether another one needs its connection
 BRIEF = 1.0  # seconds that a connection without an age (CONN_MAX_AGE = 0) is kept for the slot's next run
 _mine = threading.local()
 
@@ -42,13 +42,13 @@ def adopt_thread() -> None:
 
 
 def refresh() -> None:
-    """Close connections that broke or are too old; where a slot begins a run."""
+    """Close broken or expired connections. Called before each run."""
     for connection in list(_mine.opened.values()):
         connection.close_if_unusable_or_obsolete()
 
 
 def rest() -> None:
-    """Close what an idle slot may not keep open."""
+    """Close the connections that an idle slot must not keep."""
     refresh()
     wanted = _mine.opened if is_connection_wanted() else _mine.brief
     for alias in list(wanted):
@@ -57,14 +57,14 @@ def rest() -> None:
 
 
 def patience() -> float:
-    """Seconds that a slot waits for its next run before it rests."""
+    """Return how many seconds a slot waits for its next run before it calls `rest`."""
     if _mine.brief:
         return BRIEF
     return HOLDS if any(each.connection for each in _mine.opened.values()) else IDLE
 
 
 def leave_clean() -> None:
-    """Undo what a run did to this thread's sessions; where a slot ends a run."""
+    """Undo a run's changes to this thread's sessions. Called after each run."""
     for connection in list(_mine.opened.values()):
         connection.queries_log.clear()
         if is_left_changed(connection):
@@ -77,7 +77,7 @@ def leave_clean() -> None:
 
 
 def is_left_changed(connection: BaseDatabaseWrapper) -> bool:
-    """Told without asking the server."""
+    """Whether a run changed the session or left a transaction open. Sends no query."""
     if connection.in_atomic_block or connection.alias in _mine.changed:
         return True
     raw = connection.connection
@@ -92,7 +92,7 @@ def is_left_changed(connection: BaseDatabaseWrapper) -> bool:
 def abandon(connection: BaseDatabaseWrapper) -> None:
     """Drop a connection with whatever is open on it: the server rolls back, and the next use gets another."""
     with suppress(Error, AttributeError):
-        connection.connection.close()  # first: a pool keeps what is handed back open
+        connection.connection.close()  # first, or a connection pool would reuse it
     connection.in_atomic_block = False
     with suppress(Error):
         connection.close()
@@ -104,7 +104,7 @@ def abandon(connection: BaseDatabaseWrapper) -> None:
 
 def _watch_new(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
     if not hasattr(_mine, "changed") or connections[connection.alias] is not connection:
-        return  # another thread's, or one that a run made beside
+        return  # it belongs to another thread, or a run created it separately
     _mine.opened[connection.alias] = connection
     _mine.used.add(connection.alias)
     if not any(isinstance(wrapper, _Watch) for wrapper in connection.execute_wrappers):

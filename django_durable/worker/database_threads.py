@@ -1,4 +1,4 @@
-"""A fixed set of threads for the blocking calls of all async runs: the ORM, sync steps, their own records.
+"""Runs the blocking calls of all async runs (ORM, sync steps, checkpoints) on a fixed set of threads.
 
 A thread has one connection to each database, which the runs share. So a call that leaves a transaction open
 fails, and what else it changed about its session is undone before the next call.
@@ -89,7 +89,7 @@ class DatabaseThreads:
 
 
 class OneAtATime(Executor):
-    """The calls of one run: each begins when the one before has ended, on whichever thread is free."""
+    """Executes the calls of one run in sequence, each on any free thread."""
 
     def __init__(self, threads: DatabaseThreads) -> None:
         self._threads = threads

@@ -1,4 +1,4 @@
-"""The event loop on which a worker runs all its async bodies, each as a task, and the async steps of others.
+"""Runs a worker's async bodies as tasks on one event loop, along with the async steps of sync bodies.
 
 Clients, pools, semaphores and locks of a module belong to this loop, so that runs can share them.
 """
@@ -26,8 +26,8 @@ from django_durable.workflows.async_tasks import CountingTaskFactory
 from django_durable.workflows.runner import Runner
 
 DATABASE_THREADS = 8
-SET_ASIDE = 5.0  # seconds for a run whose execution ended in a way that is not an outcome
-GRACE = 1.0  # seconds for the `finally` blocks of bodies that are stopped at the end
+SET_ASIDE = 5.0  # seconds to defer a run whose execution crashed without an outcome
+GRACE = 1.0  # seconds for the `finally` blocks of bodies that a shutdown stops
 
 Ended = Callable[[Run, Outcome, bool], None]
 
@@ -43,7 +43,7 @@ class AsyncRuns:
         self._runner = runner
         self._ended = ended
         self._loop = loop
-        self._busy: set[Fence] = set()  # whose body has not ended
+        self._busy: set[Fence] = set()  # the runs whose body has not ended
         self._new: deque[Run] = deque()
         self.load = LoopLoad(self._busy, on_room)
         self._is_called = False
@@ -53,12 +53,12 @@ class AsyncRuns:
         self._busy.add(run.fence)
         self._runner.executions.expect(run)
         self._new.append(run)
-        if not self._is_called:  # one call of the loop begins all that came meanwhile
+        if not self._is_called:  # one callback starts all runs submitted meanwhile
             self._is_called = True
             self._loop.call(self._begin)
 
     def join(self, deadline: float) -> bool:
-        """Wait for all bodies until a monotonic instant, then end the loop; False if one goes on."""
+        """Wait for all bodies until a monotonic time, then close the loop; False if one still runs."""
         return self._loop.close(deadline, lambda: self._runner.executions.stop(list(self._busy)))
 
     def _begin(self) -> None:
@@ -98,28 +98,28 @@ class EventLoop:
         return None if self._thread is None else self._thread.ident
 
     def call(self, function: Callable[[], object]) -> None:
-        """Call it soon on the loop; from any thread."""
+        """Schedule `function` on the loop. Thread-safe."""
         with self._lock:
             loop = self._loop or self._start()
         with suppress(RuntimeError):  # the loop is closed: nothing runs on it any more
             loop.call_soon_threadsafe(function)
 
     def submit(self, work: Awaitable[Any]) -> Future[Any]:
-        """Have it awaited on the loop, in the context of the thread that calls."""
+        """Await `work` on the loop, in the context of the calling thread."""
         with self._lock:
             loop = self._loop or self._start()
         return asyncio.run_coroutine_threadsafe(self._served(work), loop)
 
     def start_task(self, work: Coroutine[Any, Any, None]) -> None:
-        """Begin a task in a context of its own; on the loop alone."""
+        """Start a task in a fresh context. Call this only on the loop."""
         task = asyncio.get_running_loop().create_task(self._served(work), context=default_context())
         self._tasks.add(task)  # the loop itself keeps no task alive
         task.add_done_callback(self._tasks.discard)
 
     def close(self, deadline: float, give_up: Callable[[], object]) -> bool:
-        """End the loop once its tasks have ended; False if one goes on.
+        """Close the loop once its tasks have ended. Returns False if one still runs.
 
-        At that monotonic instant `give_up` is called for those that are left, which have GRACE then.
+        If tasks remain at the monotonic `deadline`, `give_up` is called and they get GRACE more seconds.
         """
         if self._thread is None:
             return True
@@ -142,7 +142,7 @@ class EventLoop:
         self._closing.set()
 
     def _start(self) -> asyncio.AbstractEventLoop:
-        gc.freeze()  # tasks set off many collections, which need not look through all that is loaded
+        gc.freeze()  # tasks trigger many collections, which need not scan the loaded modules
         started: Future[asyncio.AbstractEventLoop] = Future()
         self._thread = threading.Thread(
             target=lambda: asyncio.run(self._run(started)), name="durable-event-loop", daemon=True

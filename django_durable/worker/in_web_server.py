@@ -18,7 +18,7 @@ Application = Callable[[Any, Any, Any], Awaitable[None]]
 
 
 class BackgroundWorker:
-    """What `run_queues` is, with its options by name, as in `slots=2`; threads do not survive a fork."""
+    """Runs `run_queues` on a thread, with keyword options such as `slots=2`. Does not survive a fork."""
 
     def __init__(self, *, database: str | None = None, **options: Any) -> None:
         using = database or database_of_queues(options.get("queues", ()))
@@ -44,14 +44,14 @@ class BackgroundWorker:
         self._thread.start()
 
     def stop(self) -> None:
-        """Let what runs end, up to the shutdown timeout, and give the rest back."""
+        """Wait up to the shutdown timeout for active runs, then release the rest to their queues."""
         self._requests.stop()
         if self._thread is not None:
             self._thread.join(self.options.shutdown_timeout + GRACE)
 
 
 def with_worker(application: Application, **options: Any) -> Application:
-    """An ASGI application that also works on the queues, from the server's start to its end."""
+    """Wrap an ASGI application so that a worker runs from the server's startup to its shutdown."""
 
     async def serve(scope: Any, receive: Any, send: Any) -> None:
         if scope["type"] != "lifespan":

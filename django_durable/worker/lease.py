@@ -27,7 +27,7 @@ from django_durable.models import AppVersion, Executor
 from django_durable.signals import executor_lost
 from django_durable.worker.background_loop import Job
 
-MARGIN = 0.1  # of the lease: trusted here for that much less than it runs
+MARGIN = 0.1  # the last fraction of the lease, which this process does not rely on
 LOST = (
     "executor %s was taken for lost and its workflows were given to others; it goes on as %s. "
     "Was the process stopped, or starved, for longer than DURABLE['LEASE']?"
@@ -134,7 +134,7 @@ class Heartbeat(Job):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Registration:
-    """What the row of an executor says; `lease` is seconds."""
+    """Writes and renews the row of an executor; `lease` is in seconds."""
 
     using: str
     lease: float
@@ -145,7 +145,7 @@ class Registration:
     is_worker: bool = True  # only a worker makes its version the newest
 
     def register(self, executor_id: UUID) -> None:
-        """Write the row, and the version's if this process is the first of it; both start now."""
+        """Insert the executor's row. A worker also registers its app version if that is new."""
         with transaction.atomic(using=self.using):
             if self.is_worker and self.app_version is not None:
                 version = AppVersion(
@@ -170,5 +170,5 @@ class Registration:
         return bool(executors.renew(executor_id, timedelta(seconds=self.lease)))
 
     def withdraw(self, executor_id: UUID) -> None:
-        """End the lease now, so that whatever is still owned need not wait for its end."""
+        """Expire the lease now, so that the executor's runs can be recovered at once."""
         Executor.objects.using(self.using).filter(pk=executor_id).update(lease_expires_at=ClockTimestamp())

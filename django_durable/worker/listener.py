@@ -1,4 +1,4 @@
-"""Notices that something was put in line, heard on a connection of its own. They only save waiting."""
+"""Listens for notices on a dedicated connection. They only reduce latency; polling finds all work."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ from django_durable.database.outages import is_connection_wanted
 from django_durable.worker.background_loop import Job
 
 PATIENCE = 3.0  # seconds for a probe to come back
-QUIET = 4.0  # seconds that it waits at a time: a tick that is longer is taken for stuck
+QUIET = 4.0  # seconds per wait; a longer tick would count as stuck
 PROBE_AFTER = 20.0  # seconds without a notice, after which the connection is probed again
 RETRY_WHEN_DEAF = 600.0
-RETRY_WHEN_FULL = 10.0  # where a run waits for a connection
+RETRY_WHEN_FULL = 10.0  # seconds without listening when a run waits for a connection
 DEAF = (
     "notices do not arrive over the database %r: new work is found by polling only. If a transaction pooler "
     "is between, name a direct connection in DURABLE['LISTEN_DATABASE'] or give --no-listen"
@@ -34,7 +34,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Listener(Job):
-    """Connects, proves by a probe that notices arrive, and calls `on_notice` at each and at each connect."""
+    """Calls `on_notice` after each notice and each connect. A probe checks that notices arrive."""
 
     name = "listener"
 
@@ -107,7 +107,7 @@ class Listener(Job):
         self._interrupt_writer = self._interrupt_reader = None
 
     def _comes_back(self, send: Callable[[str], None]) -> bool:
-        """Whether a notice that is sent so arrives here."""
+        """Send a probe with `send`, and return whether it arrives."""
         probe = uuid4().hex
         send(probe)
         until = time.monotonic() + PATIENCE
@@ -124,7 +124,7 @@ class Listener(Job):
         statements.fetch("notify_test", {"probe": probe}, self.using)
 
     def _send_from_elsewhere(self, probe: str) -> None:
-        """One's own notice comes with its statement's answer: a transaction pooler passes that on too."""
+        """Send the probe on another connection: a session gets its own even through a pooler."""
         other = connections.create_connection(self.using)
         try:
             other.ensure_connection()
@@ -134,14 +134,14 @@ class Listener(Job):
             other.close()
 
     def _pass_on(self) -> None:
-        """A notice is empty; what is not is somebody's probe."""
+        """Call `on_notice` if a notice arrived. Notices have an empty payload, unlike probes."""
         self._last_heard = time.monotonic()
         heard, self._heard = self._heard, []
         if "" in heard:
             self.on_notice()
 
     def _wait(self, seconds: float) -> bool:
-        """Collect notices; False if none came, in that time or before an interruption."""
+        """Collect notices. Returns False if none arrived before the timeout or an interrupt."""
         raw, ear = self._raw, self._open_interrupt_pair()
         poll = select.poll()
         for end in (raw, ear):
@@ -155,7 +155,7 @@ class Listener(Job):
         return bool(arrived)
 
     def _open_interrupt_pair(self) -> socket.socket:
-        """The end of a pair through which another thread ends a wait."""
+        """Return the reading end of the socket pair that `interrupt` writes to."""
         if self._interrupt_reader is None:
             self._interrupt_reader, self._interrupt_writer = socket.socketpair()
             self._interrupt_reader.setblocking(False)

@@ -1,4 +1,4 @@
-"""Finds runs of a claim whose answer got lost: they are this worker's, which does not know of them."""
+"""Finds runs that this worker owns without knowing it, because the response to a claim was lost."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ from django_durable.database import statements
 
 logger = logging.getLogger("django_durable.worker")
 
-SOON, LATEST = 1.0, 60.0  # seconds between looks, twice as many each: the commit may still be under way
+SOON, LATEST = 1.0, 60.0  # back-off between checks, in seconds: the commit may still be in progress
 
 
 class UnansweredClaims:
-    """To be asked by who claims, between two claims: then whatever is unknown is stray."""
+    """Finds the runs of lost claims. Use it only between claims, on the thread that claims."""
 
     def __init__(self, using: str) -> None:
         self.using = using
-        self.due = math.inf  # monotonic; nothing is looked for until a claim got no answer
+        self.due = math.inf  # monotonic; no check is due until a response is lost
         self._pause = SOON
 
     def note_lost_answer(self) -> None:
@@ -29,7 +29,7 @@ class UnansweredClaims:
         self.due = time.monotonic() + SOON
 
     def look(self, executor: UUID, known: Iterable[Run]) -> list[Run]:
-        """Those that are to go on, if it is time to look for any."""
+        """Return the executor's runs that are not in `known`, if a check is due."""
         if time.monotonic() < self.due:
             return []
         tokens = list({run.token for run in known})

@@ -1,4 +1,4 @@
-"""Stops runs that this worker has no longer: they were cancelled, timed out, or given to another worker."""
+"""Stops runs that this worker no longer owns: cancelled, timed out, or given to another worker."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ INTERVAL = 0.5
 
 
 class StopLostRuns(Job):
-    """One statement an interval for all runs that go on longer than that, and none where there are none."""
+    """Checks with one query per interval that the worker still owns any runs older than an interval."""
 
     name = "lost runs"
 

@@ -1,4 +1,4 @@
-"""What is due by the clock, done when its time comes; one question for all kinds of it."""
+"""The maintenance jobs of a worker. One query finds when each kind of timed work is due next."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ from django_durable.worker.background_loop import Job
 from django_durable.worker.when_to_poll import LISTENING_INTERVAL, Backoff
 
 LONGEST_REST = 1.0
-HELD_ELSEWHERE = 0.1  # seconds until rows that a peer is at are looked at again
+HELD_ELSEWHERE = 0.1  # seconds until rows that another worker has locked are checked again
 
 
 class DueTimes(NamedTuple):
-    """Seconds until the next of each kind; None where there is none."""
+    """The seconds until each kind of timed work is due; None if there is none of that kind."""
 
     promotion: float | None
     deadline: float | None
@@ -35,9 +35,9 @@ class DueTimes(NamedTuple):
 
 
 class MaintenanceTimer(Job):
-    """Puts delayed and woken runs in line, starts those of schedules, ends overdue ones.
+    """Enqueues delayed, woken and scheduled runs, and cancels overdue runs.
 
-    Woken when an earlier instant may be there.
+    It is woken when something may be due earlier than planned.
     """
 
     name = "timekeeper"
@@ -65,17 +65,17 @@ class MaintenanceTimer(Job):
         self._looks_at = 0.0
 
     def set_worker_count(self, workers: int) -> None:
-        """So many look at what is due, this one too."""
+        """Scale the back-offs to the number of workers, including this one."""
         self._notice_backoff.set_worker_count(workers)
         self._due_backoff.set_worker_count(workers)
 
     def notice(self) -> None:
-        """An earlier instant may be there; all workers hear of it at once."""
+        """Poll after a back-off: something may be due earlier, and all workers get the same notice."""
         self._is_noticed = True
         self.wake()
 
     def expect(self, seconds: float) -> None:
-        """Something will be due in so many seconds."""
+        """Wake the job if work that is due in `seconds` comes before its next poll."""
         if time.monotonic() + seconds < self._looks_at:
             self.wake()
 
@@ -90,7 +90,7 @@ class MaintenanceTimer(Job):
         return rest
 
     def _put_off(self, now: float) -> float:
-        """Seconds that a notice has to wait; 0: it is time to look, whatever it is that woke it."""
+        """Return the seconds of back-off left after a notice; 0 or less means poll now."""
         if not self._is_noticed:
             return 0.0
         self._is_noticed = False
@@ -111,7 +111,7 @@ class MaintenanceTimer(Job):
         return 0.0 if done else HELD_ELSEWHERE + self._due_backoff.between(0.0, self._due_backoff.length)
 
     def _until_due(self, seconds: float) -> float:
-        """All know the instant: who came to one in vain, as another was there, comes later to the next."""
+        """Return the seconds until the next poll, with a back-off if another worker was first before."""
         longest = LISTENING_INTERVAL if self.is_listening() else LONGEST_REST
         if seconds >= longest:
             self._due_backoff.ends_at = math.inf
@@ -137,7 +137,7 @@ class MaintenanceTimer(Job):
     def _end_overdue(self) -> int:
         ended = self.deadlines.run_once()
         if ended.timed_out:
-            self.on_work()  # what they took of limits is free
+            self.on_work()  # these runs no longer count toward limits
         if ended.total:
             facts = {"timed_out": len(ended.timed_out), "expired": len(ended.expired)}
             report(Span("deadlines", facts))
@@ -150,11 +150,11 @@ def _is_past(seconds: float | None) -> bool:
 
 PRUNE_INTERVAL = 60.0
 SYNC_INTERVAL = 60.0
-SPREAD = 0.1  # of an interval
+SPREAD = 0.1  # jitter, as a fraction of an interval
 
 
 class RecoverCrashedWorkers(Job):
-    """Recovers what lost executors ran, several times a lease."""
+    """Recovers the runs of dead workers, several times per lease."""
 
     name = "recovery"
 
@@ -174,7 +174,7 @@ class RecoverCrashedWorkers(Job):
 
 
 class Prune(Job):
-    """Deletes what is kept long enough."""
+    """Deletes rows whose retention period has passed."""
 
     name = "pruner"
 

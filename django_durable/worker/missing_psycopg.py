@@ -1,4 +1,4 @@
-"""The driver of PostgreSQL: whether the one that is installed will do."""
+"""Checks that a supported version of psycopg is installed."""
 
 from __future__ import annotations
 
@@ -7,9 +7,9 @@ REMEDY = "Install it: pip install 'psycopg[binary]>=3.2'."
 
 
 def fault_of_driver() -> str | None:
-    """What is wrong with psycopg 3 here; Django itself is content with psycopg 2."""
+    """Return why psycopg 3 is unusable, or None. Django itself also accepts psycopg 2."""
     try:
-        import psycopg  # here, so that its absence can be told
+        import psycopg  # imported here so that its absence can be reported
     except ImportError as error:
         return f"psycopg 3 cannot be loaded: {error}"
     if tuple(map(int, psycopg.__version__.split(".")[:2])) >= OLDEST:

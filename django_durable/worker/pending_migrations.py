@@ -1,4 +1,4 @@
-"""A deploy starts workers and `migrate` at once: a worker waits until the tables are as its code has them."""
+"""Makes a worker wait for pending migrations, as a deploy may start workers and `migrate` together."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 def await_migrations(using: str, requests: StopRequests, longest: float = LONGEST) -> None:
-    """Return once none is missing, somebody asks to stop, or it took too long."""
+    """Wait until all migrations are applied, a stop is requested, or `longest` seconds have passed."""
     until, told = time.monotonic() + longest, False
     while (missing := pending(using)) and not requests.wants_stop:
         names, extra = ", ".join(missing[:5]), {"event": "pending_migrations", "migrations": missing}
@@ -32,7 +32,7 @@ def await_migrations(using: str, requests: StopRequests, longest: float = LONGES
 
 
 def pending(using: str) -> list[str]:
-    """The migrations of the code that the database has not; of one that does not answer, none are known."""
+    """Return the names of unapplied migrations; empty if the database is unreachable."""
     try:
         executor = MigrationExecutor(connections[using])
         # in another database than the default one, other apps may have no tables

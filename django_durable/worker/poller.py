@@ -24,8 +24,8 @@ from django_durable.worker.slots import Slots
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.when_to_poll import FOLLOW_UP, SOON, PollTimer, jitter
 
-LEARN_WAKES = 1.0  # seconds: less than the shortest wait in the table
-VERSION_HOLDS = 10.0  # seconds until it is read again whether this release is the newest
+LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
+VERSION_HOLDS = 10.0  # seconds between checks whether this release is the newest
 
 
 class FullPoll(NamedTuple):
@@ -109,7 +109,7 @@ class Poller:
             return math.inf
         if not self.may_begin():
             return SOON
-        self._is_short_of_slots = True  # before looking: a slot that frees meanwhile must wake
+        self._is_short_of_slots = True  # set before the check, so that no wake-up is lost
         if not self._has_room:
             return math.inf
         wanted = self._wanted_full_poll
@@ -209,7 +209,7 @@ class Poller:
             self.timer.noticed(now)
         is_noticed = self.timer.take_notice(now)
         for state in self._queues.values():
-            if is_wake:  # in whichever queue
+            if is_wake:  # the run that woke may be in any queue
                 state.overdue = now
             elif is_noticed:  # under load notices never end, so a backlog is polled at only some of them
                 state.overdue = min(state.overdue, state.polled_at + FOLLOW_UP)

@@ -1,4 +1,4 @@
-"""What is said of failures that repeat: the first of a kind in full, then silence, then that it is over."""
+"""Logs repeated failures sparingly: the first of each kind in full, and then the recovery."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class FailureLog:
-    """The failures of one duty since it last succeeded."""
+    """Counts and logs the failures of one job since its last success."""
 
     def __init__(self, what: str) -> None:
         self.what = what
@@ -51,7 +51,7 @@ class FailureLog:
         self._told.clear()
 
     def excused(self) -> None:
-        """A failure that somebody else tells of."""
+        """Count a failure that is logged elsewhere."""
         self._since = self._since if self.failures else time.monotonic()
         self.failures += 1
 

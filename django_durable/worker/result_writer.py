@@ -1,8 +1,7 @@
-"""Group commit: one connection writes what many slots wait for, all that queued up meanwhile at once.
+"""Writes the pending results of all slots together, on one connection (group commit).
 
-A body goes on when it has handed its checkpoint over, and waits for the commit at its next durable call; an
-ending is not waited for. While the database is away everything is kept, in order. A run whose row others hold
-waits alone.
+A body continues after handing over a checkpoint, and waits for the commit at its next durable call. No slot
+waits for an outcome. During an outage all writes are kept in order. A locked row delays only its own run.
 """
 
 from __future__ import annotations
@@ -37,13 +36,13 @@ from django_durable.worker.unwritten_results import (
 
 LAST_RESORT = 60.0  # seconds until a run is tried again whose outcome could not be stored in any form
 PAUSE_AT_THE_END = 0.1
-SPARE = 1.0  # seconds of the end that rows which others hold may not take from what else is to be written
+SPARE = 1.0  # seconds of a shutdown that are kept for other writes, not spent on locked rows
 
 logger = logging.getLogger("django_durable.worker")
 
 
 class ResultWriter(Job):
-    """The engine's recorder for many slots; it calls `wake` when there is something for `tick` to write."""
+    """The recorder that all slots share. It calls `wake` when there is something to write."""
 
     name = "recorder"
     blocks = False
@@ -62,7 +61,7 @@ class ResultWriter(Job):
         self._claimed: list[Run] | None = None
 
     def hand_over(self, checkpoint: Checkpoint) -> Receipt:
-        """Written soon, together with those of others; raises Superseded once the recorder has ended."""
+        """Queue a checkpoint for the next batch; raises Superseded once the writer is closed."""
         end_a_fork(self._pid)
         if self._is_closed:
             raise Superseded(checkpoint.fence)
@@ -73,7 +72,7 @@ class ResultWriter(Job):
         return write
 
     def end(self, ending: Ending, then: Ended) -> None:
-        """Hand over the outcome; `then` is called on the recorder's thread once it is written or refused."""
+        """Queue an outcome. `then` is called on the writer's thread once it is written or refused."""
         end_a_fork(self._pid)
         if self._is_closed or isinstance(ending.outcome, Overtaken):
             then(False)
@@ -96,9 +95,9 @@ class ResultWriter(Job):
         return 0.0 if self._writes else self._locked.rest(time.monotonic())
 
     def write(self, claim: PlainClaim | None = None) -> list[Run] | None:
-        """Write what waits, the first of it together with a claim.
+        """Write all pending results, and send `claim` with the first batch.
 
-        Returns what the claim took; None: it could not go along.
+        Returns the claimed runs, or None if the claim was not sent or took nothing.
         """
         self._is_closed = self.is_waited_for = False
         self._claim, self._claimed = claim, None
@@ -106,11 +105,11 @@ class ResultWriter(Job):
         return self._claimed
 
     def give_up_at(self, instant: float) -> None:
-        """From this monotonic instant on, `finish` leaves unwritten what the database does not take."""
+        """Set the monotonic time at which `finish` stops retrying writes."""
         self._give_up_at = instant
 
     def finish(self) -> None:
-        """Write what is left; from now on whoever comes is told that his run is given back."""
+        """Write the remaining results. Later writes are refused as superseded."""
         self._is_closed = True
         while self.backlog:
             try:
@@ -144,7 +143,7 @@ class ResultWriter(Job):
         self._writes.flush(len(self._writes))
 
     def _write(self, some: Sequence[Write]) -> Sequence[Write]:
-        """Those of whose execution others are aside already go behind them."""
+        """Send a batch. A write waits if an earlier one of its execution is waiting for a lock."""
         if self._unstorable:
             self._tell_endings(some)
         behind = [write for write in some if self._locked.holds(write.fence)] if self._locked else []
@@ -165,7 +164,7 @@ class ResultWriter(Job):
             self._refuse_ending(write, error)
 
     def _tell_endings(self, some: Sequence[Write]) -> None:
-        """A body that had returned before its last checkpoint was refused did not succeed."""
+        """Turn a success into a failure if the run's last checkpoint could not be stored."""
         for write in some:
             if isinstance(write, UnwrittenOutcome) and write.fence in self._unstorable:
                 error = self._unstorable.pop(write.fence)
@@ -194,9 +193,9 @@ class ResultWriter(Job):
 def send(
     some: Sequence[Write], locked: LockedWrites[Write], using: str, claim: PlainClaim | None = None
 ) -> tuple[Sequence[Write], list[Run] | None]:
-    """Write what goes first in one transaction, put aside what is locked.
+    """Write the first group of results in one transaction, and set aside writes to locked rows.
 
-    Returns what goes next, and what the claim took if it could go along.
+    Returns the remaining writes, and the claimed runs if the claim was sent.
     """
     checkpoints = [write for write in some if isinstance(write, UnwrittenCheckpoint)]
     plain, awaited, leaving = _by_kind([write for write in some if isinstance(write, UnwrittenOutcome)])
@@ -218,7 +217,7 @@ def send(
 def _by_kind(
     some: list[UnwrittenOutcome],
 ) -> tuple[list[UnwrittenOutcome], list[UnwrittenOutcome], list[UnwrittenOutcome]]:
-    """Those that may go along with checkpoints, those that somebody hears of, those that leave the worker."""
+    """Split outcomes into plain ones, ones with waiters or signal receivers, and waits or deferrals."""
     is_told = has_receivers()
     plain: list[UnwrittenOutcome] = []
     awaited: list[UnwrittenOutcome] = []
@@ -236,7 +235,7 @@ def _endings(some: list[UnwrittenOutcome]) -> list[Ending]:
 def _answer_endings(
     some: list[UnwrittenOutcome], written: BatchResult, locked: LockedWrites[Write]
 ) -> list[UnwrittenOutcome]:
-    """Returns those that are left for a transaction which wakes who waits for them."""
+    """Report each write's result. Returns the outcomes that need a transaction that wakes waiters."""
     left: list[UnwrittenOutcome] = []
     for write in some:
         if write.fence in written.awaited:

@@ -1,4 +1,4 @@
-"""Gives claimed runs back to their queue: those that no slot takes, and those that a shutdown leaves."""
+"""Releases claimed runs to their queues when no slot takes them, or when the worker shuts down."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ from django_durable.worker.unwritten_results import LockedWrites
 logger = logging.getLogger("django_durable.worker")
 
 BATCH = 500
-HELD_ELSEWHERE = 0.5  # seconds until the places of runs are freed whose rows others hold
+HELD_ELSEWHERE = 0.5  # seconds until the next try to free the limits of runs whose rows are locked
 
 
 class ReturnedRuns(Job):
-    """Releases what it is handed; through an outage too. A run whose row others hold waits for it alone."""
+    """Releases runs, and retries during an outage. A locked row delays only its own run."""
 
     name = "returns"
 
@@ -38,22 +38,22 @@ class ReturnedRuns(Job):
         self._give_up_at = math.inf
 
     def hand_over(self, runs: Iterable[Run]) -> None:
-        """Give back what no slot has begun."""
+        """Release runs that no slot has started."""
         self._runs.extend(runs)
         self.wake()
 
     def take_away(self, runs: Sequence[Run]) -> None:
-        """Give back what has begun, and may still run: its start has been one."""
+        """Release runs that have started and may still be running. Their starts still count."""
         self._begun.update(run.fence for run in runs)
         self.hand_over(runs)
 
     def free_place(self, run: Run) -> None:
-        """Its body has ended, and somebody else had ended the run before: until now it kept its place."""
+        """Free the limits of a run that was ended from outside, now that its body has stopped."""
         self._ended.add(run.fence)
         self.wake()
 
     def room_freed(self, limit_key: str) -> None:
-        """Tell other workers: runs of queues that this one does not serve may wait for it."""
+        """Notify other workers that this limit has room: their queues may be waiting for it."""
         self._keys.add(limit_key)
         self.wake()
 
@@ -85,7 +85,7 @@ class ReturnedRuns(Job):
         return min(rest, HELD_ELSEWHERE) if self._ended else rest
 
     def give_up_at(self, instant: float) -> None:
-        """From this monotonic instant on, `finish` leaves runs whose rows others hold to recovery."""
+        """Set the monotonic time at which `finish` leaves runs with locked rows to recovery."""
         self._give_up_at = instant
 
     def finish(self) -> None:

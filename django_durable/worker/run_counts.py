@@ -1,4 +1,4 @@
-"""How many runs of each queue are here, and how those that left ended."""
+"""Counts a worker's active runs by queue, and its finished runs by outcome."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ WORDS: dict[type, str] = {
 
 
 class RunCounts:
-    """Counts per queue; rather too much than too little."""
+    """Thread-safe counters. A queue's count may be too high for a moment, but not too low."""
 
     def __init__(self) -> None:
         self.done: Counter[str] = Counter()
@@ -53,5 +53,5 @@ class RunCounts:
 
 
 def word_for(outcome: Outcome, held: bool) -> str:
-    """How the closing line counts an execution."""
+    """Return the word under which the worker's last log line counts this outcome."""
     return WORDS[type(outcome)] if held else "superseded"

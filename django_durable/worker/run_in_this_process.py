@@ -1,8 +1,8 @@
-"""start(): executes a run at once in the process that asks for it, as durably as a worker would.
+"""start(): executes a run at once in the calling process, as durably as a worker would.
 
-They are in line like any run, and this process claims them by id as soon as they are committed; a worker
-that comes first is as welcome. While any runs, a thread keeps the lease of the process; if the process dies,
-a worker takes them over. A run that leaves to wait goes on in a worker.
+The run is enqueued as usual. After the commit this process claims it by id, unless a worker is faster. A
+thread renews the lease while runs are active; if the process dies, a worker recovers them. A run that
+suspends continues in a worker.
 """
 
 from __future__ import annotations
@@ -42,8 +42,8 @@ from django_durable.workflows.ownership import guarded
 from django_durable.workflows.runner import Runner
 
 THREADS = 32
-LATE = 0.01  # seconds after a deadline by this clock, by which it has passed by the database's too
-SET_ASIDE = 5.0  # seconds for a run whose execution ended in a way that is not an outcome
+LATE = 0.01  # seconds to wait after a deadline, so that it has passed on the database's clock too
+SET_ASIDE = 5.0  # seconds to defer a run whose execution crashed without an outcome
 
 logger = logging.getLogger("django_durable.start")
 
@@ -62,7 +62,7 @@ def start(name: str, options: Options, call: Call) -> Handle:
 
 
 def _refuse_limits(options: Options, using: str) -> None:
-    """Who passes by the line would pass by its limits too."""
+    """Raise InvalidOption if bypassing the queue would also bypass a limit or a pause."""
     if _holds_back(options.queue or DEFAULT_QUEUE, using):
         raise InvalidOption(
             f"start() passes by the line of queue {options.queue or DEFAULT_QUEUE!r}, which is limited, "
@@ -82,7 +82,7 @@ def _is_limited(key: str | None, using: str) -> bool:
 
 
 class LocalExecutor:
-    """This process as an executor, as long as something runs that it started."""
+    """Executes the runs of `start()` on threads, and holds a lease while any is active."""
 
     def __init__(self, using: str) -> None:
         self.using = using
@@ -105,7 +105,7 @@ class LocalExecutor:
                         _execute(run, using)
             finally:
                 self._leave()
-        except BaseException as error:  # nobody asks the thread how it ended
+        except BaseException as error:  # nothing reads the future's exception
             extra = {"event": "start_error", "workflow_id": workflow_id}
             logger.critical(
                 "workflow %r is left to a worker: %r", workflow_id, error, exc_info=error, extra=extra
@@ -144,7 +144,7 @@ class LocalExecutor:
         while not idle.wait(settings().heartbeat_interval):
             try:
                 through_outages(self._renew, self.using)
-            except Error as error:  # conflicts without end; it is tried with the next heartbeat
+            except Error as error:  # too many conflicts; the next heartbeat tries again
                 logger.error(
                     "the lease of start() was not renewed: %s", error, extra={"event": "lease_error"}
                 )
@@ -161,7 +161,7 @@ _processes_lock = threading.Lock()
 
 
 def _process(using: str) -> LocalExecutor:
-    """The one of this process for this database, where its lease is; a fork makes its own."""
+    """Return this process's executor for a database. A forked process creates its own."""
     with _processes_lock:
         _processes[:] = [each for each in _processes if each.pid == os.getpid()]
         found = next((each for each in _processes if each.using == using), None)
@@ -172,7 +172,7 @@ def _process(using: str) -> LocalExecutor:
 
 
 def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:
-    """The run, unless a worker was quicker, or its queue or key is paused or limited by now."""
+    """Claim the run, unless a worker was faster or its queue or key is now paused or limited."""
     return through_outages(lambda: _marked(workflow_id, executor, using), using)
 
 
@@ -188,7 +188,7 @@ def _marked(workflow_id: str, executor: UUID, using: str) -> list[Run]:
 
 
 def _execute(run: Run, using: str) -> None:
-    """In a context of its own, as a worker does it; what breaks it leaves the run to a worker."""
+    """Execute the run in its own context. If the execution crashes, defer the run to a worker."""
     recorder = DirectRecorder(using)
     try:
         contextvars.copy_context().run(Runner(recorder, using).run, run)
@@ -199,7 +199,7 @@ def _execute(run: Run, using: str) -> None:
 
 @contextmanager
 def _deadline_kept(run: Run, using: str) -> Iterator[None]:
-    """No worker may be there to cancel the run at its deadline."""
+    """Cancel the run at its deadline with a timer, as there may be no worker to do it."""
     due = due_of(run)
     if due is None:
         yield

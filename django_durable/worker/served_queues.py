@@ -1,4 +1,4 @@
-"""Which queues this worker serves: read from their table again and again, so that a change holds at once."""
+"""Polls the table of queues, so that a worker follows changes without a restart."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class ServedQueue(NamedTuple):
 
 
 class ServedQueues(Job):
-    """The queues to ask, without the paused. A failed read keeps the last set: an empty one stopped all."""
+    """The unpaused queues to poll. A failed read keeps the last set, as an empty one would stop all work."""
 
     name = "queue set"
 

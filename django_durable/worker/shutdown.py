@@ -1,4 +1,4 @@
-"""What the operating system asks of this process: stop, stop now, tell where you are."""
+"""Handles the OS signals that ask a worker to drain, to stop at once, or to log its stacks."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class StopRequests:
-    """Counted from `install` on, before there is anything to stop. Outside the main thread there are none."""
+    """Records signals from `install` on, even before the worker starts. Only the main thread gets them."""
 
     def __init__(self) -> None:
         self.wakeup = Wakeup()
@@ -54,7 +54,7 @@ class StopRequests:
 
     @property
     def exit_code(self) -> int:
-        """0 after a drain; after a second signal what a shell expects of one killed by it."""
+        """The exit code: 0 after a drain, or 128 plus the signal's number after a second signal."""
         return EXIT_CODES.get(self.last, 1) if self.wants_force else 0
 
     def _received(self, number: int, frame: FrameType | None) -> None:
@@ -70,7 +70,7 @@ class StopRequests:
 
 
 def log_stacks() -> None:
-    """Write where every thread is to the log."""
+    """Log the stack of every thread."""
     names = {thread.ident: thread.name for thread in threading.enumerate()}
     for ident, frame in sys._current_frames().items():
         name = names.get(ident, str(ident))
@@ -79,7 +79,7 @@ def log_stacks() -> None:
 
 
 class ExitStatus(NamedTuple):
-    """With what code to exit, and whether threads are left that an ordinary exit would wait for."""
+    """The exit code, and whether hung threads would block a normal exit."""
 
     code: int
     is_hung: bool

@@ -1,7 +1,7 @@
-"""Threads that take blocking runs from one line, each run after run until the line is empty.
+"""Executes sync runs on threads that share one in-memory queue.
 
-A thread that finds more than one run in the line wakes the next thread, or starts it. So runs that take no
-time keep a few threads busy, which do not get into each other's way, and runs that wait have a thread each.
+A thread that takes a run and sees more waiting wakes or starts another thread. So short runs use only a few
+threads, with little contention, while runs that block get a thread each.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class SlotThreads:
-    """At most so many; each calls `execute` with one run at a time."""
+    """Up to `most` threads, each of which calls `execute` with one run at a time."""
 
     def __init__(self, most: int, execute: Callable[[Run], object]) -> None:
         self.most = most
@@ -33,14 +33,14 @@ class SlotThreads:
         self._wakes: SimpleQueue[None] = SimpleQueue()
         self._is_one_waking = False
         self._is_open = True
-        self._lock = threading.Lock()  # for what changes `_threads` and `_resting`
+        self._lock = threading.Lock()  # guards changes to `_threads` and `_resting`
 
     def __len__(self) -> int:
         """How many runs no thread has begun."""
         return len(self._line)
 
     def add(self, run: Run) -> bool:
-        """Execute it soon; False if there is no thread at all."""
+        """Queue the run for a thread. Returns False if no thread exists or can be started."""
         self._line.append(run)
         self._wake_another()
         if self._threads:
@@ -49,14 +49,14 @@ class SlotThreads:
         return False
 
     def take_back(self) -> list[Run]:
-        """The runs that no thread has begun; none will."""
+        """Remove and return the runs that no thread has started."""
         runs: list[Run] = []
         while (run := self._next()) is not None:
             runs.append(run)
         return runs
 
     def close(self) -> None:
-        """Each thread ends once the line is empty."""
+        """Let each thread end once no runs are waiting."""
         self._is_open = False
         for _ in range(self.most):
             self._wakes.put(None)
@@ -74,7 +74,7 @@ class SlotThreads:
             return None
 
     def _wake_another(self) -> None:
-        """One at a time: the one that wakes looks whether there is work for a further one."""
+        """Wake or start one thread, unless one is waking already; it wakes the next if needed."""
         if self._is_one_waking:
             return
         if self._resting:
@@ -91,7 +91,7 @@ class SlotThreads:
             thread = threading.Thread(target=self._work, name=f"durable-slot-{len(self._threads) + 1}")
             try:
                 thread.start()
-            except RuntimeError as error:  # the system has none left just now; what there is goes on
+            except RuntimeError as error:  # the OS is out of threads; the existing ones continue
                 self._is_one_waking = False
                 extra = {"event": "no_thread", "threads": len(self._threads)}
                 logger.error("no thread can be started for another slot: %s", error, extra=extra)
@@ -114,7 +114,7 @@ class SlotThreads:
             connections.close_all()
 
     def _rest(self) -> None:
-        """Return when there may be something in the line."""
+        """Block until a run may be waiting."""
         with self._lock:
             self._resting += 1
         try:

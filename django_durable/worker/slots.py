@@ -26,14 +26,14 @@ from django_durable.worker.run_counts import RunCounts, word_for
 from django_durable.worker.slot_threads import SlotThreads
 from django_durable.workflows.runner import Runner
 
-SET_ASIDE = 5.0  # seconds for a run whose execution ended in a way that is not an outcome
+SET_ASIDE = 5.0  # seconds to defer a run whose execution crashed without an outcome
 ASYNC_SLOTS = 1000
 
 logger = logging.getLogger("django_durable.worker")
 
 
 class Slots:
-    """At most `slots` blocking and `async_slots` async runs at a time, and `most` in all."""
+    """Executes up to `sync_slots` sync and `async_slots` async runs at a time, and `most` in total."""
 
     def __init__(
         self,
@@ -68,21 +68,21 @@ class Slots:
 
     @property
     def free_slots(self) -> int:
-        """For blocking runs: those whose body ended, less the outcomes that wait beyond as many as slots."""
+        """The number of free sync slots. Each unwritten outcome beyond `sync_slots` takes one."""
         return self._at_most(self.sync_slots - len(self._busy) - max(0, self.unwritten - self.sync_slots))
 
     @property
     def free_async_slots(self) -> int:
-        """An async run has its slot until its outcome is written."""
+        """The number of free async slots. An async run keeps its slot until its outcome is written."""
         return self._at_most(self.async_slots - len(self._async_owned))
 
     def room(self, queue: str) -> int:
-        """How many runs of this queue can begin now: a claim does not tell async from blocking ones."""
+        """Return how many runs of this queue can start now, whether a claim returns sync or async ones."""
         free = {True: min(self.free_async_slots, self._async_runs.load.room), False: self.free_slots}
         return min(free[is_async] for is_async in self._async_queues.of(queue))
 
     def has_few_slots(self, enough: int) -> bool:
-        """Whether fewer than one in `enough` are free, of each kind that runs are in."""
+        """Whether less than 1/`enough` of the slots are free, for each kind of slot in use."""
         kinds = []
         if self._async_owned:
             kinds.append(self.free_async_slots < self.async_slots // enough)
@@ -111,7 +111,7 @@ class Slots:
 
     @property
     def is_spent(self) -> bool:
-        """Whether it took as many as it may."""
+        """Whether the worker has claimed its maximum number of runs."""
         return self.counts.done["claimed"] >= self.most
 
     @property
@@ -126,11 +126,11 @@ class Slots:
 
     @property
     def busy(self) -> dict[Fence, Run]:
-        """The runs whose body has not ended."""
+        """The sync runs whose body has not ended."""
         return self._busy.copy()
 
     def submit(self, run: Run) -> bool:
-        """Execute the run; False where the pool is closed or has no thread: then the caller gives it back."""
+        """Execute the run. Returns False if closed or without a thread; the caller must release it."""
         with self._lock:
             if not self._is_open:
                 return False
@@ -148,7 +148,7 @@ class Slots:
         return False
 
     def close(self) -> list[Run]:
-        """Take no more; returns the runs that no slot had begun, which are no longer the pool's."""
+        """Accept no more runs. Removes and returns the runs that no slot has started."""
         with self._lock:
             self._is_open = False
             unbegun = self._threads.take_back()
@@ -219,4 +219,4 @@ class Slots:
         if run is not None:
             self.counts.give_back(run, what_became)
             self.on_end(run, outcome)
-            self.on_slot_free()  # it may have been this outcome that claims waited for
+            self.on_slot_free()  # this outcome may have held back claims

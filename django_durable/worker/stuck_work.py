@@ -14,7 +14,7 @@ from django_durable.runs.ownership import still_owned
 from django_durable.worker.background_loop import Job
 from django_durable.worker.slots import Slots
 
-LOOK = 5.0  # seconds between looks at the slots
+LOOK = 5.0  # seconds between checks of the slots
 MINUTE = 60.0
 HELD = (
     "workflow %s %s was cancelled, timed out or given to another worker, and its code still runs here "
@@ -30,7 +30,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class ReportHeldSlots(Job):
-    """One statement a look for bodies that have run for longer than that, and none where there are none."""
+    """Logs slots held by runs that the worker has lost. Queries only for runs older than an interval."""
 
     name = "held slots"
 
@@ -60,7 +60,7 @@ class ReportHeldSlots(Job):
 
 
 class ReportUnservedQueues(Job):
-    """Each queue once, until a worker serves it."""
+    """Logs each queue that has work but no worker, once for as long as that lasts."""
 
     name = "unserved queues"
 

@@ -1,4 +1,4 @@
-"""A wake-up call that is never lost, and that an OS signal's handler may make."""
+"""Wake-ups between threads, which are never lost and are safe in signal handlers; also CPU pinning."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from typing import Protocol
 
 
 class Wakeup:
-    """Rung before it is waited for, it ends the next wait at once; rung twice, it still ends one."""
+    """An event that resets itself: any number of `set` calls end one wait, the current or the next."""
 
     def __init__(self) -> None:
         self._closed = threading.Lock()
         self._closed.acquire()
 
     def set(self) -> None:
-        with suppress(RuntimeError):  # it was rung already
+        with suppress(RuntimeError):  # already set
             self._closed.release()
 
     @property
@@ -27,7 +27,7 @@ class Wakeup:
         return not self._closed.locked()
 
     def wait(self, seconds: float = math.inf) -> bool:
-        """Whether it rang within that time."""
+        """Wait up to `seconds` for a wake-up, and return whether one came."""
         if seconds <= 0:
             return self._closed.acquire(blocking=False)
         if seconds == math.inf:
@@ -36,12 +36,12 @@ class Wakeup:
 
 
 def cores() -> list[int]:
-    """Those this process may run on; none where the system does not tell."""
+    """Return the CPU cores that this process may use; empty if the OS does not report them."""
     return sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
 
 
 def keep_on(number: int) -> None:
-    """Keep this thread, and those and the processes that it starts, on the `number`-th of its cores."""
+    """Pin this thread, and the threads and processes that it starts, to its `number`-th core."""
     own = cores()
     os.sched_setaffinity(0, {own[number % len(own)]})
 
@@ -54,11 +54,11 @@ class Waitable(Protocol):
         """End the wait that is under way, or else the next one."""
 
     def wait(self) -> object:
-        """Return once it rang; it may have rung for what came before."""
+        """Wait for a wake-up, which may be left over from an earlier event."""
 
 
 class FileWakeup:
-    """Rung and waited for without the interpreter's lock."""
+    """A wake-up on an eventfd; both `set` and `wait` release the GIL."""
 
     def __init__(self) -> None:
         self._file = os.eventfd(0)

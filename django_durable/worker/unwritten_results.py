@@ -1,4 +1,4 @@
-"""One write as it waits in the recorder, and whoever wants to know what became of it."""
+"""Holds checkpoints and outcomes until `ResultWriter` has written them."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class UnwrittenCheckpoint:
-    """A checkpoint, and its receipt, by which any thread may wait for it."""
+    """A pending checkpoint. It is also the receipt on which any thread can wait for the commit."""
 
     __slots__ = ("_is_answered", "_then", "checkpoint", "pid", "refusal")
 
@@ -36,18 +36,18 @@ class UnwrittenCheckpoint:
         self._then: list[Callable[[], object]] = []
 
     def wait(self) -> None:
-        """Return once it is committed; raises what keeps it from that."""
+        """Wait for the commit, or raise the error that prevented it."""
         if not self._is_answered:
             end_a_fork(self.pid)
             wakeup = wakeup_of_this_thread()
             self._then.append(wakeup.set)
-            while not self._is_answered:  # set before the bells are rung, so looked at behind the append
+            while not self._is_answered:  # check after the append: it is set before the callbacks run
                 wakeup.wait()
         if self.refusal is not None:
             raise self.refusal
 
     def then(self, function: Callable[[], object]) -> None:
-        """Call it, maybe twice, once `wait` would return at once."""
+        """Call `function`, possibly twice, once the checkpoint is committed or refused."""
         self._then.append(function)
         if self._is_answered:
             function()
@@ -58,7 +58,7 @@ class UnwrittenCheckpoint:
 
     @property
     def size(self) -> int:
-        """In characters."""
+        """The size of the payload in characters."""
         return self.checkpoint.size
 
     def answer(self, held: bool) -> None:
@@ -77,14 +77,14 @@ class UnwrittenCheckpoint:
 
 
 class UnwrittenOutcome:
-    """An ending, and who wants to know whether it held."""
+    """A pending outcome, with the callback that learns whether it was written."""
 
     __slots__ = ("ending", "is_awaited", "then")
 
     def __init__(self, ending: Ending, then: Ended) -> None:
         self.ending = ending
         self.then = then
-        self.is_awaited = False  # known once a first try left it
+        self.is_awaited = False  # set when the first write finds that the run has waiters
 
     @property
     def fence(self) -> Fence:
@@ -92,7 +92,7 @@ class UnwrittenOutcome:
 
     @property
     def size(self) -> int:
-        """In characters."""
+        """The size of the payload in characters."""
         match self.ending.outcome:
             case Completed(text) | Failed(text) | Cancelled(text) | Parked(text):
                 return len(text)
@@ -100,7 +100,7 @@ class UnwrittenOutcome:
 
     @property
     def leaves_the_worker(self) -> bool:
-        """Whether the run goes to wait or to be tried again."""
+        """Whether the run is suspended or deferred."""
         return isinstance(self.ending.outcome, Deferred | Waiting)
 
     def answer(self, held: bool) -> None:
@@ -114,7 +114,7 @@ Write = UnwrittenCheckpoint | UnwrittenOutcome
 
 
 def end_a_fork(pid: int) -> None:
-    """A body that forked came here twice; the copy has no recorder and owns nothing."""
+    """Exit if this process is a fork made by a body: it has no writer thread and owns no run."""
     if os.getpid() != pid:
         os._exit(0)
 
@@ -129,11 +129,11 @@ T = TypeVar("T")
 class _LockedRow(Generic[T]):
     due: float
     pause: float = SHORTEST
-    writes: list[T] = field(default_factory=list)  # none while they are being tried
+    writes: list[T] = field(default_factory=list)  # empty while they are being retried
 
 
 class LockedWrites(Generic[T]):
-    """Keyed by execution; a later write of the same one goes behind those that wait already."""
+    """Writes that wait for a locked row, with a back-off. Each execution's writes stay in order."""
 
     def __init__(self) -> None:
         self._rows: dict[Hashable, _LockedRow[T]] = {}
@@ -142,7 +142,7 @@ class LockedWrites(Generic[T]):
         return sum(len(row.writes) for row in self._rows.values())
 
     def __bool__(self) -> bool:
-        """Whether any was ever put here and is not forgotten."""
+        """Whether any row is tracked, even one whose writes are being retried."""
         return bool(self._rows)
 
     def holds(self, key: Hashable) -> bool:
@@ -159,7 +159,7 @@ class LockedWrites(Generic[T]):
         row.writes.append(write)
 
     def take(self, now: float = math.inf) -> list[T]:
-        """Those that are due."""
+        """Remove and return the writes that are due for a retry."""
         taken: list[T] = []
         for row in self._rows.values():
             if row.writes and row.due <= now:
@@ -168,12 +168,12 @@ class LockedWrites(Generic[T]):
         return taken
 
     def forget(self, key: Hashable) -> None:
-        """Its row was free."""
+        """Stop tracking a row that is no longer locked, unless writes still wait for it."""
         if not self.holds(key):
             self._rows.pop(key, None)
 
     def rest(self, now: float) -> float:
-        """Seconds until the next is due, infinite if there is none."""
+        """Return the seconds until the next retry; infinity if there is none."""
         due = min((row.due for row in self._rows.values() if row.writes), default=math.inf)
         return max(due - now, 0.0)
 
@@ -182,9 +182,10 @@ TRIES = 3
 
 
 class WriteQueue(Generic[T]):
-    """`write` sends some, answers them and returns those that go next; or it raises, and answered none.
+    """Sends writes in batches, and isolates the ones that cannot be stored.
 
-    `refuse` answers one that cannot be stored. `size` says how many characters of a statement one takes.
+    `write` sends a batch, reports the results and returns what is left; if it raises, it has reported none.
+    `refuse` rejects an unstorable write. `size` returns a write's length in characters.
     """
 
     def __init__(
@@ -201,14 +202,14 @@ class WriteQueue(Generic[T]):
         self.append = self._queue.append
 
     def __len__(self) -> int:
-        """How many are not answered yet."""
+        """Return the number of pending writes."""
         return len(self._queue) + len(self._batch)
 
     def put_first(self, some: Sequence[T]) -> None:
         self._queue.extendleft(reversed(some))
 
     def flush(self, count: int) -> None:
-        """Send the first `count`; raises what keeps the database from storing anything, and keeps those."""
+        """Send the first `count` writes. If the database fails, keep the unsent ones and raise."""
         while count > 0:
             self._batch = self._take(min(count, ROWS_A_STATEMENT))
             taken = len(self._batch)
@@ -220,7 +221,7 @@ class WriteQueue(Generic[T]):
                 self._batch = []
 
     def _take(self, most: int) -> list[T]:
-        """One at least, however large it is."""
+        """Take the next batch, which has at least one write however large that is."""
         taken: list[T] = []
         characters = 0
         while len(taken) < most and characters < CHARACTERS_A_STATEMENT:
@@ -257,7 +258,7 @@ class WriteQueue(Generic[T]):
 
 
 def is_unstorable(error: Exception) -> bool:
-    """Whether it is about the values: what PostgreSQL or this side of the connection can never store."""
+    """Whether the error is caused by values that PostgreSQL or the driver can never store."""
     meaning = meaning_of(error)
     if meaning is not None:
         return meaning is Meaning.BAD_VALUE

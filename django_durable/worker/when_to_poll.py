@@ -21,7 +21,7 @@ LONGEST = 0.25  # seconds of back-off in a small fleet
 PER_WORKER = 0.02  # seconds of back-off, so that the first of a large fleet answers as soon as in a small one
 UTMOST = 1.0
 
-Between = Callable[[float, float], float]  # draws a number between two
+Between = Callable[[float, float], float]  # returns a random number in a range
 
 
 class PollTimer:

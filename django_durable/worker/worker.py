@@ -1,4 +1,4 @@
-"""One worker process from its first moment to its last: starts the tree, watches it, stops it as asked."""
+"""The main loop of a worker process: starts its threads, monitors them, and stops them on request."""
 
 from __future__ import annotations
 
@@ -16,20 +16,18 @@ from django_durable.worker.shutdown import ExitStatus, StopRequests, log_stacks
 from django_durable.worker.thread_events import keep_on
 from django_durable.worker.threads import WorkerThreads
 
-WATCH = 1.0  # seconds between looks at the parts
-SOON = 0.02  # the same while the end is near: in a burst, and while draining
-SHORTEST_PATIENCE = (
-    5.0  # seconds; a tick that takes longer than this and a lease waits for no answer any more
-)
+WATCH = 1.0  # seconds between checks of the threads
+SOON = 0.02  # seconds between checks in burst mode and while draining
+SHORTEST_PATIENCE = 5.0  # seconds; a tick that takes longer than both this and a lease has its connection cut
 GRACE = 5.0  # seconds to write and give back after the drain
-HASTE = 2.0  # the same after a second signal
+HASTE = 2.0  # replaces GRACE after a second signal
 MEGABYTE = 1024 * 1024
 
 logger = logging.getLogger("django_durable.worker")
 
 
 class Worker:
-    """First stop request: claim nothing, drain, give back what is left. Second signal: give back now."""
+    """One worker. At a stop request it drains and releases the rest; a second signal skips the drain."""
 
     def __init__(self, options: WorkerOptions, requests: StopRequests) -> None:
         self.options = options
@@ -37,13 +35,13 @@ class Worker:
         self.threads = WorkerThreads(options, settings(), requests.wakeup)
         self._patience = max(settings().lease, SHORTEST_PATIENCE)
         self._look: int | None = None
-        self._taken = 0  # when that look was asked for
+        self._taken = 0  # the number of claimed runs when that poll was requested
 
     def run(self) -> ExitStatus:
         began = time.monotonic()
         if self.options.core is not None:
             keep_on(self.options.core)
-        gc.freeze()  # the modules of the project stay: looking through them again and again finds nothing
+        gc.freeze()  # loaded modules are never garbage, so collections need not scan them
         self.threads.start()
         self._announce()
         while not self.requests.wants_stop and not self._is_over():
@@ -54,7 +52,7 @@ class Worker:
         return ExitStatus(self.requests.exit_code, is_hung)
 
     def _stop(self) -> bool:
-        """Whether every part ended."""
+        """Drain and stop the worker. Returns whether all threads ended."""
         running, limit = len(self.threads.slots.owned), self.options.shutdown_timeout
         if running:
             message = "stopping: %d workflows have %g s to end; a second signal (Ctrl-C) gives them back now"
@@ -84,7 +82,7 @@ class Worker:
                 job_thread.cut_connection()
 
     def _is_over(self) -> bool:
-        """Whether this process has done what it was started for."""
+        """Whether the worker has reached its run or memory limit, or finished its burst."""
         if self.threads.slots.is_spent:
             _say("recycled", "took %d workflows, as many as it may: it ends", self.options.max_tasks)
             return True
@@ -94,10 +92,10 @@ class Worker:
         return self.options.burst and self._burst_is_over()
 
     def _burst_is_over(self) -> bool:
-        """Nothing runs, and a look at every queue that began after that found nothing and nothing was taken.
+        """Whether the worker is idle, and a full poll that began after that found no work.
 
-        A run may begin, put others in line and end between two glances of this thread; hence the count. The
-        order of the three readings matters: what the look overtook is counted, what is counted is owned.
+        A run may start, enqueue others and end between two checks, so the count of claims must not change.
+        Read the poll, then the count, then the owned runs: each covers what the one before it missed.
         """
         last, taken = self.threads.poller.last_full_poll, self.threads.slots.counts.done["claimed"]
         if not self.threads.is_drained or taken != self._taken:
@@ -120,7 +118,7 @@ class Worker:
         self._check_interval(settings().lease)
 
     def _check_interval(self, lease: float) -> None:
-        """The settings' own is a system check."""
+        """Warn if --poll-interval is not below the lease. A system check covers the setting."""
         if self.options.poll_interval >= lease > settings().poll_interval:
             message = (
                 "the poll interval of this worker (%g s) is not below DURABLE['LEASE'] (%g s): "
@@ -138,7 +136,7 @@ class Worker:
 
 
 def resident_megabytes() -> int:
-    """What this process holds in memory now; where the system does not tell, its highest so far."""
+    """Return the resident memory of this process, or its peak if the OS reports only that."""
     try:
         pages = int(Path("/proc/self/statm").read_text().split()[1])
         return pages * os.sysconf("SC_PAGESIZE") // MEGABYTE

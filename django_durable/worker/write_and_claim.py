@@ -1,8 +1,8 @@
-"""Writes what runs hand over and claims the next ones, in one transaction where that can be.
+"""Writes results and claims the next runs, in one transaction if possible.
 
-The bodies of one batch run while the results of the last one are written. Where a line goes on, nobody is
-woken for a single run: its result waits a moment for others, and is written with the claim for all of them.
-Of runs that take less than a few milliseconds more are claimed than there are free slots, so that none rests.
+One batch of bodies runs while the results of the last are written. With a backlog, a single result causes no
+wake-up: it waits briefly for others, and all are written with one claim. If runs take only milliseconds, the
+worker claims more than it has free slots, so that no slot is idle.
 """
 
 from __future__ import annotations
@@ -17,15 +17,15 @@ from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.slots import Slots
 
 GATHER = 0.005  # seconds for more runs to end: to write many costs little more than to write one
-MANY = 100  # results that wait for no more, as runs go on while they are written
-ENOUGH = 5  # one slot in so many is not waited for any longer
+MANY = 100  # this many results are written without waiting for more; runs continue meanwhile
+ENOUGH = 5  # stop gathering once one slot in this many is free
 AHEAD = 0.1  # seconds of work that is claimed ahead: several times what a claim and a write take
 MOST_AHEAD = 800
-STALLED = 0.1  # seconds without an end, after which what was claimed ahead goes back for others to take
+STALLED = 0.1  # seconds without a finished run, after which runs claimed ahead are released
 
 
 class WriteAndClaim(Job):
-    """The one duty that speaks to the database for all runs of a worker."""
+    """The job that sends the claims and results of all runs of a worker."""
 
     name = "claims and results"
 
@@ -36,8 +36,8 @@ class WriteAndClaim(Job):
         self.wake = wake
         self._throughput = Throughput()
         self._is_gathering = False
-        self._is_called = False  # since the last tick began
-        self._goes_apart = False  # after an error, so that the next one tells whose it is
+        self._is_called = False  # whether a tick was requested since the last one began
+        self._goes_apart = False  # after an error, write and claim separately to see which fails
         self._ahead_since = math.inf  # when runs were claimed ahead, if any may be left of them
 
     def tick(self) -> float:
@@ -54,11 +54,11 @@ class WriteAndClaim(Job):
 
     @property
     def _may_gather(self) -> bool:
-        """Whether nobody waits for a write, and the slots have work or there is more for them in line."""
+        """Whether results can wait for a larger batch: no body waits for them, and there is more work."""
         if self.writer.is_waited_for:
             return False
         unbegun = self.slots.unbegun
-        if unbegun:  # as many go on while the others are written
+        if unbegun:  # keep enough runs to occupy the slots during the write
             return self.writer.backlog < min(unbegun, MANY)
         return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
@@ -69,7 +69,7 @@ class WriteAndClaim(Job):
             self.wake()
 
     def _write(self) -> bool:
-        """Whether a claim went along, and left more in line."""
+        """Write the results, with a claim if possible. Returns whether that claim was filled."""
         self._throughput.note(self.slots.unwritten, time.monotonic())
         ahead = self._ahead
         claim = None if self._goes_apart else self.poller.plain_claim(ahead)
@@ -96,7 +96,7 @@ class WriteAndClaim(Job):
         return max(0, min(int(self._throughput.per_second * AHEAD), MOST_AHEAD) - self.slots.unbegun)
 
     def _give_back_stalled(self) -> float:
-        """Seconds until there may be something to give back."""
+        """Release runs claimed ahead if the slots have stalled. Returns the seconds to the next check."""
         if self._ahead_since == math.inf or not self.slots.unbegun:
             self._ahead_since = math.inf
             return math.inf
@@ -107,7 +107,7 @@ class WriteAndClaim(Job):
 
 
 class Throughput:
-    """How many runs end in a second: the smaller of two measures, as a single one may be chance."""
+    """Measures finished runs per second. It uses the lower of two samples, as one may be an outlier."""
 
     def __init__(self) -> None:
         self.last_end = -math.inf
@@ -118,7 +118,7 @@ class Throughput:
         return min(self._rates)
 
     def note(self, ended: int, now: float) -> None:
-        """So many ended since the last note."""
+        """Record that `ended` runs have finished since the last sample."""
         if ended:
             self._rates = (self._rates[1], ended / max(now - self.last_end, 0.001))
             self.last_end = now
