@@ -1,1 +1,1 @@
-"""What happens to the rows of runs, many at once: enqueue, cancel, retry, save results, wake."""
+"""Changes the rows of runs, many at a time: enqueue, cancel, retry, save results, wake."""

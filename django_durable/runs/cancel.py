@@ -16,11 +16,10 @@ HEIR = "its parent was cancelled"
 def cancel(
     ids: Sequence[str], *, reason: str = "", cascade: bool = False, using: str, own: str | None = None
 ) -> list[str]:
-    """Settle as CANCELLED; a running body stops at its next durable call. Returns the ids changed.
+    """Cancel runs and return the changed ids. A running body stops at its next durable call.
 
-    With `cascade` what they started goes too, however deep, in transactions after theirs; said again after a
-    crash between those, it goes on. `own` is returned like the others if it is among them, and left to end by
-    itself.
+    `cascade` cancels all descendants in later transactions; after a crash, calling it again finishes the job.
+    `own` is the caller's run: if it is affected, its id is returned, but it is left to end itself.
     """
     changed = _cancel(ids, reason, using, own, is_asked=not cascade)
     met = set(ids)
@@ -33,7 +32,7 @@ def cancel(
 
 
 def _descendants(ids: Sequence[str], using: str) -> set[str]:
-    """Those that have not ended. Who is cancelled starts no more: the last look finds what came meanwhile."""
+    """Return the unfinished descendants. Cancelled runs start no more, so repeating this finds all."""
     return {
         found
         for (found,) in statements.fetch("select_unfinished_children", {"ids": storable_ids(ids)}, using)

@@ -13,7 +13,7 @@ from django_durable.registry import workflows
 from django_durable.statuses import ACTIVE
 
 DROPPED_ARGUMENTS = "durable.dropped_arguments"  # the topic of messages that nobody receives
-MOST = 3  # of a run; a call that is repeated adds none
+MOST = 3  # sets of arguments kept per run; a repeated call adds none
 LONGEST = 20_000  # characters
 SAID = (
     "workflow %r exists with other arguments, and keeps them; those of this call are dropped. Choose another "
@@ -26,7 +26,7 @@ logger = logging.getLogger("django_durable.enqueue")
 def find_existing(
     name: str, workflow_id: str, options: Options, queue: str, using: str, *, given: str
 ) -> str | None:
-    """Return the id of the run that kept an insert from adding one, or raise what the options ask for."""
+    """Return the id of the run that an insert conflicted with, or raise if the options reject that."""
     runs = WorkflowStatus.objects.using(using)
     taken = runs.filter(pk=workflow_id).values_list("name", "input").first()
     if taken is not None:
@@ -43,11 +43,11 @@ def find_existing(
     holder: str | None = live.values_list("id", flat=True).first()
     if holder is not None and options.on_duplicate == "reject":
         raise Deduplicated(queue, str(options.deduplication_id), holder)
-    return holder  # None: it ended between the insert and this look
+    return holder  # None: it ended between the insert and this query
 
 
 def _own_name(name: str) -> str:
-    """The name of today of a function that is known here."""
+    """Resolve a workflow's former name to its current one, if the workflow is registered."""
     return workflows.get(name).name if name in workflows else name
 
 

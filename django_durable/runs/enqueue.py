@@ -1,4 +1,4 @@
-"""Enqueues runs in the caller's transaction; an id that is taken finds its run and changes nothing."""
+"""Enqueues runs in the caller's transaction. An id that is taken returns the existing run unchanged."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ NO_QUEUE = (
 
 
 class EnqueueResult(NamedTuple):
-    """A run that was enqueued, and when; None: it had been there before."""
+    """The id and creation time of an enqueued run; `created_at` is None if it existed already."""
 
     id: str
     created_at: datetime | None
@@ -70,11 +70,10 @@ class ScheduledRun(NamedTuple):
 def enqueue_child(
     name: str, options: Options, call: Call, parent: tuple[str, int], **kept: Any
 ) -> EnqueueResult:
-    """The same for a body; the id is made of its own and the number of the call, unless one is given.
+    """Enqueue a child. Its default id is made of the parent's id and the step number.
 
-    `kept` is what `put` takes beside.
-
-    A run that bears such an id is another's, or was started by a call that is dropped: it is left alone.
+    If an unrelated run or the child of a dropped call has that id, it is left alone and the next free id is
+    used. `kept` is passed on to `put`.
     """
     given = encoded(name, call)
     if options.id is not None:
@@ -97,11 +96,10 @@ def put(
     makes_queue: bool = False,
     using: str | None = None,
 ) -> EnqueueResult:
-    """Insert one run, or find the one that its id or deduplication id names.
+    """Insert one run, or find the run that has its id or deduplication id.
 
-    Raises what the options say about an id or deduplication id that is taken.
-
-    `headers` are kept beside those of the caller's context. `makes_queue` makes the queue if it is missing.
+    The options decide whether a taken id raises. `headers` are added to those of the caller's context.
+    `makes_queue` creates the queue if it is missing.
     """
     using = using or routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_of_other_transaction(using)
@@ -120,7 +118,7 @@ def put(
 
 
 def enqueue_many(name: str, options: Options, calls: Iterable[Call]) -> list[str]:
-    """Insert many runs, a thousand rows a statement; they share all options, so none that is unique."""
+    """Insert many runs, 1000 per statement. They share all options, so unique ones are refused."""
     if options.id is not None or options.deduplication_id is not None:
         refuse_shared_identity()
     return insert_many(name, options, [(uuid7(), call) for call in calls], NO_PARENT)
@@ -140,14 +138,14 @@ def enqueue_scheduled(
 def enqueue_children(
     name: str, options: Options, calls: Sequence[Call], parent: tuple[str, int]
 ) -> list[str]:
-    """The same for a body; returns the ids, made of its own, the number of the call and the place in it."""
+    """Enqueue many children. Returns their ids, made of the parent's id, the step number and an index."""
     using = statements.alias()
     while True:
         ids = free_ids(parent, range(1, len(calls) + 1), using)
         try:
             with transaction.atomic(using=using):
                 return insert_many(name, options, list(zip(ids, calls, strict=True)), parent)
-        except WorkflowIDInUse:  # a stranger took one since the look
+        except WorkflowIDInUse:  # another transaction took an id since the check
             continue
 
 
@@ -182,7 +180,7 @@ def insert_many(name: str, options: Options, calls: Sequence[tuple[str, Call]], 
 
 
 def encoded(name: str, call: Call) -> str:
-    """The arguments as they are stored; an error names the parameter, where the function is known here."""
+    """Serialize the arguments. An error names the parameter if the workflow is registered."""
     return serializer.encode_call(*call, names=workflows.get(name).parameters if name in workflows else ())
 
 
@@ -243,7 +241,7 @@ def _params(
 
 
 def attributes_text(options: Options) -> str:
-    """The attributes as they are stored; raises PayloadTooLarge."""
+    """Serialize the attributes; raises PayloadTooLarge."""
     text = json.dumps(dict(options.attributes))
     limit = settings().max_payload
     if len(text) > limit:
@@ -252,7 +250,7 @@ def attributes_text(options: Options) -> str:
 
 
 def _warn_of_other_transaction(using: str) -> None:
-    """An enqueue beside the caller's transaction stays if that rolls back."""
+    """Warn if the caller's transaction is on another database, as its rollback would leave the run."""
     if connections[using].in_atomic_block:
         return
     for other in connections.all(initialized_only=True):

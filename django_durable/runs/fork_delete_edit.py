@@ -39,7 +39,7 @@ def fork(
 
 
 def delete(ids: Sequence[str], *, using: str) -> list[str]:
-    """Delete runs that have ended, with everything that hangs on them. Returns the ids deleted."""
+    """Delete ended runs and their related rows. Returns the deleted ids."""
 
     def write() -> list[str]:
         held = change_status("delete", ids, {}, "lock_ended_runs", using=using)

@@ -1,7 +1,7 @@
-"""Saves results of many runs in one transaction, and leaves out rows that others have locked.
+"""Saves results of many runs in one transaction, and skips rows that others have locked.
 
-A row that is missing from a statement's answer was superseded, or is locked elsewhere. Its token, read
-afterwards, tells which: one that is still this execution's was only locked, and is written once it is free.
+A row that a statement does not return is superseded or locked. Its token is read afterwards to decide: if the
+execution still owns the run, the row was only locked, and is written later.
 """
 
 from __future__ import annotations
@@ -31,13 +31,13 @@ logger = logging.getLogger("django_durable.outcomes")
 
 
 class BatchResult(NamedTuple):
-    """What became of a batch. What is in none of them was superseded."""
+    """The result of writing a batch. A write that appears in no field was superseded."""
 
-    steps: Collection[int] = ()  # places of checkpoints
+    steps: Collection[int] = ()  # indexes of the written checkpoints
     ended: Set[Fence] = frozenset()
     awaited: Set[Fence] = frozenset()  # endings that are left for `settle_awaited`
     locked: Set[Fence] = frozenset()
-    claimed: list[Run] | None = None  # by the claim that went along; None: none did
+    claimed: list[Run] | None = None  # None if no claim was sent with the batch
 
 
 def record_and_settle(
@@ -46,9 +46,9 @@ def record_and_settle(
     using: str,
     claim: PlainClaim | None = None,
 ) -> BatchResult:
-    """In one round trip; an ending is written only after a checkpoint here of the same execution.
+    """Write checkpoints and outcomes, then run `claim`, in one transaction and one round trip.
 
-    `claim` is asked last, in the same transaction.
+    If an execution has both in the batch, its outcome is written only if its checkpoint is.
     """
     asked: list[tuple[str, dict[str, Any]]] = []
     if checkpoints:
@@ -74,17 +74,17 @@ def record_and_settle(
 
 
 def settle_awaited(endings: Sequence[Ending], using: str) -> BatchResult:
-    """Outcomes that somebody waits for, announced in the transaction that writes them."""
+    """Write outcomes that have waiters or signal receivers, and notify those in the same transaction."""
     return _together(_settle, endings, using)
 
 
 def set_aside(endings: Sequence[Ending], using: str) -> BatchResult:
-    """Sleeps and deferrals."""
+    """Write the outcomes of runs that sleep or are deferred."""
     return _together(_set_aside, endings, using)
 
 
 def _together(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchResult:
-    """In one transaction, unless a receiver or somebody's lock would keep up all for one of them."""
+    """Write outcomes in one transaction, or singly if a signal receiver or a lock could block them all."""
     if len(endings) > 1 and not has_receivers():
         try:
             ended = write(endings, using)
@@ -97,7 +97,7 @@ def _together(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchR
 
 
 def _singly(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchResult:
-    """Each in a transaction of its own."""
+    """Write each outcome in its own transaction."""
     ended: set[Fence] = set()
     locked: set[Fence] = set()
     for ending in endings:
@@ -109,7 +109,7 @@ def _singly(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchRes
         except Error as error:
             if not (ended or is_locked(error)):
                 raise
-            # those before it are committed, so this is raised when it is tried again
+            # earlier outcomes are committed and must be reported; the retry raises this error again
             locked.add(ending.fence)
     return BatchResult(ended=ended, locked=locked | still_owned(_fences(endings) - ended - locked, using))
 

@@ -1,7 +1,7 @@
-"""Changes runs whose status allows it, and raises for one that it could not change.
+"""Applies a command to the runs whose status allows it.
 
-Every verb takes many ids, changes those whose status allows it in one statement, and raises for a single id
-that it could not change.
+Each command takes many ids and changes them in one statement. It raises only if it was given a single id and
+could not change that run.
 """
 
 from __future__ import annotations
@@ -19,12 +19,12 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.statuses import TRANSITIONS, sources
 
 R = TypeVar("R")
-BEHIND_ALL = 2**31 - 1  # no step bears this number
+BEHIND_ALL = 2**31 - 1  # higher than any step number
 STATEMENTS = {"cancel": "update_cancelled", "postpone": "update_start_time"}
 
 
 def check_step(name: str, value: object) -> int:
-    """The first step to cut away, for None one behind all; raises InvalidOption."""
+    """Validate the number of the first step to drop; None drops nothing. Raises InvalidOption."""
     if value is None:
         return BEHIND_ALL
     if type(value) is not int or not 1 <= value < 2**31:
@@ -33,7 +33,7 @@ def check_step(name: str, value: object) -> int:
 
 
 def in_transaction(write: Callable[[], R], using: str) -> R:
-    """One transaction, or a part of the caller's; its own is tried again where it meets a rival's."""
+    """Call `write` in a transaction. Retries on conflicts, unless it is inside the caller's transaction."""
 
     def attempt() -> R:
         with read_committed(using), transaction.atomic(using=using):

@@ -1,8 +1,8 @@
-"""Makes the ids of new runs and of the runs they start.
+"""Generates the ids of new runs and of their children.
 
-A call that a retry or a rewind drops leaves its children as they are, and the call that comes in its place
-has the same number; so its children bear the first ids that are free. The parent's record of the call names
-them from then on, and commits with them: a row with such an id that no record names is never this call's.
+A retry or rewind keeps the children of a dropped call, and the new call has the same step number. So the new
+children take the first free ids. The parent's checkpoint lists these ids and commits with the children, so an
+existing run that no checkpoint lists never belongs to this call.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from django_durable.ids_and_keys import MAX_BYTES
 from django_durable.models import WorkflowStatus
 
 NANOSECONDS = 1_000_000  # in a millisecond
-STEPS = 1 << 12  # of a millisecond: what the 12 bits after the version hold
+STEPS = 1 << 12  # fractions of a millisecond, stored in the 12 bits after the version
 
 # The highest stamp given out. `heappushpop` keeps the higher of two in one uninterruptible step; a lock would
 # have to survive forks and OS signals.
@@ -26,7 +26,7 @@ _highest = [0]
 
 
 def uuid7() -> str:
-    """Each id is greater than every one this process made before, even if the clock is set back."""
+    """Return a UUIDv7 greater than all earlier ones of this process, even if the clock is set back."""
     stamp = _next_stamp()
     milliseconds, step = divmod(stamp, STEPS)
     chance = int.from_bytes(os.urandom(8), "big") >> 2
@@ -43,13 +43,13 @@ def _next_stamp() -> int:
     return stamp
 
 
-Place = int | None  # among the children of one call, from 1; None: its only one
+Place = int | None  # a child's index within one call, from 1; None for a single child
 IDS_A_LOOK = 1000
 TIMES_A_LOOK = 100
 
 
 def own_id(parent: tuple[str, int], place: Place = None, *, time: int = 1) -> str:
-    """`parent-number`, from the second time on with `.time`; a digest stands for a parent's id too long."""
+    """Build a child's id, `parent-number[.time][-place]`. A parent id that is too long is hashed."""
     starter, number = parent
     tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{place}" if place else "")
     if len(starter.encode()) + len(tail) <= MAX_BYTES:
@@ -58,7 +58,7 @@ def own_id(parent: tuple[str, int], place: Place = None, *, time: int = 1) -> st
 
 
 def free_ids(parent: tuple[str, int], places: Sequence[Place], using: str) -> list[str]:
-    """One for each place, all of the first time of which none is taken."""
+    """Return an id for each place, using the lowest `time` at which all of them are free."""
     time = 1
     while True:
         ids = [own_id(parent, place, time=time) for place in places]
@@ -68,7 +68,7 @@ def free_ids(parent: tuple[str, int], places: Sequence[Place], using: str) -> li
 
 
 def _next_time(parent: tuple[str, int], first: Place, time: int, using: str) -> int:
-    """The next of which the first id is free: many times are passed over in one look."""
+    """Return the next `time` whose first id is free, checking many in each query."""
     for start in count(time + 1, TIMES_A_LOOK):
         ids = {own_id(parent, first, time=each): each for each in range(start, start + TIMES_A_LOOK)}
         free = [ids[each] for each in ids.keys() - _taken(list(ids), using)]

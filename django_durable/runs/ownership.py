@@ -1,4 +1,4 @@
-"""Which execution a run belongs to: only that one may write to it."""
+"""Checks which execution owns a run; only the owner may write to it."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def lock_own_run(fence: Fence, using: str) -> None:
 
 
 def still_owned(fences: Set[Fence], using: str) -> Set[Fence]:
-    """Those whose runs still belong to these executions, read without a lock."""
+    """Return the fences that still own their runs. Takes no lock."""
     if not fences:
         return set()
     ids = [fence.workflow_id for fence in fences]
@@ -25,9 +25,9 @@ def still_owned(fences: Set[Fence], using: str) -> Set[Fence]:
 
 
 def free_places(fences: Set[Fence], using: str) -> Set[Fence]:
-    """Free what these executions, which have ended, take of limits although their runs were cancelled.
+    """Free the limits that cancelled runs still count toward, now that their executions have ended.
 
-    Returns those whose row another transaction holds: they are to be freed later.
+    Returns the fences whose rows are locked; the caller must try those again.
     """
     if not fences:
         return set()

@@ -36,7 +36,7 @@ class ContextHook(Protocol):
 
 
 def capture() -> dict[str, Any]:
-    """The headers of a run that is enqueued now: plain JSON values."""
+    """Capture the current context as the headers of a new run, in plain JSON values."""
     headers: dict[str, Any] = {}
     language, zone = translation.get_language(), told(timezone.get_current_timezone())
     if language is not None and language != django_settings.LANGUAGE_CODE:
@@ -51,9 +51,9 @@ def capture() -> dict[str, Any]:
 
 
 def default_context() -> Context:
-    """An empty one, in which Django's language and time zone are the default ones.
+    """Return an empty context, in which Django uses its default language and time zone.
 
-    `restored` then sets only what a run names: Django keeps both behind a lock that all threads share.
+    `restored` then sets only what a run overrides: Django keeps both behind a lock that all threads share.
     """
     context = Context()
     context.run(_has_defaults.set, True)
@@ -65,7 +65,7 @@ def call_in_defaults(function: Callable[..., R], *args: Any) -> R:
 
 
 def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContextManager[None]:
-    """The surroundings of the enqueue, whatever those of this thread are; these are back afterwards."""
+    """Activate the context that was captured at enqueue for a block, then restore the previous one."""
     has_defaults = _has_defaults.get()
     if has_defaults:
         _has_defaults.set(False)  # the body may change them, and run once more in this context
@@ -81,7 +81,7 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
         if not has_defaults or "language" in given:
             stack.enter_context(translation.override(given.get("language", django_settings.LANGUAGE_CODE)))
         if not has_defaults or "timezone" in given:
-            # the zone None is the default one, and takes what the body activates back with it
+            # None selects the default zone; the override also undoes any zone that the body activates
             stack.enter_context(timezone.override(found(given.get("timezone"), workflow_id)))
         for path in settings().context if given else ():
             if path in given:
@@ -104,7 +104,7 @@ logger = logging.getLogger("django_durable.surroundings")
 
 
 def told(zone: tzinfo) -> Any:
-    """What `found` makes the zone of again."""
+    """Serialize a time zone for `found`."""
     name = getattr(zone, "key", None) or getattr(zone, "zone", None)  # as zoneinfo and pytz call it
     if name is not None:
         return name
@@ -115,7 +115,7 @@ def told(zone: tzinfo) -> Any:
 
 
 def found(given: Any, workflow_id: str) -> tzinfo | None:
-    """The zone that was told; None, after a warning, for one that this machine does not know."""
+    """Deserialize a time zone. Warns and returns None if this machine does not know it."""
     if given is None:
         return None
     try:

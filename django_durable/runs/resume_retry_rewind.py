@@ -1,7 +1,7 @@
-"""Lets ended runs go on: resume after a cancel, retry from the failed step, rewind to an earlier step.
+"""Restarts ended runs: resume after a cancel, retry from the failed step, rewind to an earlier step.
 
-A child whose recorded failure is dropped goes on as well, from its own step that failed, and so do its
-children. One that was cancelled or parked does not: that was somebody's decision, or needs one.
+If a child's recorded failure is dropped, the child is retried from its own failed step, and so are its
+children. Cancelled and parked children are not restarted, as that is for a person to decide.
 """
 
 from __future__ import annotations
@@ -29,14 +29,14 @@ Origins = Mapping[str, FailureOrigin | None]
 
 
 def origin_in(error: str | None) -> FailureOrigin | None:
-    """What the record of a run's error says of its origin; None if it says nothing."""
+    """Return the origin that is stored with a run's error, or None."""
     return None if error is None else FailureOrigin.read(recorded_exceptions.beside(error).get("origin"))
 
 
 def go_on(origins: Origins, using: str, *, delay: timedelta | None = None) -> None:
-    """Drop, generation by generation; children begin after `delay`. The runs' rows are held by the caller.
+    """Drop the failed steps, and retry failed descendants after `delay`. The caller must lock the runs.
 
-    Of a run whose origin is not known, the failures that no success followed are dropped.
+    If a run's origin is unknown, the failures after its last successful step are dropped.
     """
     while origins:
         cuts = [statements.fetch("delete_history", _cuts(part), using) for part in _parts(origins)]
@@ -44,7 +44,7 @@ def go_on(origins: Origins, using: str, *, delay: timedelta | None = None) -> No
 
 
 def _parts(origins: Origins) -> Iterator[Origins]:
-    """So few runs that a plan made without statistics costs little."""
+    """Split the runs into batches that stay cheap even if the planner has no statistics."""
     left = iter(origins.items())
     while part := dict(islice(left, RUNS_A_STATEMENT)):
         yield part
@@ -75,9 +75,9 @@ def _put_in_line(children: list[str], delay: timedelta | None, using: str) -> Or
 
 
 def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> list[str]:
-    """Put cancelled, parked or queued runs in line anew, counters and deadline reset.
+    """Enqueue cancelled, parked or queued runs again, and reset their counters and deadlines.
 
-    Raises Deduplicated, and changes none, if one of them would meet its deduplication id in the queue given.
+    Raises Deduplicated, and changes nothing, if a run's deduplication id is taken in `queue`.
     """
     check_identifier("queue name", queue, optional=True)
     if queue is not None:
@@ -100,7 +100,7 @@ def _refuse_duplicates(ids: Sequence[str], queue: str, using: str) -> None:
 
 
 def retry(ids: Sequence[str], *, using: str) -> list[str]:
-    """Put failed runs in line, to go on from the step that failed, and children that failed with them."""
+    """Enqueue failed runs to continue from the failed step, along with the children that caused it."""
 
     def write() -> list[str]:
         ended = _requeue("retry", ids, None, using)
@@ -111,7 +111,7 @@ def retry(ids: Sequence[str], *, using: str) -> list[str]:
 
 
 def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
-    """Put runs that ended in line with their history from `to_step` on cut away: they do that again."""
+    """Enqueue ended runs again and delete their history from `to_step` on, so that they repeat it."""
     first = check_step("to_step", to_step)
 
     def write() -> list[str]:
@@ -123,7 +123,7 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
 
 
 def _requeue(verb: str, ids: Sequence[str], queue: str | None, using: str) -> dict[str, str | None]:
-    """The ids changed, each with the error that it had ended with."""
+    """Enqueue runs again. Returns the changed ids, each with its previous error."""
     params = {"queue": queue, "of_parents": False}
     changed = dict(changed_rows(verb, ids, params, "update_enqueued_again", using=using))
     statements.fetch("update_delayed_until_free", {"ids": list(changed)}, using)

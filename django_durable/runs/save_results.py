@@ -40,7 +40,7 @@ PAUSE = 0.05  # seconds, while another transaction holds the row of a run
 
 
 class Committed:
-    """The receipt for what is written already."""
+    """The receipt of a checkpoint that is already written."""
 
     def wait(self) -> None:
         pass
@@ -69,11 +69,11 @@ class DirectRecorder:
 
 
 class CommittedBefore(Exception):
-    """Rolls back a try that an earlier one has committed unheard: its writes must not be there twice."""
+    """Rolls back an attempt because an earlier one committed, although its response was lost."""
 
 
 def write_checkpoint(checkpoint: Checkpoint, using: str) -> bool:
-    """Whether it is new; False: it was there, by a commit whose answer got lost. Raises Superseded."""
+    """Write a checkpoint. Returns False if an unconfirmed commit already wrote it; raises Superseded."""
     written = write_checkpoints([checkpoint], using)
     if not written:
         raise Superseded(checkpoint.fence)
@@ -81,15 +81,15 @@ def write_checkpoint(checkpoint: Checkpoint, using: str) -> bool:
 
 
 def write_checkpoints(checkpoints: Sequence[Checkpoint], using: str) -> dict[int, bool]:
-    """Record them in one statement; returns the places here of those whose run is still owned.
+    """Write checkpoints in one statement.
 
-    The value is whether it is new.
+    Returns a dict from index to whether the checkpoint is new, only for runs that are still owned.
     """
     return dict(statements.fetch("insert_steps", step_params(checkpoints), using))
 
 
 def step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
-    """What the statements that record steps are asked with."""
+    """Build the parameters of the statements that insert checkpoints."""
     ids, tokens, steps, names, outputs, errors, tags, children, attempts, seconds = zip(
         *checkpoints, strict=True
     )
@@ -109,7 +109,7 @@ def step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
 
 
 def write_endings(endings: Iterable[Ending], using: str) -> set[Fence]:
-    """Write outcomes: final ones and sleeps in a statement each, deferrals one by one; returns what held."""
+    """Write final outcomes and sleeps in bulk, and deferrals singly. Returns the fences written."""
     settled: list[Ending] = []
     asleep: list[tuple[Fence, Wait]] = []
     held: set[Fence] = set()
@@ -141,7 +141,7 @@ def _settle_and_wake(endings: Sequence[Ending], using: str) -> set[Fence]:
 
 
 def settle_waking(endings: Sequence[Ending], statement: str, using: str) -> set[Fence]:
-    """Write outcomes, wake who waits for them and tell receivers, in the open transaction; raises Refused."""
+    """Write outcomes, wake their waiters and send the signal, in the open transaction; raises Refused."""
     rows = statements.fetch(statement, settle_params(endings) | {"wakes_waiters": True}, using)
     held = [endings[place].fence for place, _ in rows]
     ids = [fence.workflow_id for fence in held]
@@ -151,9 +151,9 @@ def settle_waking(endings: Sequence[Ending], statement: str, using: str) -> set[
 
 
 def settle_params(endings: Sequence[Ending], behind: Mapping[Fence, int] = NOTHING) -> dict[str, Any]:
-    """What the statements that settle are asked with, but for whether they wake waiters.
+    """Build the parameters of the statements that write outcomes, except `wakes_waiters`.
 
-    `behind` names, for some, a step without whose record their outcome is not written.
+    `behind` maps a fence to a step whose checkpoint must exist for the outcome to be written.
     """
     statuses, outputs, errors = zip(*[_settlement(ending.outcome) for ending in endings], strict=True)
     return {
@@ -180,7 +180,7 @@ def _settlement(outcome: Outcome) -> tuple[str, str | None, str | None]:
 
 
 def defer(fence: Fence, outcome: Deferred, using: str) -> set[Fence]:
-    """Set the run aside for a while; returns its fence if that held."""
+    """Delay the run. Returns a set with its fence, or an empty set if the run is no longer owned."""
     params = {
         "id": fence.workflow_id,
         "token": fence.token,

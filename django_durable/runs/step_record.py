@@ -1,7 +1,7 @@
-"""What is recorded of a step, and the recorder that every execution writes through.
+"""Defines the checkpoint of a step, and the recorder that every execution writes through.
 
-Whoever hands a checkpoint over gets a receipt to wait by. The plain recorder sends each write at once, on the
-caller's connection; the worker's groups what many slots hand over.
+A recorder returns a receipt for each checkpoint, to wait for its commit. `DirectRecorder` writes at once on
+the caller's connection; a worker's `ResultWriter` batches the writes of many slots.
 """
 
 from __future__ import annotations
@@ -14,9 +14,9 @@ from django_durable.claimed_run import Fence, Outcome
 
 
 class StepNumber(int):
-    """Which durable call of its run, in the order in which they were made.
+    """The position of a durable call among the calls of its run.
 
-    Where tasks or a key say which call it is, a replay finds the record by `key`; else by the number alone.
+    In a task or a `keyed()` block, a replay finds the checkpoint by `key`; otherwise by the number.
     """
 
     key: str | None = None
@@ -31,9 +31,9 @@ class Recorded(NamedTuple):
     error: str | None
     serialization: str
     child: str | None
-    completed_at: float  # seconds of the epoch, which are read faster than an instant
+    completed_at: float  # Unix time, which is faster to read than a datetime
     key: str | None = None
-    later: Callable[[], Recorded] | None = None  # reads it whole, where a large output was left out
+    later: Callable[[], Recorded] | None = None  # loads the full row if a large output was left out
 
 
 Ended = Callable[[bool], None]
@@ -63,7 +63,7 @@ class Checkpoint(NamedTuple):
 
     @property
     def size(self) -> int:
-        """In characters."""
+        """The size of the payload in characters."""
         return len(self.output or "") + len(self.error or "")
 
 
@@ -75,23 +75,23 @@ class Ending(NamedTuple):
 
 
 class Receipt(Protocol):
-    """For a checkpoint that was handed over."""
+    """Lets the caller wait for the commit of a checkpoint."""
 
     def wait(self) -> None:
-        """Return once it is committed; raises Superseded if the run is no longer this execution's."""
+        """Wait for the commit; raises Superseded if this execution no longer owns the run."""
 
     def then(self, function: Callable[[], object]) -> None:
-        """Call it, maybe twice, as soon as `wait` would return at once; on any thread."""
+        """Call `function` once `wait` would not block. It may be called twice, and on any thread."""
 
 
 class Recorder(Protocol):
     blocks: bool  # whether `hand_over` writes before it returns, which an event loop must not wait for
 
     def hand_over(self, checkpoint: Checkpoint) -> Receipt:
-        """Write it, now or soon."""
+        """Write the checkpoint, now or soon."""
 
     def end(self, ending: Ending, then: Ended) -> None:
-        """Write the outcome, now or soon, and never without what the same execution handed over before.
+        """Write the outcome, now or soon, but never before the execution's checkpoints.
 
-        `then` learns whether the run was still this execution's.
+        `then` receives whether the execution still owned the run.
         """

@@ -8,14 +8,14 @@ from typing import Any, NamedTuple
 
 
 class FailureOrigin(NamedTuple):
-    """A retry drops the records of `steps`, and every record from `then` on."""
+    """The checkpoints that a retry drops: those of `steps`, and all from `then` on."""
 
     steps: tuple[int, ...]
     then: int
 
     @classmethod
     def read(cls, data: Any) -> FailureOrigin | None:
-        """What `written` gave; None for anything else."""
+        """Parse the output of `written`. Returns None for anything else."""
         try:
             return cls(tuple(int(step) for step in data["steps"]), int(data["then"]))
         except (KeyError, TypeError, ValueError):
@@ -26,12 +26,12 @@ class FailureOrigin(NamedTuple):
 
 
 class SeenFailure(NamedTuple):
-    """A recorded failure as the body met it; `reach` is the last number that was taken by then.
+    """A recorded failure that the body saw; `reach` is the last step number taken by then.
 
-    What has a number up to there was called whatever became of these steps, so a retry may keep it.
+    Calls up to `reach` did not depend on this failure, so a retry can keep them.
     """
 
-    error: BaseException  # kept, so that its identity stays its own
+    error: BaseException  # kept alive, so that its id() is not reused
     steps: tuple[int, ...]
     reach: int
 
@@ -51,7 +51,7 @@ class SeenFailures:
             self._met[id(error)] = SeenFailure(error, steps, reach)
 
     def origin_of(self, error: BaseException, calls: int) -> FailureOrigin | None:
-        """Where `error` came from, else what failed last and was followed by no success; None: nothing."""
+        """Find the steps that caused `error`, else the failures after the last success, else None."""
         led = self._behind(error, set()) or self._trailing(calls)
         if not led:
             return None
@@ -59,7 +59,7 @@ class SeenFailures:
         return FailureOrigin(tuple(steps), min(met.then for met in led))
 
     def _behind(self, error: BaseException | None, seen: set[int]) -> list[SeenFailure]:
-        """The nearest recorded failures along members, causes and contexts."""
+        """Find the nearest recorded failures among an error's group members, causes and contexts."""
         waiting = [error]
         while waiting:
             each = waiting.pop()

@@ -1,7 +1,7 @@
-"""Lets a run leave its worker while it waits, and wakes it when what it waits for is there.
+"""Suspends a run while it waits, and wakes it when the message, event or result arrives.
 
-Whoever is about to wait holds its own row FOR UPDATE and looks once more before it leaves; whoever announces
-something either sees it waiting, or is seen. A wake-up cannot get lost between the two.
+A run locks its own row FOR UPDATE and checks once more before it suspends. So either the sender sees the run
+waiting, or the run sees what was sent. No wake-up is lost.
 """
 
 from __future__ import annotations
@@ -28,14 +28,14 @@ _told: set[tuple[str, str]] = set()  # the database and the limit
 
 
 def warn_of_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
-    """Say once a limit that runs which keep its places wait for others that need one."""
+    """Warn, once per limit, if a run holds a place in a limit while it waits for runs that need one."""
     if awaited:
         _warn_of_queue(run.queue, awaited, using)
         _warn_of_limit(run, awaited, using)
 
 
 def _warn_of_limit(run: Run, awaited: Sequence[str], using: str) -> None:
-    """Where all places are taken by runs that wait, this one too, none of them ever goes on."""
+    """Warn if waiting runs, including this one, fill a key's limit, so that none can continue."""
     if run.limit_key is None or (using, f"limit {run.limit_key}") in _told:
         return
     same_key = WorkflowStatus.objects.using(using).filter(pk__in=awaited, limit_key=run.limit_key)
@@ -53,7 +53,7 @@ def _warn_of_limit(run: Run, awaited: Sequence[str], using: str) -> None:
 
 
 def _warn_of_queue(queue: str, awaited: Sequence[str], using: str) -> None:
-    """It is said of any such wait: with more parents than places they wait for ever."""
+    """Warn of a wait within a queue that counts waiting runs: enough such parents deadlock it."""
     if (using, f"queue {queue}") in _told:
         return
     concurrency = _counting_those_that_wait(queue, using)
@@ -72,21 +72,21 @@ def _warn_of_queue(queue: str, awaited: Sequence[str], using: str) -> None:
 
 @lru_cache(maxsize=1000)
 def _counting_those_that_wait(queue: str, using: str) -> int | None:
-    """The concurrency of the queue, if they count; as it was when it was first asked for."""
+    """Return the queue's concurrency if waiting runs count toward it. The first result is cached."""
     counting = Queue.objects.using(using).filter(pk=queue, waiting_holds_slot=True)
     return counting.values_list("concurrency", flat=True).first()
 
 
 class SuspendResult(Enum):
-    """What came of an attempt to leave."""
+    """The result of an attempt to suspend a run."""
 
     WAITS = auto()
-    HAS_COME = auto()  # what it would have waited for is there: the run stays, and goes on
+    HAS_COME = auto()  # the wait is already over, so the run continues in its worker
     SUPERSEDED = auto()
 
 
 def suspend(fence: Fence, wait: Wait, using: str) -> SuspendResult:
-    """Leave unless it came meanwhile. Locks: the run FOR UPDATE, then what it waits for, in id order."""
+    """Suspend the run unless its wait is over. Locks it FOR UPDATE, then the awaited runs in id order."""
     with read_committed(using), transaction.atomic(using=using):
         if not statements.fetch("lock_run_before_wait", fence._asdict() | {"id": fence.workflow_id}, using):
             return SuspendResult.SUPERSEDED
@@ -97,7 +97,7 @@ def suspend(fence: Fence, wait: Wait, using: str) -> SuspendResult:
 
 
 def suspend_all(waits: Sequence[tuple[Fence, Wait]], using: str) -> set[Fence]:
-    """Write sleeps in one statement; returns the fences that held."""
+    """Suspend runs in one statement. Returns the fences that still owned their runs."""
     if not waits:
         return set()
     params = {
@@ -129,13 +129,13 @@ def _has_come(fence: Fence, wait: Wait, using: str) -> bool:
 
 
 def wake_waiters(settled: Sequence[str], using: str) -> None:
-    """Wake who waits for these runs, which were settled in the open transaction."""
+    """Wake the runs that wait for these runs, which ended in the open transaction."""
     if settled and statements.fetch("update_woken_by_result", {"ids": list(settled)}, using):
         give_notice(using)
 
 
 def wake_for_event(workflow_id: str, key: str, using: str) -> None:
-    """Wake who waits for this event, which was set in the open transaction."""
+    """Wake the runs that wait for this event, which was set in the open transaction."""
     if statements.fetch("update_woken_by_event", {"topic": f"event {workflow_id} {key}"}, using):
         give_notice(using)
 
