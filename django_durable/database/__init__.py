@@ -1,1 +1,1 @@
-"""How the package speaks to PostgreSQL: statements, transactions, errors and outages, for every room."""
+"""The package's access to PostgreSQL: statements, transactions, errors and outages."""

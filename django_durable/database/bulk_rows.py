@@ -1,6 +1,6 @@
-"""Sends many rows in one statement: as arrays, in portions that PostgreSQL can take.
+"""Sends many rows in one statement: as array literals, in batches that PostgreSQL accepts.
 
-A driver looks at each element for its type, which takes most of the time of a batch; here the type is known.
+The driver would inspect the type of each element, which takes most of a batch's time; here it is known.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ def plain_array(values: Iterable[object]) -> str:
 
 
 def nullable_array(values: Iterable[object | None]) -> str:
-    """The same where some are missing."""
+    """The literal of an array of numbers or UUIDs that may contain NULL."""
     return "{" + ",".join([_NULL if value is None else str(value) for value in values]) + "}"
 
 
@@ -36,14 +36,14 @@ def _quoted(value: str) -> str:
 
 
 ROWS_A_STATEMENT = 1000
-# each may become four of the statement, of which PostgreSQL takes 1 GiB and hangs up on more
+# a character may take four bytes in the statement, and PostgreSQL disconnects above 1 GiB
 CHARACTERS_A_STATEMENT = 4 * 1024 * 1024
 
 T = TypeVar("T")
 
 
 def portions(rows: Iterable[T], size: Callable[[T], int]) -> Iterator[list[T]]:
-    """In order; a row that is larger than a portion may be still ends one. `size` is in characters."""
+    """Split rows into batches, in order. A batch's last row may exceed the limit; `size` is characters."""
     portion: list[T] = []
     characters = 0
     for row in rows:

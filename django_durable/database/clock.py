@@ -1,4 +1,4 @@
-"""The database's clock, by which runs sleep; between two looks at it this process's own carries it on."""
+"""Reads the database's clock, by which runs sleep, and extrapolates it with the monotonic clock."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from typing import NamedTuple
 from django_durable.database import statements
 from django_durable.database.outages import through_outages
 
-HOLDS = 1.0  # seconds until it is looked at again
+HOLDS = 1.0  # seconds until the database's clock is read again
 
 
 class ClockReading(NamedTuple):
-    ahead: float  # of this process's monotonic clock, in seconds
-    taken_at: float  # by that clock
+    ahead: float  # seconds by which it is ahead of the monotonic clock
+    taken_at: float  # monotonic
 
     @property
     def is_old(self) -> bool:
@@ -25,11 +25,11 @@ class ClockReading(NamedTuple):
 
 NEVER = ClockReading(0.0, -math.inf)
 _looks: dict[str, ClockReading] = {}
-_one_looks = threading.Lock()  # for all whose runs go to sleep at the same time
+_one_looks = threading.Lock()  # runs that go to sleep at the same time share one query
 
 
 def now(using: str) -> float:
-    """Seconds of the epoch; rather a moment late than early, so that no sleep is shorter than was asked."""
+    """Return the database's Unix time. It errs on the late side, so that no sleep is set too short."""
     look = _looks.get(using, NEVER)
     if look.is_old:
         with _one_looks:

@@ -9,7 +9,7 @@ from django.db.backends.signals import connection_created
 from django_durable import sql
 from django_durable.database import routing
 
-READ = "postgres"  # the style of intervals that psycopg reads; it refuses the values in any other
+READ = "postgres"  # the only IntervalStyle that psycopg can parse
 
 
 def register() -> None:
@@ -17,14 +17,14 @@ def register() -> None:
 
 
 def _write_intervals_plainly(connection: Any, **_: object) -> None:
-    """The server tells the style as the session begins, so where it fits nothing is sent."""
+    """Set IntervalStyle if needed. The server reports it on connect, so the check needs no query."""
     if connection.vendor != "postgresql" or _style(connection) in (READ, None):
         return
     if connection.alias in routing.aliases():
         with connection.cursor() as cursor:
             cursor.execute(sql.load("set_interval_style"))
         if not connection.get_autocommit():
-            connection.commit()  # or a rollback takes it away
+            connection.commit()  # or a rollback would undo it
 
 
 def _style(connection: Any) -> str | None:

@@ -1,7 +1,7 @@
-"""What PostgreSQL's error codes mean: a lost connection, or a fault of the statement.
+"""Classifies PostgreSQL's error codes, for example as a lost connection or a bad statement.
 
-PostgreSQL sorts its codes into classes, named by their first two characters. A class stands in MEANINGS with
-what most of its codes mean, and a code of its own where it means something else.
+The first two characters of a code are its class. MEANINGS lists each class with its usual meaning, and single
+codes that differ from their class.
 """
 
 from __future__ import annotations
@@ -87,13 +87,13 @@ MEANINGS = {
 
 
 def code_of(error: BaseException) -> str | None:
-    """The five characters of an error of the driver, or of Django's error that was raised from it."""
+    """Return the SQLSTATE of a driver error, or of the Django error that wraps it."""
     code: str | None = getattr(error, "sqlstate", None) or getattr(error.__cause__, "sqlstate", None)
     return code
 
 
 def meaning_of(error: BaseException) -> Meaning | None:
-    """None: it came over no connection of Django's, but from code of the project, or of a library."""
+    """Classify a database error. Returns None if it did not come from a Django connection."""
     import psycopg  # here, so that its absence can be reported
 
     raised = error.__cause__
@@ -113,17 +113,17 @@ def tells_of_the_line(error: BaseException) -> bool:
 
 
 def is_read_only(error: BaseException) -> bool:
-    """Whether something was to be written where nothing may be: in this transaction, session or server."""
+    """Whether a write failed because the transaction, session or server is read-only."""
     return meaning_of(error) is Meaning.READ_ONLY
 
 
 def succeeds_later(error: BaseException) -> bool:
-    """Whether the database is away, full or read-only, on a thread that sends no statements of users."""
+    """Whether the database is down, full or read-only. Meant for threads that run no user queries."""
     return meaning_of(error) in {*OUTAGES, Meaning.READ_ONLY}
 
 
 def hang_up(using: str) -> None:
-    """Close this thread's connection for good: a pool would keep what is handed back open."""
+    """Close this thread's underlying connection, so that a connection pool cannot reuse it."""
     connection = connections[using]
     with suppress(Error, AttributeError):
         connection.connection.close()
@@ -133,7 +133,7 @@ def hang_up(using: str) -> None:
 
 @contextmanager
 def marks_own_errors() -> Iterator[None]:
-    """Mark errors as those of the package's own statements, where a time limit means something else."""
+    """Mark errors in the block as coming from the package's own statements, for `took_too_long`."""
     try:
         yield
     except Error as error:
@@ -144,8 +144,8 @@ def marks_own_errors() -> Iterator[None]:
 
 
 def took_too_long(error: BaseException) -> bool:
-    """Whether a statement of the package met a time limit, or was cancelled: it can be tried again.
+    """Whether one of the package's statements timed out or was cancelled, and so can be retried.
 
-    The same in a user's own statement is an error like any other.
+    A timeout in a user's statement is an ordinary error.
     """
     return "is_of_durable" in error.__dict__ and meaning_of(error) is Meaning.TIME_LIMIT

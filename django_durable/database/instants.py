@@ -1,4 +1,4 @@
-"""Django reads instants without their zone where USE_TZ is off."""
+"""Makes datetimes aware, as Django returns naive ones when USE_TZ is off."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from django.utils import timezone
 
 
 def aware(instant: datetime) -> datetime:
-    """The same, with the zone of the project if it has none."""
+    """Attach the project's time zone to a naive datetime."""
     if timezone.is_aware(instant):
         return instant
     return timezone.make_aware(instant, timezone.get_default_timezone())

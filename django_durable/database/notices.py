@@ -12,7 +12,7 @@ PER_SECOND = 10
 
 
 class Throttle:
-    """At most `rate` permits a second, never saved up beyond one second's worth."""
+    """A token bucket that allows `rate` permits a second, and holds at most one second's worth."""
 
     def __init__(self, rate: float) -> None:
         self.rate = rate
@@ -35,11 +35,11 @@ _throttle = Throttle(PER_SECOND)
 
 
 def is_notice_due() -> bool:
-    """Whether workers are to be told of new work now: notices are on, and not enough were sent lately."""
+    """Whether to send a notice now: notices are enabled, and the rate limit grants one."""
     return settings().notify and _throttle.allows()
 
 
 def give_notice(using: str) -> None:
-    """Send one notice when the caller's transaction commits, unless enough were sent lately."""
+    """Send a notice when the caller's transaction commits, unless the rate limit is reached."""
     if is_notice_due():
         statements.fetch("notify_workers", {}, using)

@@ -1,4 +1,4 @@
-"""Waits while the database is away, and tries again: an outage is never the outcome of a run."""
+"""Waits while the database is down, and retries, so that an outage never fails a run."""
 
 from __future__ import annotations
 
@@ -36,27 +36,27 @@ _noted: WeakKeyDictionary[BaseException, bool] = WeakKeyDictionary()
 
 
 class _Opened:
-    """How many connections to one database this thread has opened, and how many it needed so far."""
+    """Counts the connections that this thread has opened to one database, and how many were expected."""
 
     def __init__(self) -> None:
         self.count = 0
         self.needed = 1
-        self.last: BaseDatabaseWrapper | None = None  # kept, as Django finds it behind a lock of all threads
+        self.last: BaseDatabaseWrapper | None = None  # cached, as Django's lookup takes a global lock
 
 
 def note_connection(using: str) -> None:
-    """Where an execution begins on this thread: a connection that is replaced from here on was lost."""
+    """Mark the start of an execution. From now on, a reconnect means that the connection was lost."""
     opened = _opened(using)
     opened.needed = opened.count + (opened.last is None or opened.last.connection is None)
 
 
 def is_outage(error: BaseException, using: str) -> bool:
-    """Whether the server lacks room, or this thread's connection to our database is of no more use.
+    """Whether the server is full or read-only, or this thread lost its connection to `using`.
 
-    One that the user's own code made, or raised again from a record, has no error of the driver behind it.
-    Where an atomic block lost its connection, Django has opened another by now: the one here is new then.
+    An error that user code built, or that was replayed, has no driver error as its cause and does not count.
+    Django reconnects when an atomic block loses its connection, so a replaced connection counts as lost.
     """
-    noted = _noted.get(error) if isinstance(error, Error) else None  # Python's own take no weak reference
+    noted = _noted.get(error) if isinstance(error, Error) else None  # built-ins allow no weak reference
     if noted is not None:
         return noted
     match meaning_of(error):
@@ -77,13 +77,13 @@ def _lost_its_connection(error: BaseException, using: str) -> bool:
 
 
 def note_outage(error: BaseException, using: str) -> None:
-    """Keep the answer of `is_outage`: a thread that the error passes later has another connection."""
+    """Cache `is_outage` for this error, as it may move on to a thread with another connection."""
     if succeeds_later(error):
         _noted[error] = is_outage(error, using)
 
 
 def _is_of_another_server(error: BaseException, connection: BaseDatabaseWrapper) -> bool:
-    """Whether the driver tells, as of a connection that was refused, that it was meant for another one."""
+    """Whether the error comes from an attempt to connect to another server or database."""
     line = getattr(error.__cause__, "pgconn", None)
     if line is None:
         return False
@@ -115,12 +115,12 @@ def _is_alive(connection: BaseDatabaseWrapper) -> bool:
     raw = connection.connection
     if raw is None:
         return False
-    # a failed transaction takes no question, but it is there to be rolled back
+    # a failed transaction refuses queries, but its connection is alive
     return raw.info.transaction_status == TransactionStatus.INERROR or connection.is_usable()
 
 
 def _refuses_writes(using: str) -> bool:
-    """Whether the server does, or did when it opened this session. Nothing can be asked in a transaction."""
+    """Whether the server is read-only, or was when this session began. Always False in a transaction."""
     if connections[using].in_atomic_block:
         return False
     try:
@@ -131,7 +131,7 @@ def _refuses_writes(using: str) -> bool:
 
 
 def await_database(using: str) -> bool:
-    """Return once this thread has a connection over which it can write; tells whether it had to wait."""
+    """Reconnect until the database accepts writes. Returns whether it had to wait."""
     pause = SHORTEST_PAUSE
     hang_up(using)
     try:
@@ -146,7 +146,7 @@ def await_database(using: str) -> bool:
 
 
 def is_connection_wanted() -> bool:
-    """Whether a thread of this process waits for one: whoever can do without his for a while closes it."""
+    """Whether a thread of this process waits for a connection, so that others should close idle ones."""
     return bool(_waiting)
 
 
@@ -164,9 +164,9 @@ def _reachable(using: str) -> bool:
 
 
 def through_outages(action: Callable[[], R], using: str) -> R:
-    """The result of `action`, which is a transaction of its own, tried until the database takes it.
+    """Call `action`, which must be a whole transaction, and retry it through outages and conflicts.
 
-    Raises what conflicts again and again.
+    Raises the error if the conflicts exceed their limit.
     """
     conflicts = Conflicts()
     pause = 0.0

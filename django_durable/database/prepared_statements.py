@@ -1,14 +1,12 @@
-"""Lets PostgreSQL keep the plan of a statement that a connection sends again and again.
+"""Prepares the statements that a connection sends repeatedly, so that PostgreSQL keeps their plans.
 
-Where a statement touches a few rows, planning it takes as long as running it. So one that a connection sends
-again within a few seconds is prepared there, and planned in general, whatever its parameters: each statement
-of sql/ has one index that can serve it, so there is nothing that parameters could decide. A plan is made anew
-after those seconds, for a table may have grown meanwhile; and none reads a table from end to end, for it may
-have been made while there was next to nothing in it.
+For a few rows, planning takes as long as executing. So a statement that is repeated within a few seconds is
+prepared with a generic plan: each statement in sql/ has one suitable index, whatever its parameters. Plans
+expire after those seconds, as tables grow. They never use a sequential scan, as the table may have been
+nearly empty when they were made.
 
-Nothing is prepared where the next transaction may meet a session that knows nothing of it: behind a pooler,
-which gives its clients another number to cancel by than that of the server's process, and in a pool of the
-driver that resets its sessions.
+Nothing is prepared if the next transaction may get a session without the plan: behind a pooler (detected
+because it reports another process id than the server does), or in a psycopg pool that resets its sessions.
 """
 
 from __future__ import annotations
@@ -26,10 +24,10 @@ from django_durable import sql
 from django_durable.database.error_codes import code_of
 
 if TYPE_CHECKING:
-    from psycopg import Connection  # the tables are there without it, so that its absence can be told
+    from psycopg import Connection  # models must load without psycopg, to report that it is missing
 
 GONE = "26000"  # there is no plan of that name
-LOST = frozenset({GONE, "0A000", "42P05"})  # or it cannot give its rows any more; or there is one already
+LOST = frozenset({GONE, "0A000", "42P05"})  # missing, changed result type, or duplicate name
 LIFETIME = 5.0  # seconds
 NOT_PLANNED = frozenset({"listen"})
 SETTINGS = ("set_plans_general", "set_plans_as_before", "set_sorts_forbidden", "set_sorts_allowed")
@@ -37,7 +35,7 @@ _PARAMETER = re.compile(r"%\((\w+)\)s")
 
 
 class Prepared(NamedTuple):
-    """The texts that make, use and drop a plan; `use` has the parameters of the statement by their names."""
+    """The SQL that prepares, executes and deallocates a statement; `use` has named placeholders."""
 
     make: str
     use: str
@@ -54,7 +52,7 @@ class Prepared(NamedTuple):
 
 
 class StatementTexts(NamedTuple):
-    """Those of some statements, and of SETTINGS, which change the session's around them."""
+    """The SQL to send for some statements, and for the SETTINGS statements that surround them."""
 
     statements: tuple[str, ...]
     settings: tuple[str, ...]
@@ -66,20 +64,20 @@ def unplanned(names: tuple[str, ...]) -> StatementTexts:
 
 
 class Plans:
-    """Those of one connection."""
+    """Tracks the prepared statements of one connection."""
 
     def __init__(self, raw: Connection[Any], *, may_keep: bool = True) -> None:
-        """`may_keep`: whether nobody who hands out the session has it begin anew."""
+        """`may_keep` is False if a connection pool resets the session."""
         self._raw = raw
         self._since: dict[str, float] = {}  # when each statement was first sent, or its plan was made
-        self._made: dict[str, str] = {}  # for which text
-        self._left: list[str] = []  # the texts that drop plans which cannot be used any more
+        self._made: dict[str, str] = {}  # the SQL of each prepared statement
+        self._left: list[str] = []  # pending DEALLOCATEs of unusable plans
         self._generation = 0
         self._is_direct: bool | None = None if may_keep else False
 
     def texts(self, names: tuple[str, ...]) -> StatementTexts:
-        """How to send the statements now; makes the plans that are due."""
-        if self._status == "INERROR":  # whatever is sent is refused: so is the making and dropping of plans
+        """Return the SQL to send for these statements, after preparing any that are due."""
+        if self._status == "INERROR":  # a failed transaction also refuses PREPARE and DEALLOCATE
             return unplanned(names)
         now = time.monotonic()
         texts = tuple(self._text(name, now) for name in names)
@@ -88,7 +86,7 @@ class Plans:
         return StatementTexts(texts, tuple(self._prepared(name).use for name in SETTINGS), uses_plans=True)
 
     def begin_anew(self, error: Error) -> bool:
-        """After an error that says that plans are lost; whether it undid no more than what is sent again."""
+        """Forget all plans after one was lost. Returns whether to resend: no transaction is open."""
         is_gone = code_of(error) == GONE
         self._left = [] if is_gone else [*self._left, *(self._prepared(name).drop for name in self._made)]
         self._since.clear()
@@ -143,7 +141,7 @@ _of: WeakKeyDictionary[Connection[Any], Plans] = WeakKeyDictionary()
 
 
 def plans(connection: BaseDatabaseWrapper) -> Plans:
-    """Those of the session that this connection, which must be open, has now."""
+    """Return the plans of this connection's current session. The connection must be open."""
     raw = connection.connection
     found = _of.get(raw)
     if found is None:
@@ -152,11 +150,11 @@ def plans(connection: BaseDatabaseWrapper) -> Plans:
 
 
 def _resets_sessions(connection: BaseDatabaseWrapper) -> bool:
-    """Whether a pool of the driver does something of its own to a session that is given back."""
+    """Whether a psycopg pool calls a `reset` function on returned connections."""
     pool = connection.settings_dict.get("OPTIONS", {}).get("pool")
     return isinstance(pool, dict) and pool.get("reset") is not None
 
 
 def says_lost(error: Error) -> bool:
-    """Whether a plan was dropped by somebody else, or cannot serve any more."""
+    """Whether the error says that a prepared statement is missing or unusable."""
     return code_of(error) in LOST

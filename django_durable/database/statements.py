@@ -1,9 +1,8 @@
 """Sends the statements of sql/ and returns their rows.
 
-Statements of UNSORTED read in the order of an index and of nothing else, whatever the statistics say. Under a
-pinned horizon these say that a line has no rows, or a table none: then reading all of it and sorting costs as
-much, on paper, as reading the first few in index order, and chance decides. With sorts forbidden there is
-nothing left to decide.
+Statements in UNSORTED must read in index order, so they run with sorts disabled. While an old snapshot holds
+back vacuum, statistics may show a queue or table as empty. The planner then rates a full scan and sort as
+cheap as reading a few rows from the index, and could choose either.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ class ClockTimestamp(models.Func):
 
 
 class Seconds(models.Func):
-    """A length as so many seconds: days of it would follow the clocks of the session's time zone."""
+    """Converts an interval to plain seconds, as days would vary with daylight saving time."""
 
     template = "make_interval(secs => extract(epoch FROM %(expressions)s)::float8)"
     arity = 1
@@ -47,10 +46,10 @@ def alias() -> str:
 
 
 def is_storable(text: str) -> bool:
-    """Whether a text column can hold it at all: no row can have an id that is not."""
+    """Whether a text column can hold this string. If not, no row can have it as its id."""
     try:
         return b"\0" not in text.encode("utf-8")
-    except UnicodeEncodeError:  # half a character
+    except UnicodeEncodeError:  # a lone surrogate
         return False
 
 
@@ -60,7 +59,7 @@ def fetch(name: str, params: Mapping[str, Any], using: str) -> list[tuple[Any, .
 
 
 def fetch_all(asked: Sequence[Statement], using: str) -> list[list[tuple[Any, ...]]]:
-    """Run statements one after the other, each with its own snapshot, in one round trip where that can be."""
+    """Run statements in order, each with its own snapshot, in one round trip if possible."""
     connection = connections[using]
     with connection.cursor() as cursor, marks_own_errors():
         if _binds_on_the_server(connection):
@@ -84,7 +83,7 @@ def change(name: str, params: Mapping[str, Any], using: str) -> int:
 
 
 def _send(asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper) -> tuple[int, ...]:
-    """Send them in one text, planned once for a while where that can be; tells which answers are theirs."""
+    """Send statements as one query, prepared if possible. Returns the indexes of their result sets."""
     known = plans(connection)
     names = tuple(name for name, _ in asked)
     params = parameters(params for _, params in asked)
@@ -107,7 +106,7 @@ def _send(asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapp
 def _send_one_by_one(
     asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper
 ) -> list[tuple[list[tuple[Any, ...]], int]]:
-    """The rows of each and how many it changed. What is set for them needs a transaction around them."""
+    """Return each statement's rows and row count. Uses a transaction, which the planner settings need."""
     is_within = connection.in_atomic_block
     with nullcontext() if is_within else transaction.atomic(using=connection.alias):
         cursor.execute(sql.load("set_plans_general"))
@@ -128,7 +127,7 @@ def _send_alone(name: str, params: Mapping[str, Any], cursor: Any) -> tuple[list
 
 
 def _rows(cursor: Any, answers: Sequence[int]) -> Iterator[list[tuple[Any, ...]]]:
-    """All answers are here: so they are read from the driver's own cursor, which Django need not watch."""
+    """Yield the chosen result sets. All have arrived, so the driver's cursor is read directly."""
     for place in range(answers[-1] + 1):
         if place:
             cursor.nextset()
@@ -137,17 +136,17 @@ def _rows(cursor: Any, answers: Sequence[int]) -> Iterator[list[tuple[Any, ...]]
 
 
 def sends_together(using: str) -> bool:
-    """Whether several statements are sent in one text; alone it is a transaction."""
+    """Whether several statements go in one query, which in autocommit mode is one transaction."""
     return not _binds_on_the_server(connections[using])
 
 
 def _binds_on_the_server(connection: BaseDatabaseWrapper) -> bool:
-    """Then the protocol takes one statement at a time."""
+    """Whether server-side binding is on, which allows only one statement per query."""
     return connection.settings_dict.get("OPTIONS", {}).get("server_side_binding") is True
 
 
 def refuse_undone(what: str, using: str) -> None:
-    """Raise if a receiver of `transition` left what can only be rolled back; COMMIT would not say so."""
+    """Raise if a receiver of `transition` broke the transaction; COMMIT would roll back silently."""
     connection = connections[using]
     is_broken = connection.connection.info.transaction_status.name == "INERROR"
     if connection.needs_rollback or is_broken:
@@ -171,7 +170,7 @@ _PARAMETER = re.compile(r"%\((?=\w+\)s)")
 
 
 class Batch(NamedTuple):
-    """A text, and which of its answers are those of the statements that were asked."""
+    """A query of several statements, and the indexes of the result sets that the caller wants."""
 
     text: str
     answers: tuple[int, ...]
@@ -179,9 +178,9 @@ class Batch(NamedTuple):
 
 @lru_cache(maxsize=512)
 def compose(names: tuple[str, ...], texts: StatementTexts, *, is_transaction: bool) -> Batch:
-    """The statements in a row, the parameters of each under the names that `parameters` gives them.
+    """Join statements into one query, with placeholders renamed to match `parameters`.
 
-    What is set for them is put back, unless the text `is_transaction`, all of one: then that ends with it.
+    Planner settings are restored at the end, unless the query is a whole transaction (`is_transaction`).
     """
     plan_in_general, plan_as_before, forbid_sorts, allow_sorts = texts.settings
     parts = [plan_in_general]
@@ -199,5 +198,5 @@ def compose(names: tuple[str, ...], texts: StatementTexts, *, is_transaction: bo
 
 
 def parameters(given: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
-    """Those of several statements, each under a name of its own."""
+    """Merge the parameters of several statements, prefixing each name with its statement's index."""
     return {f"{place}_{name}": value for place, params in enumerate(given) for name, value in params.items()}

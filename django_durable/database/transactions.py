@@ -38,7 +38,7 @@ class read_committed:
 R = TypeVar("R")
 
 MOST = 30
-TOLD = 5  # tries in vain after which it is no accident, some 0.1 s later
+TOLD = 5  # conflicts until a warning is logged, after about 0.1 s
 SHORTEST = 0.002  # seconds
 LONGEST = 0.5
 
@@ -46,14 +46,14 @@ logger = logging.getLogger("django_durable.outages")
 
 
 class Conflicts:
-    """Of one transaction; what conflicts each time is no accident: a trigger does it, or the code called."""
+    """Limits the retries of one transaction, as a trigger or the called code may conflict every time."""
 
     def __init__(self) -> None:
         self.count = 0
 
     def pause(self, error: BaseException) -> float | None:
-        """Seconds to wait before the next try, so that rivals part; None: no conflict, or one too many."""
-        if took_too_long(error):  # it waited for a lock, for seconds: whoever holds that lets go in the end
+        """Return a random back-off in seconds; None if the error is no conflict or the retries are spent."""
+        if took_too_long(error):  # it waited for a lock, which will be released eventually
             extra = {"event": "time_limit", "sqlstate": code_of(error)}
             logger.warning("a statement took too long and is tried again: %s", error, extra=extra)
             return SHORTEST
@@ -90,10 +90,10 @@ def is_locked(error: BaseException) -> bool:
 
 
 def through_conflicts(transact: Callable[[], R], using: str, *, waits_for_locks: bool = False) -> R:
-    """The result of a transaction, tried again while PostgreSQL asks for it, up to a bound.
+    """Call `transact`, and retry it a limited number of times after conflicts.
 
-    A part of the caller's transaction is tried once, as all of that would have to be.
-    `waits_for_locks`: try again after a time limit too; a caller who wants an answer soon gets the error.
+    Inside the caller's transaction there is no retry, as the whole transaction would have to be repeated.
+    With `waits_for_locks`, timeouts are retried too; otherwise they are raised.
     """
     conflicts = Conflicts()
     while True:
@@ -114,9 +114,9 @@ FROZEN = 60_000  # milliseconds without a statement, after which the process is 
 
 @contextmanager
 def bounded(using: str) -> Iterator[None]:
-    """The server ends a statement that takes too long, and the transaction, with its locks, if none follows.
+    """Open a transaction with a statement timeout, and an idle timeout that frees its locks.
 
-    Inside a transaction of the caller's, which may rest as it likes, only the first holds.
+    Inside the caller's transaction, which may idle freely, only the statement timeout applies.
     """
     is_own = not connections[using].in_atomic_block
     with transaction.atomic(using=using):
