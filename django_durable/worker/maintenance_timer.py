@@ -40,7 +40,7 @@ class MaintenanceTimer(Job):
     It is woken when something may be due earlier than planned.
     """
 
-    name = "timekeeper"
+    name = "maintenance timer"
 
     def __init__(
         self,

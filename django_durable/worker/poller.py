@@ -130,8 +130,9 @@ class Poller:
         backlogged = self._backlogged
         if not backlogged or backlogged[0].overdue <= time.monotonic():
             return None
-        count = max(self._room(backlogged[0], len(backlogged)), 0) + ahead
-        return self._claimer_of(executor).plain_claim(backlogged[0].queue.name, count) if count > 0 else None
+        queue, count = backlogged[0].queue.name, max(self._room(backlogged[0], len(backlogged)), 0)
+        count += 0 if self.slots.has_only_async_runs(queue) else ahead
+        return self._claimer_of(executor).plain_claim(queue, count) if count > 0 else None
 
     def took(self, runs: list[Run], claim: PlainClaim) -> None:
         """Dispatch what a plain claim took."""
@@ -152,7 +153,8 @@ class Poller:
 
     @property
     def _has_room(self) -> bool:
-        return any(self.slots.room(name) > 0 for name in self.served_queues.queues)
+        queues = self.served_queues.queues  # without any, a burst still needs its empty poll to end
+        return not queues or any(self.slots.room(name) > 0 for name in queues)
 
     @property
     def _backlogged(self) -> list[QueueState]:

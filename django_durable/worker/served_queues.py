@@ -29,7 +29,7 @@ class ServedQueue(NamedTuple):
 class ServedQueues(Job):
     """The unpaused queues to poll. A failed read keeps the last set, as an empty one would stop all work."""
 
-    name = "queue set"
+    name = "reading the queues"
 
     def __init__(
         self,
@@ -77,9 +77,8 @@ class ServedQueues(Job):
             for name, row in found.items()
             if row.paused_at is None
         }
-        self.is_read = True
-        if queues != self.queues:
-            self.queues = queues
+        if queues != self.queues or not self.is_read:
+            self.queues, self.is_read = queues, True
             self.on_change()
         self._read_at = time.monotonic()
         return LISTENING_INTERVAL if self.is_listening() else INTERVAL

@@ -78,8 +78,13 @@ class Slots:
 
     def room(self, queue: str) -> int:
         """Return how many runs of this queue can start now, whether a claim returns sync or async ones."""
-        free = {True: min(self.free_async_slots, self._async_runs.load.room), False: self.free_slots}
+        if self.has_only_async_runs(queue):  # a busy event loop must not hold up sync runs
+            return min(self.free_async_slots, self._async_runs.load.room)
+        free = {True: self.free_async_slots, False: self.free_slots}
         return min(free[is_async] for is_async in self._async_queues.of(queue))
+
+    def has_only_async_runs(self, queue: str) -> bool:
+        return all(self._async_queues.of(queue))
 
     def has_few_slots(self, enough: int) -> bool:
         """Whether less than 1/`enough` of the slots are free, for each kind of slot in use."""

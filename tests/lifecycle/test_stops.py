@@ -7,6 +7,7 @@ import time
 
 import pytest
 
+from django_durable import control
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.statuses import Status
 from tests.lifecycle.workers import LEASE, are_all, hits, open_gate, until
@@ -95,12 +96,20 @@ def test_a_burst_ends_with_0_when_nothing_is_ready_and_nothing_runs(start):
     assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 12
 
 
+def test_a_burst_ends_when_every_queue_is_paused(start):
+    run = gated.enqueue("g")
+    control.pause("default")
+    assert start("--burst").wait() == 0
+    assert run.status == Status.ENQUEUED
+
+
 def test_quit_tells_where_every_thread_is_and_ends_nothing(start):
     gated.enqueue("g")
     worker = start()
     until(lambda: entered() == 1)
-    worker.send(signal.SIGQUIT)
-    worker.says("thread durable-slot-1:(.|\n)*pass_gate").says("thread durable-exchange:")
+    # the stack of a thread that is just leaving a generator is cut short, so it may take a second signal
+    until(lambda: "in pass_gate" in worker.lines or worker.send(signal.SIGQUIT))
+    worker.says("thread durable-slot-1:(.|\n)*pass_gate").says("thread durable-poller:")
     open_gate("g")
     until(are_all(Status.SUCCESS))
     assert worker.stop() == 0

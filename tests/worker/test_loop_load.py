@@ -11,6 +11,7 @@ from django_durable import workflow
 from django_durable.models import Queue
 from django_durable.worker import loop_load
 from django_durable.worker.loop_load import ALWAYS, MORE, SAMPLE, LoopLoad
+from tests.worker.test_poller import Watch
 
 
 class Loop:
@@ -88,3 +89,17 @@ def test_runs_that_only_wait_all_run_at_once_however_many_they_are():
     runs = meets.enqueue_many([((), {})] * count)
     call_command("run_queues", "--burst", verbosity=0)
     assert sorted(run.result(timeout=1) for run in runs) == list(range(count))
+
+
+@pytest.mark.django_db
+def test_a_full_loop_holds_back_only_queues_without_sync_runs(monkeypatch):
+    @workflow
+    async def waits(): ...
+
+    monkeypatch.setattr(LoopLoad, "room", 0)
+    Queue.objects.set("sync")
+    watch = Watch(slots=5)
+    waits.enqueue()
+    watch.tick()
+    assert watch.taken == ["default"]
+    assert (watch.pool.room("default"), watch.pool.room("sync")) == (0, 4)
