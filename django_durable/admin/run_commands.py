@@ -19,7 +19,7 @@ from django_durable.admin.base import log
 from django_durable.admin.commands import COMMANDS
 from django_durable.admin.links import Links, with_query
 from django_durable.admin.rights import require
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.exceptions import DurableError
 from django_durable.models import WorkflowStatus
 from django_durable.options import Options
@@ -132,10 +132,11 @@ class RunCommands:
         options = Options(**kept, attributes=self.run.attributes)
         new = api.enqueue_by_name(self.run.name, *args, options=options, **kwargs)
         self._log(_("Ran again with other arguments as %(id)s.") % {"id": new.id})
-        self.run = WorkflowStatus.objects.using(self.using).get(pk=new.id)
+        self.run = WorkflowStatus.objects.using(new.using).get(pk=new.id)
         self._log(_("Started from the page of another run, with other arguments."))
         self.admin.message_user(self.request, _("A new run is in line."), messages.SUCCESS)
-        return redirect(self.links.run(new.id))
+        with routing.DatabaseScope(new.using, pinned=True):  # the queue may have moved
+            return redirect(self.links.run(new.id))
 
     def _log(self, text: str) -> None:
         log(self.request, [self.run], text)

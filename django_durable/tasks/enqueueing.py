@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from django_durable.database import routing
 from django_durable.options import Options
 from django_durable.registry import workflows
 from django_durable.runs import enqueue
@@ -54,7 +55,8 @@ def _told(
 ) -> TaskResult[..., Any]:
     """Return the TaskResult of a new run and send `task_enqueued`, or return that of the existing run."""
     if enqueued.created_at is None:
-        return backend.get_result(enqueued.id)
+        with routing.DatabaseScope(routing.for_enqueue(task.queue_name)):
+            return backend.get_result(enqueued.id)
     args, kwargs = call
     result = TaskResult(
         task=task,

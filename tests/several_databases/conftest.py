@@ -11,7 +11,8 @@ from django.core.management import call_command
 from django.db import connections
 
 from django_durable.models import Queue
-from tests.several_databases.project import ROUTERS, SETTING
+from django_durable.registry import workflows
+from tests.several_databases.project import DECLARATIONS, ROUTERS, SETTING
 
 
 @pytest.fixture(scope="session")
@@ -35,7 +36,9 @@ def _second_alias(second_name, django_db_setup, django_db_blocker):
 
 
 @pytest.fixture(autouse=True)
-def _routed(db, settings):
+def _routed(db, settings, _only_the_declarations_of_the_project):
+    for declaration in DECLARATIONS:
+        workflows.add(declaration)
     settings.DURABLE, settings.DATABASE_ROUTERS = SETTING, ROUTERS
     Queue.objects.using("second").all().delete()
     for name in ("default", "bulk", "mail"):

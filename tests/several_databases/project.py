@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from django_durable import control, recv, send, set_event, step, workflow, write_stream
+from django_durable.registry import workflows
 
 ROUTERS = [f"{__name__}.QueueRouter"]
 SETTING = {"EXTRA_DATABASES": ["second"], "QUEUES": {"bulk": {}, "mail": {}}, "SUSPEND_AFTER": 0}
@@ -40,3 +41,9 @@ def parent():
 @workflow(name="several.async_parent", queue="bulk")
 async def async_parent():
     return [await double.acall(2), await queues_here()]
+
+
+# Other tests must not see workflows whose queue they lack: conftest.py registers them for each test here.
+DECLARATIONS = [each.declaration for each in (double, listener, parent, async_parent)]
+for declaration in DECLARATIONS:
+    workflows.remove(declaration)

@@ -97,3 +97,14 @@ def test_a_queue_cannot_be_added_to_another_database_than_its_own(admin_client):
     page = admin_client.post(f"{ADMIN}queue/add/?database=default", {"name": "bulk-2"})
     assert "routed to the database second" in page.text
     assert not Queue.objects.filter(pk="bulk-2").exists()
+
+
+def test_running_again_leads_to_the_database_that_the_queue_has_moved_to(admin_client, settings):
+    double.using(id="old").enqueue(1)
+    drain()
+    settings.DATABASE_ROUTERS = []
+    answer = admin_client.post(
+        f"{RUNS}old/again/?database=second", {"arguments": '{"args": [2], "kwargs": {}}'}
+    )
+    assert answer.url.endswith("?database=default")
+    assert admin_client.get(answer.url).status_code == 200

@@ -95,6 +95,13 @@ def test_the_result_of_a_task_is_found(settings, monkeypatch):
     assert (result.return_value, ids_in("second")) == (3, {result.id})
 
 
+def test_the_duplicate_of_a_task_is_found_from_another_database(settings, monkeypatch):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "QUEUES": []}}
+    monkeypatch.setitem(globals(), "add", task(queue_name="bulk", unique=True)(add))
+    with control.use_database("default"):
+        assert add.enqueue(1, 2).id == add.enqueue(1, 2).id
+
+
 def test_handles_of_one_id_in_two_databases_stay_apart():
     far = double.using(id="same").enqueue(1)
     drain()

@@ -52,9 +52,10 @@ class Command(DurableCommand):
         given = {name: options[name] for name in OPTIONS if options[name] is not None}
         target = _target(workflows.get(options["workflow"]), given)
         try:
-            run = control.handle(target.enqueue(**_arguments(options["arguments"])).id)
+            added = target.enqueue(**_arguments(options["arguments"]))
         except TypeError as error:
             raise CommandError(str(error)) from None
+        run = added if isinstance(added, Handle) else control.handle(added.id)  # a task gives its result
         self.stdout.write(run.id)
         if options["wait"] is not None:
             result = _result(run, options["wait"])
