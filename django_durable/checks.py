@@ -171,7 +171,7 @@ def _mismatches(given: Settings) -> Iterator[CheckMessage]:
         yield Warning(
             f"DURABLE['TAIL'] = {given.tail!r} does nothing any more: there is one way to learn of new work",
             hint="Remove the setting. Tables that were restored or replicated: see docs/deploying.md.",
-            id="durable.W003",
+            id="durable.W006",
         )
     if given.lease < 5:
         yield Warning(
