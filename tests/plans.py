@@ -80,19 +80,25 @@ def prepared(state: str) -> Iterator[dict[str, Any]]:
 
 
 def load(cursor: Any) -> None:
-    from django_durable.models import Limit, Queue
+    from django_durable.models import Limit, Queue, StepOutput
     from tests.benchmarks.data_sets import LOAD_READY, LOAD_RUNNING
 
     cursor.execute("ALTER SYSTEM SET autovacuum = off")
     cursor.execute("SELECT pg_reload_conf()")
-    cursor.execute(f"TRUNCATE durable_queue, durable_limit, {', '.join(BIG)}")
+    cursor.execute("TRUNCATE durable_queue, durable_limit, durable_workflow_status")
     Queue.objects.create(name=QUEUE)
     Limit.objects.bulk_create([Limit(key=f"k{number}", max_running=5) for number in range(1000)])
     ready = LOAD_READY.format(n=ROWS, queue=QUEUE, key="'k' || mod(i, 400)", partition="NULL", priority="0")
     cursor.execute(ready + " ORDER BY hashint4(i)")
     cursor.execute(LOAD_RUNNING.format(queue=QUEUE, column="limit_key"), [[f"k{n}" for n in range(400)]])
     cursor.execute(LOAD_OTHERS)
+    cursor.execute("TRUNCATE durable_rate_start")  # its rows age
     cursor.execute(LOAD_STARTS)
+    if StepOutput.objects.exists():  # the other tables are the same in every state
+        cursor.execute(
+            "VACUUM ANALYZE durable_queue, durable_limit, durable_workflow_status, durable_rate_start"
+        )
+        return
     for text in LOAD_WHAT_HANGS:
         cursor.execute(text)
     cursor.execute("VACUUM ANALYZE")
@@ -200,7 +206,7 @@ LOAD_WHAT_HANGS = (
     )
     SELECT
         's' || i, 'benchmark', interval '1 hour', 'UTC', '[[], {}]', 'json', '{}', 'latest',
-        now() + i * interval '1 minute', false, now(), now()
+        now() + i * interval '1 hour', false, now(), now()
     FROM generate_series(1, 10000) AS i
     """,
     """
