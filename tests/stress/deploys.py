@@ -37,6 +37,10 @@ def main() -> int:
             for release in range(1, DEPLOYS + 1):
                 stop.wait(BETWEEN)
                 deploy(release, crew, record)
+        except BaseException:
+            for worker in crew:
+                worker.kill()
+            raise
         finally:
             stop.set()
             load.join()
