@@ -64,13 +64,13 @@ FEW = 20  # runs; a larger claim's time is scaled down to this many, so it does 
 class ClaimTransaction:
     """One attempt to claim runs from a queue.
 
-    Without `positions` it reads from the front of the queue. Without `patience` it does not wait for peers.
+    Without `cursor_reader` it reads from the front of the queue. Without `patience` it waits for no peers.
     """
 
     queue: str
     identity: WorkerIdentity
     memory: QueueHints
-    positions: CursorReader | None
+    cursor_reader: CursorReader | None
     oldest: OldestInFlight
     patience: float | None
 
@@ -124,12 +124,12 @@ class ClaimTransaction:
         if known is None or not known.is_plain or self.queue in self.memory.keyed:
             return []
         mine = self.identity.new_claim()
-        if self.positions is not None:
-            return take_behind(self.positions, slots, mine)
+        if self.cursor_reader is not None:
+            return take_behind(self.cursor_reader, slots, mine)
         return take_head(self.queue, slots, mine, self.memory.using)
 
     def _take_in_windows(self, slots: int, known: QueueLimits) -> ClaimResult:
-        reader = self.positions or FrontReader(self.queue, self.identity.ready, self.memory.using)
+        reader = self.cursor_reader or FrontReader(self.queue, self.identity.ready, self.memory.using)
         first = [] if known.paused else reader.asks_first(slots)
         opening = self._open(known, first)
         limits = opening.limits
@@ -143,13 +143,13 @@ class ClaimTransaction:
             return self._take_in_windows(slots, limits)
         if first:
             reader.take_first(opening.first)
-        return self._plan(reader, self._meter(limits, slots, opening))
+        return self._plan(reader, self._counter(limits, slots, opening))
 
     def _open(self, known: QueueLimits, first: Sequence[statements.Statement]) -> FirstRead:
         counted = counted_from(self.queue, self.identity.executor, self.oldest)
         return open_queue(self.queue, known, counted, first, self.memory.using, patience=self.patience)
 
-    def _meter(self, limits: QueueLimits, slots: int, opening: FirstRead) -> UsageCounter:
+    def _counter(self, limits: QueueLimits, slots: int, opening: FirstRead) -> UsageCounter:
         return UsageCounter(
             self.queue,
             limits,
@@ -161,15 +161,17 @@ class ClaimTransaction:
             elsewhere=self.memory.elsewhere,
         )
 
-    def _plan(self, reader: QueueReader, meter: UsageCounter) -> ClaimResult:
+    def _plan(self, reader: QueueReader, counter: UsageCounter) -> ClaimResult:
         yields = self.queue not in self.memory.yielded
         served = (
-            self.memory.served.setdefault(self.queue, ServedGroups()) if meter.limits.fair else ServedGroups()
+            self.memory.served.setdefault(self.queue, ServedGroups())
+            if counter.limits.fair
+            else ServedGroups()
         )
-        claims = WindowedClaim(reader, meter, self.identity, yields=yields, served=served.groups).take()
+        claims = WindowedClaim(reader, counter, self.identity, yields=yields, served=served.groups).take()
         served.note(group_of(run.partition_key, run.limit_key) for run in claims.runs)
         in_vain = claims.peer_at_work and not claims.runs
-        self.memory.note_claim(self.queue, yields=in_vain, keyed=bool(meter.usage.keys))
+        self.memory.note_claim(self.queue, yields=in_vain, keyed=bool(counter.usage.keys))
         return claims
 
 
@@ -225,10 +227,10 @@ class Claimer:
         mine = self.identity.new_claim()
         if not self.cursors.engages(queue):
             return from_front(queue, slots, mine)
-        positions = self.cursors.positions_at_hand(queue)
-        if positions is None:
+        known = self.cursors.current_cursors(queue)
+        if known is None:
             return None
-        reader = CursorReader(queue, self.identity.ready, self.using, positions)
+        reader = CursorReader(queue, self.identity.ready, self.using, known)
         return from_cursor(queue, reader, slots, mine, self.cursors)
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
@@ -236,7 +238,7 @@ class Claimer:
         answer = question.ask(queues, self.identity.ready, self.cursors, self.using)
         self.memory.limits.update(answer.in_line)
         woken = self.memory.note_wakes(queues, answer.wakes)
-        found = woken | answer.in_line.keys() | answer.behind_positions
+        found = woken | answer.in_line.keys() | answer.after_cursors
         with_work = [queue for queue in queues if queue in found]
         if any(self.memory.counts(queue) for queue in with_work):
             self.numbers.look()  # if a refresh is due, do it now instead of during a claim
@@ -265,30 +267,30 @@ class Claimer:
         return claims
 
     def _claim_once(self, queue: str, slots: int, patience: float | None) -> ClaimResult:
-        positions = self._behind_positions(queue)
+        cursor_reader = self._cursor_reader(queue)
         attempt = ClaimTransaction(
             queue=queue,
             identity=self.identity,
             memory=self.memory,
-            positions=positions,
+            cursor_reader=cursor_reader,
             oldest=self.numbers.look() if self.memory.counts(queue) else OldestInFlight(),
             patience=patience,
         )
         started = time.monotonic()
         claims = attempt.take(slots)
         if attempt.patience is None:  # otherwise the time includes the wait for peers
-            note = self.cursors.note_cold if positions is None else self.cursors.note_warm
+            note = self.cursors.note_cold if cursor_reader is None else self.cursors.note_warm
             note(queue, (time.monotonic() - started) / max(1.0, len(claims.runs) / FEW))
-        if positions is not None:
-            positions.rise(run.id for run in claims.runs)
+        if cursor_reader is not None:
+            cursor_reader.rise(run.id for run in claims.runs)
         if self.memory.is_paused(queue):
             self.cursors.forget(queue)
         return claims
 
-    def _behind_positions(self, queue: str) -> CursorReader | None:
+    def _cursor_reader(self, queue: str) -> CursorReader | None:
         """Return a reader that starts at the queue's cursors, or None to read from the front."""
         if not self.cursors.engages(queue):
             return None
         limits = self.memory.of(queue)
-        known = self.cursors.positions(queue, limits) if limits is not None else None
+        known = self.cursors.of_queue(queue, limits) if limits is not None else None
         return CursorReader(queue, self.identity.ready, self.using, known) if known is not None else None

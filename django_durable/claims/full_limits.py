@@ -44,11 +44,11 @@ class FullLimits:
         self.queue = queue
         self.using = using
         self.limits = queue.as_limits
-        self.meter = UsageCounter(
+        self.counter = UsageCounter(
             queue.name, self.limits, MANY_SLOTS, executor=NOBODY, using=using, oldest=OldestInFlight()
         )
-        self.meter.read({run.limit_key for run in runs}, {run.partition_key for run in runs})
-        self.rooms = self.meter.rooms
+        self.counter.read({run.limit_key for run in runs}, {run.partition_key for run in runs})
+        self.rooms = self.counter.rooms
         self._told: dict[tuple[str, str | None], list[Reason]] = {}
 
     def of(self, run: Any) -> Iterator[Reason]:
@@ -94,7 +94,7 @@ class FullLimits:
 
     def _of_queue(self, now: datetime) -> Iterator[Reason]:
         limits, name = self.limits, _("queue '%(queue)s'") % {"queue": self.queue.name}
-        use, names = self.meter.usage.queue, {"queue": self.queue.name}
+        use, names = self.counter.usage.queue, {"queue": self.queue.name}
         if limits.concurrency is not None and use.fleet >= limits.concurrency:
             yield self._full(Bucket(name, limits.concurrency, self._runs(), names), use.fleet)
         if limits.rate_limit is not None and use.starts >= limits.rate_limit:
@@ -102,7 +102,7 @@ class FullLimits:
             yield _rate(name, (use.starts, limits.rate_limit, limits.rate_period), opens, names)
 
     def _of_partition(self, partition: str | None, now: datetime) -> Iterator[Reason]:
-        limits, use = self.limits, self.meter.usage.partitions[partition]
+        limits, use = self.limits, self.counter.usage.partitions[partition]
         name = _("partition '%(partition)s' of queue '%(queue)s'") % {
             "partition": partition or "",
             "queue": self.queue.name,

@@ -114,7 +114,7 @@ class WindowedClaim:
     def __init__(
         self,
         reader: QueueReader,
-        meter: UsageCounter,
+        counter: UsageCounter,
         identity: WorkerIdentity,
         *,
         yields: bool = False,
@@ -127,12 +127,12 @@ class WindowedClaim:
         """
         self.yields = yields
         self.reader = reader
-        self.meter = meter
-        self.using = meter.using
-        self.runs = WorkflowStatus.objects.db_manager(meter.using)
-        self.mine: dict[str, Any] = {"queue": meter.queue, **identity.new_claim()}
-        limits = meter.limits
-        self.planner = Planner(meter.rooms, fair=limits.fair, busy=meter.usage.busy, served=served)
+        self.counter = counter
+        self.using = counter.using
+        self.runs = WorkflowStatus.objects.db_manager(counter.using)
+        self.mine: dict[str, Any] = {"queue": counter.queue, **identity.new_claim()}
+        limits = counter.limits
+        self.planner = Planner(counter.rooms, fair=limits.fair, busy=counter.usage.busy, served=served)
         self.keys_held: set[str] = set()
         self.keys_elsewhere: set[str] = set()
         self.leaves_room = False
@@ -159,7 +159,7 @@ class WindowedClaim:
 
     @property
     def _has_room(self) -> bool:
-        rooms = self.meter.rooms
+        rooms = self.counter.rooms
         return rooms.slots > 0 and (rooms.queue is None or rooms.queue > 0)
 
     def _mark_plan(self) -> list[Run]:
@@ -178,8 +178,8 @@ class WindowedClaim:
 
     def _settle(self) -> None:
         while not self.planner.settled:
-            if self.meter.learn_full():
-                self.planner.recount(self.meter.rooms)
+            if self.counter.learn_full():
+                self.planner.recount(self.counter.rooms)
             elif self.planner.next_groups:
                 self._read_groups()
             elif not self._walk():
@@ -192,7 +192,7 @@ class WindowedClaim:
 
     def _walk(self) -> bool:
         """Continue listing the queue's groups between windows; return whether the list is complete."""
-        directory = self.reader.walk(self.planner, len(self.meter.usage.busy))
+        directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
         if directory is None or not directory.complete:
             return False
         self._count(map(limit_key_of, directory.places), map(partition_of, directory.places))
@@ -208,8 +208,8 @@ class WindowedClaim:
 
     def _count(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> None:
         """Count new keys and partitions; call this before the planner gets their rows."""
-        if self.meter.read(keys, partitions):
-            self.planner.recount(self.meter.rooms)
+        if self.counter.read(keys, partitions):
+            self.planner.recount(self.counter.rooms)
 
     def _lock_rows(self) -> None:
         """Lock the planned rows, and tell the planner which are locked elsewhere or gone."""
@@ -228,13 +228,13 @@ class WindowedClaim:
 
     def _leave(self, gone: set[str]) -> None:
         self.planner.gone(gone)
-        if gone and self.meter.limits.fair:
-            self.meter.recount_groups()
-            self.planner.recount(self.meter.rooms, self.meter.usage.busy)
+        if gone and self.counter.limits.fair:
+            self.counter.recount_groups()
+            self.planner.recount(self.counter.rooms, self.counter.usage.busy)
 
     def _lock_limits(self) -> bool:
         """Lock and recount the limits of the planned keys; return False if the plan may change."""
-        limited = self.meter.usage.keys
+        limited = self.counter.usage.keys
         wanted: dict[str, int] = {}
         for row in self.planner.plan:
             if row.limit_key is not None and row.limit_key in limited:
@@ -242,18 +242,18 @@ class WindowedClaim:
         new = {key: wanted[key] for key in sorted(wanted.keys() - self.keys_held)}
         if not new:
             return True
-        held, shrank = self.meter.lock(new)
+        held, shrank = self.counter.lock(new)
         self.keys_held |= held
-        self.leaves_room = self.leaves_room or self.meter.elsewhere.has_reserved
+        self.leaves_room = self.leaves_room or self.counter.elsewhere.has_reserved
         elsewhere = [key for key in new if key not in held]
         self.keys_elsewhere.update(elsewhere)
-        self.meter.shut(elsewhere)
+        self.counter.shut(elsewhere)
         if elsewhere or shrank:
-            self.planner.recount(self.meter.rooms)
+            self.planner.recount(self.counter.rooms)
         return not (elsewhere or shrank)
 
     def _count_starts(self, runs: list[Run]) -> None:
         started = [(run.partition_key, run.limit_key) for run in runs]
-        buckets = start_buckets(self.meter.queue, self.meter.limits, self.meter.usage, started)
+        buckets = start_buckets(self.counter.queue, self.counter.limits, self.counter.usage, started)
         if buckets:
             statements.change("insert_starts", {"buckets": buckets}, self.using)

@@ -91,7 +91,7 @@ class PollResult(NamedTuple):
 
     wakes: Mapping[str, tuple[float, float | None]]
     in_line: Mapping[str, QueueLimits]
-    behind_positions: set[str]
+    after_cursors: set[str]
 
 
 def ask(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using: str) -> PollResult:
@@ -111,5 +111,5 @@ def ask(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using
     return PollResult(
         wakes={queue: (seconds, later) for queue, seconds, later in wakes},
         in_line={queue: QueueLimits(*limits) for queue, *limits in lines},
-        behind_positions={queue for queue in warm if queue in known or not cursors.knows(queue)},
+        after_cursors={queue for queue in warm if queue in known or not cursors.knows(queue)},
     )

@@ -41,10 +41,10 @@ class PrefetchedRows(NamedTuple):
 class CursorReader:
     """Reads rows for one planner from the cursors of one queue; the counterpart of `FrontReader`."""
 
-    def __init__(self, queue: str, ready: dict[str, Any], using: str, positions: QueueCursors) -> None:
+    def __init__(self, queue: str, ready: dict[str, Any], using: str, queue_cursors: QueueCursors) -> None:
         self.using = using
         self.params = {"queue": queue, **ready}
-        self.positions = positions
+        self.queue_cursors = queue_cursors
         self._seen: dict[Cursor, list[Candidate]] = {}
         self._windows = 0
         self._asked = 0
@@ -55,7 +55,7 @@ class CursorReader:
         if self._weighs_all:
             return []
         size = window_size(slots)
-        cursors, reached = self.positions.next_cursors(HEAD, *_sizes(size, 0), lambda group: False)
+        cursors, reached = self.queue_cursors.next_cursors(HEAD, *_sizes(size, 0), lambda group: False)
         if not cursors:
             return []
         self._ahead = PrefetchedRows(cursors, reached)
@@ -71,9 +71,9 @@ class CursorReader:
         The queue must have a single rank: peers may have locked all rows that are read, and the rows after
         these come before those of the next rank.
         """
-        if self.positions.by_group:
+        if self.queue_cursors.by_group:
             return None
-        cursors = self.positions.cursors_of(WHOLE_LINE, HEAD, slots * HELD)
+        cursors = self.queue_cursors.cursors_of(WHOLE_LINE, HEAD, slots * HELD)
         return cursors[0] if len(cursors) == 1 else None
 
     def saw(self, cursor: Cursor, rows: list[Candidate]) -> None:
@@ -94,7 +94,7 @@ class CursorReader:
         if ahead is not None and ahead.rows is not None:
             return ahead.reached, self._take(ahead.cursors, [], ahead.rows)
         sizes = _sizes(planner.window, self._windows)
-        cursors, reached = self.positions.next_cursors(planner.cursor, *sizes, self._leaves_out(planner))
+        cursors, reached = self.queue_cursors.next_cursors(planner.cursor, *sizes, self._leaves_out(planner))
         return reached, self._read(cursors, planner)
 
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
@@ -107,23 +107,23 @@ class CursorReader:
 
     def walk(self, planner: Planner, busy: int) -> GroupHeads | None:
         """List all groups from the cursors, without a query; return None while windows are cheaper."""
-        return GroupHeads(self.positions.places(), complete=True) if self._weighs_all else None
+        return GroupHeads(self.queue_cursors.places(), complete=True) if self._weighs_all else None
 
     @property
     def _weighs_all(self) -> bool:
-        if not self.positions.fair or not self.positions.by_group:
+        if not self.queue_cursors.fair or not self.queue_cursors.by_group:
             return False
-        return len(self.positions) <= FEW_PLACES + PLACES_A_CURSOR * self._asked
+        return len(self.queue_cursors) <= FEW_PLACES + PLACES_A_CURSOR * self._asked
 
     def rise(self, taken: Iterable[str]) -> None:
         """Advance the cursors past the claimed runs; call this after the claim has committed."""
         gone = frozenset(taken)
         for cursor, seen in self._seen.items():
-            self.positions.rise(cursor, seen, gone)
+            self.queue_cursors.rise(cursor, seen, gone)
 
     def _leaves_out(self, planner: Planner) -> Callable[[str], bool]:
         """Return a test for whether a whole group is excluded; always false without per-group cursors."""
-        if not self.positions.by_group:
+        if not self.queue_cursors.by_group:
             return lambda group: False
         excluded = planner.exclusions
         keys, partitions, groups = set(excluded.keys), set(excluded.partitions), set(excluded.groups)
@@ -132,7 +132,7 @@ class CursorReader:
         )
 
     def _cursors_of(self, seek: Seek) -> list[Cursor]:
-        return self.positions.cursors_of(seek.group, seek.after, seek.limit)
+        return self.queue_cursors.cursors_of(seek.group, seek.after, seek.limit)
 
     def _read(self, cursors: Sequence[Cursor], planner: Planner) -> dict[Cursor, list[Candidate]]:
         if not cursors:
@@ -151,7 +151,7 @@ class CursorReader:
 
     def _keys(self, cursors: Sequence[Cursor], planner: Planner) -> list[str]:
         """Return the limit keys to exclude; only cursors of a partition or a whole queue mix keys."""
-        if self.positions.by_group and all(partition_of(cursor.group) is None for cursor in cursors):
+        if self.queue_cursors.by_group and all(partition_of(cursor.group) is None for cursor in cursors):
             return []
         return planner.exclusions.keys
 
@@ -164,7 +164,7 @@ class CursorReader:
         }
         statement = (
             "select_waiting_of_groups_after_cursor"
-            if self.positions.by_group
+            if self.queue_cursors.by_group
             else "select_waiting_after_cursor"
         )
         return statement, {**self.params, **columns, "keys": keys}

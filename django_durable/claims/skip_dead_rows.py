@@ -37,48 +37,48 @@ class Cursors:
     def __init__(self, using: str) -> None:
         self.using = using
         self.tail = NewArrivals(using)
-        self._positions: dict[str, QueueCursors] = {}
+        self._cursors: dict[str, QueueCursors] = {}
         self._due: dict[str, float] = {}
-        self._engagement = CursorChoice()
+        self._choice = CursorChoice()
         self._connection: object = None
         self._looked: dict[str, float] = {}  # time of the last poll, for queues whose next claim may reuse it
 
     def engages(self, queue: str) -> bool:
         """Return whether to read the queue from cursors; never in atomic(), whose writes polls miss."""
-        return not connections[self.using].in_atomic_block and self._engagement.includes(queue)
+        return not connections[self.using].in_atomic_block and self._choice.includes(queue)
 
     def knows(self, queue: str) -> bool:
-        return queue in self._positions
+        return queue in self._cursors
 
     def note_cold(self, queue: str, seconds: float, what: str = "claim") -> None:
         """Record how long a claim or a poll took to read from the front."""
-        self._engagement.note_cold(queue, seconds, what)
+        self._choice.note_cold(queue, seconds, what)
 
     def note_warm(self, queue: str, seconds: float) -> None:
         """Record how long a claim from cursors took, and drop them if they do not help."""
-        if self._engagement.note_warm(queue, seconds):
+        if self._choice.note_warm(queue, seconds):
             self.forget(queue)
 
     def asked(self) -> list[statements.Statement]:
         """Return the query for the new arrivals of all queues, or nothing if no queue has cursors."""
         self._forget_other_connection()
-        return self.tail.asked() if self._positions else []
+        return self.tail.asked() if self._cursors else []
 
     def look(self, answers: Answers) -> set[str]:
         """Apply the results of `asked`; return the queues that may have rows or need a full pass.
 
         A queue's first claim reuses this poll if it starts at once, and leaves later arrivals to the next.
         """
-        if self._positions:
+        if self._cursors:
             arrivals = self.tail.take(answers)
             if arrivals is None:
                 self.forget()
             else:
                 self._fold(arrivals)
-            self._looked = dict.fromkeys(self._positions, time.monotonic())
-        return {queue for queue, known in self._positions.items() if len(known) or self._is_due(queue)}
+            self._looked = dict.fromkeys(self._cursors, time.monotonic())
+        return {queue for queue, known in self._cursors.items() if len(known) or self._is_due(queue)}
 
-    def positions(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
+    def of_queue(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
         """Return the queue's cursors, after a full pass if one is due; None to read from the front.
 
         A paused queue gets an empty set of cursors.
@@ -87,23 +87,23 @@ class Cursors:
         by_group = limits.any_keys or not limits.is_plain
         if limits.paused and self._is_still_paused(queue):
             return QueueCursors((), by_group=by_group)
-        known = self._positions.get(queue)
+        known = self._cursors.get(queue)
         if known is None or self._is_due(queue) or (by_group and not known.by_group):
             known = self._full_pass(queue, by_group)
         if known is not None:
             known.fair = limits.fair
         return known
 
-    def positions_at_hand(self, queue: str) -> QueueCursors | None:
+    def current_cursors(self, queue: str) -> QueueCursors | None:
         """Return the queue's cursors if they are not per group and need no full pass, else None."""
         self._forget_other_connection()
-        known = self._positions.get(queue)
+        known = self._cursors.get(queue)
         return None if known is None or known.by_group or self._is_due(queue) else known
 
     def forget(self, queue: str | None = None) -> None:
         """Drop the cursors of this queue, or of all, so that the next claim begins with a full pass."""
-        for name in [queue] if queue is not None else list(self._positions):
-            self._positions.pop(name, None)
+        for name in [queue] if queue is not None else list(self._cursors):
+            self._cursors.pop(name, None)
             self.tail.stop(name)
 
     def _look_unless_just_done(self, queue: str) -> None:
@@ -124,12 +124,12 @@ class Cursors:
             self.forget(queue)  # or polls would keep using the snapshot above, even on a new connection
             raise
         if len(found) > MOST_PLACES:
-            self._engagement.refuse(queue)
+            self._choice.refuse(queue)
             self.forget(queue)
             return None
         self._due[queue] = time.monotonic() + self._interval()
-        self._positions[queue] = QueueCursors(found, by_group=by_group)
-        return self._positions[queue]
+        self._cursors[queue] = QueueCursors(found, by_group=by_group)
+        return self._cursors[queue]
 
     def _interval(self) -> float:
         """Return the seconds until the next full pass.
@@ -158,8 +158,8 @@ class Cursors:
         by_queue = defaultdict(list)
         for arrival in arrivals:
             by_queue[arrival.queue].append(arrival)
-        for queue in by_queue.keys() & self._positions.keys():
-            self._positions[queue].fold(by_queue[queue])
+        for queue in by_queue.keys() & self._cursors.keys():
+            self._cursors[queue].fold(by_queue[queue])
 
     def _is_due(self, queue: str) -> bool:
         return time.monotonic() >= self._due.get(queue, 0.0)

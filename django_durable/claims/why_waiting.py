@@ -64,8 +64,10 @@ def preview(queue: str, using: str) -> Preview | None:
     found = statements.fetch("select_queues_with_work", {"queues": [queue], **NOBODY.ready}, using)
     if not found or (limits := QueueLimits(*found[0][1:])).paused:
         return None
-    meter = UsageCounter(queue, limits, SLOTS, executor=NOBODY.executor, using=using, oldest=OldestInFlight())
-    planner = WindowedClaim(FrontReader(queue, NOBODY.ready, using), meter, NOBODY).look()
+    counter = UsageCounter(
+        queue, limits, SLOTS, executor=NOBODY.executor, using=using, oldest=OldestInFlight()
+    )
+    planner = WindowedClaim(FrontReader(queue, NOBODY.ready, using), counter, NOBODY).look()
     return Preview(tuple(row.id for row in planner.plan), planner.stopped_by._replace(slots=False))
 
 

@@ -107,7 +107,7 @@ def meaning_of(error: BaseException) -> Meaning | None:
     return Meaning.CONNECTION_LOST if is_lost else Meaning.BAD_VALUE
 
 
-def tells_of_the_line(error: BaseException) -> bool:
+def is_connection_lost(error: BaseException) -> bool:
     """Whether the error says that a connection, to our database or to another one, is lost or was refused."""
     return meaning_of(error) is Meaning.CONNECTION_LOST
 

@@ -18,9 +18,9 @@ from django_durable.database import statements
 from django_durable.database.error_codes import (
     Meaning,
     hang_up,
+    is_connection_lost,
     meaning_of,
     succeeds_later,
-    tells_of_the_line,
 )
 from django_durable.database.transactions import Conflicts
 
@@ -126,7 +126,7 @@ def _refuses_writes(using: str) -> bool:
     try:
         ((refuses,),) = statements.fetch("select_is_writable", {}, using)
     except Error as error:
-        return tells_of_the_line(error)
+        return is_connection_lost(error)
     return bool(refuses)
 
 

@@ -11,7 +11,7 @@ from django.db import transaction
 
 from django_durable.claimed_run import Run
 from django_durable.database import statements
-from django_durable.database.error_codes import tells_of_the_line
+from django_durable.database.error_codes import is_connection_lost
 from django_durable.database.transactions import bounded
 from django_durable.exceptions import Refused
 from django_durable.models.workflow import WorkflowStatus
@@ -67,7 +67,7 @@ def announce(verb: str, ids: Collection[str], using: str) -> None:
             transition.send(WorkflowStatus, run=run, verb=verb)
             statements.refuse_undone("outcome" if verb == SETTLE else verb, using)
         except Exception as error:
-            if tells_of_the_line(error):
+            if is_connection_lost(error):
                 raise
             raise Refused(run.id, verb) from error
 
@@ -90,7 +90,7 @@ def _announce_claim(run: Run, using: str) -> None:
             transition.send(Run, run=run, verb=CLAIM)
             statements.refuse_undone(CLAIM, using)
     except Exception as error:
-        if tells_of_the_line(error):
+        if is_connection_lost(error):
             raise
         raise Refused(run.id, CLAIM) from error
 

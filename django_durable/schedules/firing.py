@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 from django.db import transaction
 
 from django_durable.database import statements as database
-from django_durable.database.error_codes import is_read_only, tells_of_the_line
+from django_durable.database.error_codes import is_connection_lost, is_read_only
 from django_durable.database.transactions import read_committed
 from django_durable.exceptions import DurableError
 from django_durable.instrumentation import Span, report
@@ -91,7 +91,7 @@ class Scheduler:
         try:
             return self._take(self.batch)
         except Exception as error:
-            if tells_of_the_line(error) or is_read_only(error):
+            if is_connection_lost(error) or is_read_only(error):
                 raise
             return self._take_one_by_one()
 
@@ -102,7 +102,7 @@ class Scheduler:
                 if not self._take(1):
                     break
             except Exception as error:
-                if tells_of_the_line(error) or is_read_only(error) or not self._locked:
+                if is_connection_lost(error) or is_read_only(error) or not self._locked:
                     raise
                 name = self._locked[0].name
                 self._put_off[name] = time.monotonic() + PUT_OFF

@@ -113,14 +113,14 @@ class JobThread:
     def ask_to_stop(self) -> None:
         with self._lock:
             self._stopping = True
-        self._ring()
+        self._interrupt_rest()
 
     def wake(self, job: Job | None = None) -> None:
         """Wake one job, or all jobs."""
         for timer in self._timers:
             if job is None or timer.job is job:
                 timer.woken = True
-        self._ring()
+        self._interrupt_rest()
 
     @property
     def is_alive(self) -> bool:
@@ -153,7 +153,7 @@ class JobThread:
         self._thread = threading.Thread(target=self._run, name=f"durable-{self.name}")
         self._thread.start()
 
-    def _ring(self) -> None:
+    def _interrupt_rest(self) -> None:
         self._wakeup.set()
         if self._interrupt is not None:
             self._interrupt()

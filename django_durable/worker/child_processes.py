@@ -172,7 +172,9 @@ FORCE = b"!"
 
 def obey(requests: StopRequests, descriptor: int = 0) -> None:
     """Start a thread that reads the parent's stop requests from this file descriptor."""
-    threading.Thread(target=_follow, args=(requests, descriptor), name="durable-leash", daemon=True).start()
+    threading.Thread(
+        target=_follow, args=(requests, descriptor), name="durable-parent-watch", daemon=True
+    ).start()
 
 
 def pull(child: Popen[bytes], word: bytes) -> None:

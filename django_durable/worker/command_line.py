@@ -60,7 +60,7 @@ def add_arguments(parser: ArgumentParser) -> None:
     )
     add("--max-tasks", type=_from(1, int), metavar="N", help="end after having taken so many workflows")
     add("--max-memory", type=_from(1, int), metavar="MB", help="end when the process holds more than this")
-    add("--poll-interval", type=_from(0.01, _seconds), metavar="S", help="seconds between questions for work")
+    add("--poll-interval", type=_from(0.01, _seconds), metavar="S", help="seconds between polls")
     add("--shutdown-timeout", type=_from(0, _seconds), default=25.0, metavar="S", help="to drain: 25, or 2m")
     add("--no-listen", action="store_true", help="do not listen for notices: behind a transaction pooler")
     add("--no-maintenance", action="store_true", help="leave recovery, deadlines and schedules to others")

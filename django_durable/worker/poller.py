@@ -15,7 +15,7 @@ from django_durable.claimed_run import Run
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.claims.unlimited_queue import PlainClaim
-from django_durable.database.error_codes import code_of, succeeds_later, tells_of_the_line
+from django_durable.database.error_codes import code_of, is_connection_lost, succeeds_later
 from django_durable.worker.lease import Heartbeat
 from django_durable.worker.lost_answers import UnansweredClaims
 from django_durable.worker.queue_state import SHORTEST, QueueState
@@ -246,7 +246,7 @@ class Poller:
         try:
             result = claimer.claim(state.queue.name, count)
         except Exception as error:
-            if code_of(error) is None or tells_of_the_line(error):
+            if code_of(error) is None or is_connection_lost(error):
                 self.unanswered.note_lost_answer()  # the server did not say that the claim is undone
             if succeeds_later(error):
                 raise

@@ -66,12 +66,6 @@ class EndedRun(NamedTuple):
             return WorkflowFailed(self.id, rebuilt.path, rebuilt.message, rebuilt.traceback)
         return rebuilt
 
-    @property
-    def _reason(self) -> str:
-        """The reason that was given for the cancellation."""
-        cancelled = serializer.decode_error(self.error) if self.error else None
-        return cancelled.reason if isinstance(cancelled, WorkflowCancelled) else ""
-
 
 def settled(ids: Sequence[str], using: str) -> dict[str, EndedRun]:
     """Return the ended runs among `ids`, in order of completion; raises WorkflowNotFound."""

@@ -152,7 +152,7 @@ class History:
         return self.dice.choice(self.claimers)
 
     def claim_behind_a_look(self) -> None:
-        """What arrives between the question for work and the claim behind it is missed by no other."""
+        """What arrives between the poll and the claim behind it is missed by no other."""
         claimer = self.dice.choice(self.claimers)
         claimer.queues_with_work([self.queue.name])
         self.dice.choice([self.enqueue, self.enqueue_openly, self.end_a_peer, self.requeue, self.hold])()

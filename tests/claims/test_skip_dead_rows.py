@@ -21,31 +21,31 @@ def clock(monkeypatch) -> list[float]:
 @pytest.fixture
 def engaged(settings, clock) -> CursorChoice:
     settings.DURABLE = {"CURSORS": "auto"}
-    engagement = CursorChoice()
+    choice = CursorChoice()
     for extra in range(SLOW_READS):
-        assert not engagement.includes("q")
-        engagement.note_cold("q", SLOW + extra)
-    return engagement
+        assert not choice.includes("q")
+        choice.note_cold("q", SLOW + extra)
+    return choice
 
 
 def test_slow_claims_count_though_the_question_for_work_is_quick(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
-    engagement = CursorChoice()
+    choice = CursorChoice()
     for _ in range(SLOW_READS):
-        assert not engagement.includes("q")
-        engagement.note_cold("q", QUICK, "poll")
-        engagement.note_cold("q", SLOW)
-    assert engagement.includes("q")
+        assert not choice.includes("q")
+        choice.note_cold("q", QUICK, "poll")
+        choice.note_cold("q", SLOW)
+    assert choice.includes("q")
 
 
 def test_slow_reads_in_a_row_engage_and_a_quick_one_begins_the_row_anew(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
-    engagement = CursorChoice()
+    choice = CursorChoice()
     for seconds in [SLOW] * (SLOW_READS - 1) + [QUICK] + [SLOW] * (SLOW_READS - 1):
-        engagement.note_cold("q", seconds)
-    assert not engagement.includes("q")
-    engagement.note_cold("q", SLOW)
-    assert engagement.includes("q")
+        choice.note_cold("q", seconds)
+    assert not choice.includes("q")
+    choice.note_cold("q", SLOW)
+    assert choice.includes("q")
 
 
 def test_one_read_that_the_machine_made_slow_does_not_end_it(engaged):
@@ -80,25 +80,25 @@ def test_cursors_that_were_slower_come_back_as_soon_as_dead_rows_make_them_faste
 
 def test_a_claim_is_not_measured_by_the_question_alone(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
-    engagement = CursorChoice()
+    choice = CursorChoice()
     for _ in range(SLOW_READS):
-        engagement.note_cold("q", SLOW, "poll")
-        engagement.note_cold("q", SLOW)
-    assert not any(engagement.note_warm("q", SLOW * 1.5) for _ in range(SLOW_READS))
+        choice.note_cold("q", SLOW, "poll")
+        choice.note_cold("q", SLOW)
+    assert not any(choice.note_warm("q", SLOW * 1.5) for _ in range(SLOW_READS))
 
 
 def test_who_always_wants_positions_has_them_however_slow(settings, clock):
     settings.DURABLE = {"CURSORS": "always"}
-    engagement = CursorChoice()
-    assert not any(engagement.note_warm("q", 99.0) for _ in range(SLOW_READS))
-    assert engagement.includes("q")
-    engagement.refuse("q")
-    assert not engagement.includes("q")
+    choice = CursorChoice()
+    assert not any(choice.note_warm("q", 99.0) for _ in range(SLOW_READS))
+    assert choice.includes("q")
+    choice.refuse("q")
+    assert not choice.includes("q")
 
 
 def test_who_never_wants_them_has_none(settings, clock):
     settings.DURABLE = {"CURSORS": "never"}
-    engagement = CursorChoice()
+    choice = CursorChoice()
     for _ in range(SLOW_READS):
-        engagement.note_cold("q", SLOW)
-    assert not engagement.includes("q")
+        choice.note_cold("q", SLOW)
+    assert not choice.includes("q")

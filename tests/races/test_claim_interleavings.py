@@ -64,12 +64,12 @@ class Account:
     def expected(self, world: QueueWorld, taken_by_others: set[str]) -> list[str]:
         if self.planned is None or self.left_it_to_peers:
             return self.ids
-        plan, meter = self.planned.planner, self.planned.meter
+        plan, counter = self.planned.planner, self.planned.counter
         held_rows = set(plan._held)
         rows = [row.candidate for row in world.ready() if row.id not in taken_by_others - held_rows]
         served = plan._line._served
         return oracle.rank(
-            rows, meter.rooms, meter.usage.busy, meter.limits.fair, held=held_rows, served=served
+            rows, counter.rooms, counter.usage.busy, counter.limits.fair, held=held_rows, served=served
         )
 
 
