@@ -362,7 +362,7 @@ def test_positions_die_when_a_failed_claim_lets_them_rise(monkeypatch: pytest.Mo
     def take_and_rise(self: CursorReader, *args: Any) -> dict[Cursor, list[Candidate]]:
         rows = take(self, *args)
         for cursor, seen in list(self._seen.items()):
-            self.positions.rise(cursor, seen, frozenset(row.id for row in seen))
+            self.queue_cursors.rise(cursor, seen, frozenset(row.id for row in seen))
         self._seen.clear()
         return rows
 
