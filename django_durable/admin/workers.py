@@ -75,7 +75,9 @@ class ExecutorAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("queues"))
     def serves(self, executor: Executor) -> str:
-        return ", ".join(map(str, executor.queues)) or gettext("all")
+        if executor.excluded_queues and not executor.queues:
+            return gettext("all but %(queues)s") % {"queues": ", ".join(map(str, executor.excluded_queues))}
+        return ", ".join(map(str, filter(executor.serves, executor.queues))) or gettext("all")
 
     @admin.display(description=_("up for"))
     def up_for(self, executor: Any) -> SafeString | str:

@@ -107,6 +107,7 @@ def _workers(alive: Sequence[Executor], using: str) -> list[dict[str, Any]]:
             "running": running.get(worker.pk, 0),
             "version": worker.app_version,
             "queues": worker.queues or "all",
+            "excluded_queues": worker.excluded_queues,
             "since": aware(worker.started_at).isoformat(),
         }
         for worker in sorted(alive, key=lambda worker: worker.started_at)
@@ -146,6 +147,8 @@ def _queue(queue: dict[str, Any]) -> Sequence[object]:
 
 def _worker(worker: dict[str, Any]) -> Sequence[object]:
     queues = worker["queues"] if isinstance(worker["queues"], str) else ", ".join(worker["queues"])
+    if worker["excluded_queues"]:
+        queues += f" but {', '.join(worker['excluded_queues'])}"
     since = ago(datetime.now(UTC) - datetime.fromisoformat(worker["since"]))
     return worker["worker"], worker["running"], since, worker["version"], queues
 

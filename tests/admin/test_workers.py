@@ -1,0 +1,14 @@
+"""The list of workers says which queues each one serves."""
+
+from __future__ import annotations
+
+from django.core.management import call_command
+
+from tests.factories import ExecutorFactory
+
+
+def test_the_admin_and_the_command_name_the_queues_that_a_worker_leaves_out(admin_client, capsys):
+    ExecutorFactory.create(excluded_queues=["mail"])
+    assert "all but mail" in admin_client.get("/admin/durable/executor/").text
+    call_command("durable_status")
+    assert "all but mail" in capsys.readouterr().out
