@@ -12,6 +12,7 @@ from pydantic_ai.models.function import DeltaToolCall, FunctionModel
 from django_durable import read_stream, workflow
 from django_durable.agents import DjangoDurability, live_events, write_to
 from django_durable.testing import crash_at, drain
+from tests.still_clock import StillClock
 
 LOOKED_UP = [
     {"request": 1},
@@ -29,7 +30,8 @@ async def respond(messages, info):
 
 
 @pytest.fixture
-def answer(db):
+def answer(db, monkeypatch):
+    StillClock(monkeypatch, "agents.live_events")
     durability = DjangoDurability(event_stream_handler=write_to("agent"))
     agent = Agent(FunctionModel(stream_function=respond), name="live", capabilities=[durability])
 

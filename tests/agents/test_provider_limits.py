@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from datetime import timedelta
+from types import SimpleNamespace
 
 import pytest
+from django.db.models import F
 
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
 
@@ -14,27 +17,43 @@ from pydantic_ai.messages import ModelResponse, TextPart
 from pydantic_ai.models.function import FunctionModel
 
 from django_durable import workflow
-from django_durable.agents import DjangoDurability, StepOptions
-from django_durable.models import Limit
+from django_durable.agents import DjangoDurability, StepOptions, provider_limits
+from django_durable.claims import rate_limits
+from django_durable.models import Limit, RateStart
 from django_durable.testing import drain
 
 pytestmark = pytest.mark.django_db
 
-PER = 0.4
+PER = timedelta(seconds=0.4)
+HOUR = timedelta(hours=1)
+
+
+@pytest.fixture
+def waits(monkeypatch):
+    """The seconds that the database told each request to wait; 0 where it granted the start."""
+    waits, take_start = [], rate_limits.take_start
+
+    def noted(key, using):
+        waits.append(take_start(key, using))
+        return waits[-1]
+
+    monkeypatch.setattr(rate_limits, "take_start", noted)
+    return waits
 
 
 @pytest.fixture
 def begun():
+    """For each request, how many starts had been granted when it began."""
     return []
 
 
 @pytest.fixture
-def greeting(begun):
+def greeting(begun, waits):
     def respond(messages, info):
-        begun.append(time.monotonic())
+        begun.append(waits.count(0))
         return ModelResponse(parts=[TextPart("Hello")])
 
-    quick = DjangoDurability(model=StepOptions(timeout=PER / 2))
+    quick = DjangoDurability(model=StepOptions(timeout=60))
     agent = Agent(FunctionModel(respond), name="greeting", capabilities=[quick])
 
     @workflow(name="greeting")
@@ -45,11 +64,34 @@ def greeting(begun):
 
 
 def test_requests_begin_as_the_limit_of_their_provider_allows(greeting, begun):
-    Limit.objects.set("function", max_starts=2, per=timedelta(seconds=PER))
+    Limit.objects.set("function", max_starts=2, per=PER)
     runs = [greeting.enqueue() for _ in range(5)]
     drain()
-    assert [run.result() for run in runs] == ["Hello"] * 5  # though no request may take half as long
-    assert all(third - first >= PER for first, third in zip(begun, begun[2:], strict=False))
+    assert [run.result() for run in runs] == ["Hello"] * 5
+    assert begun == [1, 2, 3, 4, 5]
+    starts = sorted(RateStart.objects.values_list("started_at", flat=True))
+    assert len(starts) == 5
+    assert all(third - first >= PER for first, third in zip(starts, starts[2:], strict=False))
+
+
+def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(greeting, waits, monkeypatch):
+    take_start = rate_limits.take_start
+
+    def skip_the_wait(key, using):
+        if seconds := take_start(key, using):
+            RateStart.objects.update(started_at=F("started_at") - HOUR)
+        return seconds
+
+    clock = SimpleNamespace(monotonic=lambda: time.monotonic() + sum(waits))
+    monkeypatch.setattr(asyncio.BaseEventLoop, "time", lambda loop: clock.monotonic())
+    monkeypatch.setattr("django_durable.workflows.step_context.time", clock)
+    monkeypatch.setattr(rate_limits, "take_start", skip_the_wait)
+    monkeypatch.setattr(provider_limits, "LOOKS", 0.0)
+    Limit.objects.set("function", max_starts=1, per=HOUR)
+    runs = [greeting.enqueue() for _ in range(2)]
+    drain()
+    assert [run.result() for run in runs] == ["Hello"] * 2
+    assert sum(waits) > 3000
 
 
 def test_a_limit_of_runs_at_a_time_holds_up_no_request(greeting):

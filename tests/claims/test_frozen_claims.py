@@ -50,7 +50,7 @@ def test_whatever_a_claim_locks_first_bounds_its_rest(name, transactional_db):
     assert rests() == "0"
 
 
-@pytest.mark.parametrize("given", ["5s", "300ms"])
+@pytest.mark.parametrize("given", ["5s", "9300ms"])
 def test_a_bound_of_the_role_that_is_shorter_stands(given, transactional_db):
     Queue.objects.get_or_create(name=QUEUE)
     with transaction.atomic():

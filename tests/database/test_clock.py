@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
-import time
 from datetime import UTC, datetime
 
 import pytest
 
 from django_durable.database import clock, statements
+from tests.still_clock import StillClock
 
 
 @pytest.fixture(autouse=True)
 def forgotten(monkeypatch):
     monkeypatch.setattr(clock, "_looks", {})
+
+
+@pytest.fixture(autouse=True)
+def here(monkeypatch):
+    return StillClock(monkeypatch, "database.clock")
 
 
 def asked(monkeypatch):
@@ -23,7 +28,8 @@ def asked(monkeypatch):
     return looks
 
 
-def test_it_is_the_databases_clock(db, monkeypatch):
+def test_it_is_the_databases_clock(db, here, monkeypatch):
+    here.now = 1000.0
     monkeypatch.setattr(statements, "fetch", lambda *_: [(datetime(2030, 1, 1, tzinfo=UTC),)])
     assert 0 <= clock.now("default") - datetime(2030, 1, 1, tzinfo=UTC).timestamp() < 1
 
@@ -35,10 +41,9 @@ def test_many_that_ask_within_a_second_look_once(db, monkeypatch):
     assert told == sorted(told)
 
 
-def test_after_a_second_it_is_looked_at_again(db, monkeypatch):
+def test_after_a_second_it_is_looked_at_again(db, here, monkeypatch):
     looks = asked(monkeypatch)
     clock.now("default")
-    later = time.monotonic() + clock.HOLDS + 0.1
-    monkeypatch.setattr(time, "monotonic", lambda: later)
+    here.now += clock.HOLDS + 0.1
     clock.now("default")
     assert len(looks) == 2

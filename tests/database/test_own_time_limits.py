@@ -41,17 +41,17 @@ def of_users(limit, transactional_db):
 
 
 def test_a_short_limit_is_longer_for_the_packages_own_statements_alone(own, of_users):
-    of_users("200ms")
+    of_users("5200ms")
     for _ in range(3):  # sent whole, then by a plan
         assert own() in ("10s", "1min")
-        assert of_users() == "200ms"
+        assert of_users() == "5200ms"
 
 
 def test_in_a_transaction_of_the_user_it_is_his_again_behind_them(own, of_users):
     with transaction.atomic():
-        of_users("200ms")
+        of_users("5200ms")
         assert own() in ("10s", "1min")
-        assert of_users() == "200ms"
+        assert of_users() == "5200ms"
 
 
 @pytest.mark.parametrize("value", ["0", "5min"])

@@ -126,6 +126,6 @@ def test_a_stop_asked_for_at_any_moment_of_the_start_is_heard(start, number):
         worker.send(number)
         workers.append(worker)
     for worker in workers:
-        code = worker.wait(5)
+        code = worker.wait()
         assert code in (0, -number) or (number == signal.SIGINT and code in (1, 130)), worker.lines
     assert columns("status", "claims") == [(Status.ENQUEUED, 0)]

@@ -3,22 +3,30 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from types import SimpleNamespace
 
 import pytest
+from django.contrib.postgres.functions import TransactionNow
 
-from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.due_runs import DelayedRuns
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import Status
 from django_durable.worker.maintenance_timer import LONGEST_REST, MaintenanceTimer
 from django_durable.worker.when_to_poll import LONGEST
 from tests.factories import QueueFactory, WorkflowFactory
+from tests.mutants import in_sql
+from tests.still_clock import StillClock
 from tests.testapp.workflows import echo
 
 
+@pytest.fixture(autouse=True)
+def clock(monkeypatch) -> StillClock:
+    """For the timer no time passes: neither here, nor in the database while a transaction lasts."""
+    in_sql("select_next_due_times", "statement_timestamp()", "transaction_timestamp()")(monkeypatch)
+    return StillClock(monkeypatch, "worker.maintenance_timer")
+
+
 def delayed(seconds: float, **more: object) -> WorkflowStatus:
-    due = ClockTimestamp() + timedelta(seconds=seconds)
+    due = TransactionNow() + timedelta(seconds=seconds)
     row: WorkflowStatus = WorkflowFactory.create(status=Status.DELAYED, delay_until=due, **more)
     return row
 
@@ -110,14 +118,14 @@ def test_the_timekeeper_looks_again_at_once_after_it_did_something(db):
 
 def test_the_timekeeper_wakes_those_that_go_back_in_line(db):
     QueueFactory.create(name="light", waiting_holds_slot=False)
-    past = ClockTimestamp() - timedelta(seconds=1)
+    past = TransactionNow() - timedelta(seconds=1)
     waiting = {"status": Status.WAITING, "queue": "light", "claim_seq": None}
     run = WorkflowFactory.create(**waiting, wake_at=past, seq=7)
-    WorkflowFactory.create(**waiting, wake_at=ClockTimestamp() + timedelta(seconds=0.5))
-    maintenance_timer = MaintenanceTimer("default")
+    WorkflowFactory.create(**waiting, wake_at=TransactionNow() + timedelta(seconds=9))
+    maintenance_timer = MaintenanceTimer("default", is_listening=lambda: True)
     assert maintenance_timer.tick() == 0
     assert in_line() == [run.id]
-    assert 0 < maintenance_timer.tick() <= 0.5
+    assert maintenance_timer.tick() == 9
 
 
 def test_the_first_notice_makes_the_timekeeper_look_at_once_and_later_ones_wait_if_it_was_in_vain(
@@ -156,45 +164,43 @@ HALF = 0.5
 class AtItsInstant:
     """A timekeeper that knows an instant, and whether a peer was there before it."""
 
-    def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
-        self.now = 0.0
-        clock = SimpleNamespace(monotonic=lambda: self.now)
-        monkeypatch.setattr("django_durable.worker.maintenance_timer.time", clock)
+    def __init__(self, clock: StillClock) -> None:
+        self.clock = clock
         self.maintenance_timer = MaintenanceTimer("default")
         self.maintenance_timer._due_backoff.between = lambda low, high: high
 
     def comes_late(self) -> float:
         """Rest until what is due in half a second; by how many hundredths of one it comes later than that."""
         rest = self.maintenance_timer.tick()
-        self.now += rest
+        self.clock.now += rest
         return round((rest - HALF) * 100)
 
 
-def test_who_comes_to_an_instant_in_vain_comes_later_to_the_next_until_it_finds_something(db, monkeypatch):
-    keeper = AtItsInstant(monkeypatch)
+def test_who_comes_to_an_instant_in_vain_comes_later_to_the_next_until_it_finds_something(db, clock):
+    keeper = AtItsInstant(clock)
     late = []
     for _ in range(6):
         run = delayed(HALF)
         late.append(keeper.comes_late())
         run.delete()  # a peer was there
         assert keeper.maintenance_timer.tick() == LONGEST_REST
-    assert late == pytest.approx([0, 2, 4, 8, 16, 25], abs=1.5)
+    assert late == [0, 2, 4, 8, 16, 25]
     delayed(-1)
     assert keeper.maintenance_timer.tick() == 0
     delayed(HALF)
-    assert keeper.comes_late() == pytest.approx(0, abs=1.5)
+    assert keeper.comes_late() == 0
 
 
-def test_who_is_woken_before_an_instant_did_not_come_in_vain(db, monkeypatch):
-    keeper = AtItsInstant(monkeypatch)
+def test_who_is_woken_before_an_instant_did_not_come_in_vain(db, clock):
+    keeper = AtItsInstant(clock)
     delayed(HALF)
     for _ in range(3):
         assert round(keeper.maintenance_timer.tick(), 1) == HALF
 
 
-def test_a_timekeeper_at_rest_loses_no_punctuality(db, monkeypatch):
-    keeper = AtItsInstant(monkeypatch)
+def test_a_timekeeper_at_rest_loses_no_punctuality(db, clock):
+    keeper = AtItsInstant(clock)
     for _ in range(3):
-        keeper.now += keeper.maintenance_timer.tick()
+        clock.now += keeper.maintenance_timer.tick()
     delayed(HALF)
-    assert keeper.comes_late() == pytest.approx(0, abs=1.5)
+    assert keeper.comes_late() == 0

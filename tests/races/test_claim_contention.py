@@ -18,6 +18,7 @@ from tests.queue_world import HERE
 from tests.race import Side
 from tests.races.stage import empty_tables, held
 from tests.races.test_claim_meetings import LOCK_LIMIT, LOCK_ROWS, ids, line
+from tests.still_clock import StillClock
 
 MEETINGS = {"a limit": (LOCK_LIMIT, "k"), "rows": (LOCK_ROWS, ["w1"])}
 
@@ -28,6 +29,12 @@ def keyed_line(transactional_db) -> None:
     QueueFactory(name=HERE)
     LimitFactory(key="k", max_running=3)
     line(*"kkkkkk")
+
+
+@pytest.fixture(autouse=True)
+def _no_wait_ends_by_itself(monkeypatch) -> None:
+    StillClock(monkeypatch, "claims.meeting_peers")
+    monkeypatch.setattr(claiming, "PATIENCE", 30.0)
 
 
 @pytest.fixture

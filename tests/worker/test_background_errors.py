@@ -5,7 +5,6 @@ from __future__ import annotations
 import logging
 import math
 import threading
-import time
 from collections.abc import Callable, Iterator
 
 import pytest
@@ -13,6 +12,8 @@ from django.db import OperationalError, connections
 
 from django_durable.worker.background_loop import LONGEST_PAUSE, SHORTEST_PAUSE, SPREAD, Job, JobThread
 from django_durable.worker.repeated_errors import OutageLog
+from tests.lifecycle.workers import until
+from tests.still_clock import StillClock
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
@@ -151,7 +152,8 @@ def test_one_duty_that_fails_holds_up_no_other_on_its_thread():
     assert job_thread.stop(LONGEST)
 
 
-def test_a_wake_cuts_a_rest_but_not_the_pause_after_a_failure():
+def test_a_wake_cuts_a_rest_but_not_the_pause_after_a_failure(monkeypatch):
+    clock = StillClock(monkeypatch, "worker.background_loop")
     failures = threading.Semaphore(0)
 
     class Failing(Job):
@@ -163,12 +165,14 @@ def test_a_wake_cuts_a_rest_but_not_the_pause_after_a_failure():
 
     job_thread = JobThread("failing", Failing(), using="default", longest_pause=0.2)
     job_thread.start()
-    for _ in range(3):
+    try:
         assert failures.acquire(timeout=LONGEST)
-    for _ in range(1_000):
-        job_thread.wake()
-    assert not failures.acquire(blocking=False)
-    assert job_thread.stop(LONGEST)
+        until(lambda: job_thread.wake() or job_thread.rounds > 3)
+        assert not failures.acquire(blocking=False)
+        clock.now += 0.2
+        assert failures.acquire(timeout=LONGEST)
+    finally:
+        assert job_thread.stop(LONGEST)
 
 
 def test_parts_of_many_workers_that_failed_together_try_again_apart():
@@ -197,9 +201,10 @@ def test_a_tick_that_waits_for_an_answer_that_does_not_come_can_be_cut(caplog):
     job_thread.start()
     try:
         assert begins.wait(LONGEST)
+        until(_waits_for_a_lock)
         assert job_thread.stuck_for > 0
-        while not script.all_done.wait(0.05):
-            job_thread.cut_connection()
+        job_thread.cut_connection()
+        assert script.all_done.wait(LONGEST)
         assert [event for event, _ in told(caplog)] == ["outage", "outage_over"]
     finally:
         assert job_thread.stop(LONGEST)
@@ -232,12 +237,19 @@ def test_it_leaves_no_connection_behind(run, transactional_db):
     own = _sessions() - before
     assert len(own) == 1
     assert job_thread.stop(LONGEST)
-    until = time.monotonic() + LONGEST
-    while own & _sessions():  # the server takes a moment to see that a client left
-        assert time.monotonic() < until
+    until(lambda: not own & _sessions())  # the server takes a moment to see that a client left
+
+
+def _waits_for_a_lock() -> bool:
+    with connections["default"].cursor() as cursor:
+        cursor.execute("SELECT count(*) FROM pg_locks WHERE NOT granted AND locktype = 'advisory'")
+        return cursor.fetchone() != (0,)
 
 
 def _sessions() -> set[int]:
     with connections["default"].cursor() as cursor:
-        cursor.execute("SELECT pid FROM pg_stat_activity WHERE datname = current_database()")
+        cursor.execute(
+            "SELECT pid FROM pg_stat_activity"
+            " WHERE datname = current_database() AND backend_type = 'client backend'"
+        )
         return {pid for (pid,) in cursor.fetchall()}

@@ -25,7 +25,7 @@ def registration(lease: float = 30.0, **more: object) -> Registration:
 
 @pytest.fixture
 def heartbeat() -> Heartbeat:
-    return Heartbeat(registration())
+    return Heartbeat(registration(lease=3000.0))
 
 
 def lease_left() -> timedelta:
@@ -41,7 +41,7 @@ def test_it_registers_first_and_may_be_claimed_under_from_then_on(heartbeat):
     heartbeat.tick()
     assert heartbeat.executor == Executor.objects.get().id
     assert changes == [heartbeat.executor]
-    assert timedelta(seconds=29) < lease_left() <= timedelta(seconds=30)
+    assert timedelta(seconds=2990) < lease_left() <= timedelta(seconds=3000)
 
 
 def test_the_row_says_who_it_is(db):
@@ -66,15 +66,15 @@ def test_each_start_is_somebody_else(db):
 
 
 def test_it_renews_several_times_a_lease_and_the_first_time_early(heartbeat):
-    assert 4 < heartbeat.tick() <= 5
-    assert 9 < heartbeat.tick() <= 10
+    assert 490 < heartbeat.tick() <= 500
+    assert 990 < heartbeat.tick() <= 1000
 
 
 def test_a_renewal_extends_the_lease_from_now(heartbeat):
     heartbeat.tick()
     Executor.objects.update(lease_expires_at=ClockTimestamp() + timedelta(seconds=1))
     heartbeat.tick()
-    assert lease_left() > timedelta(seconds=29)
+    assert lease_left() > timedelta(seconds=2990)
 
 
 def test_a_lease_that_ran_out_is_not_claimed_under_and_told_once(caplog):
@@ -95,7 +95,7 @@ def test_a_lapsed_lease_that_nobody_took_goes_on(heartbeat):
     Executor.objects.update(lease_expires_at=ClockTimestamp() - timedelta(seconds=60))
     heartbeat.tick()
     assert heartbeat.executor == executor
-    assert lease_left() > timedelta(seconds=29)
+    assert lease_left() > timedelta(seconds=2990)
 
 
 def test_taken_for_lost_it_goes_on_as_another_and_says_so_once(heartbeat, caplog):

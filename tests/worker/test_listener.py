@@ -13,6 +13,7 @@ from django_durable.database import notices
 from django_durable.worker import listener as module
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.listener import Listener
+from tests.lifecycle.workers import until
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -49,11 +50,14 @@ def ear(monkeypatch: pytest.MonkeyPatch) -> Iterator[Ear]:
 
 
 def cut_listeners() -> int:
+    others = (
+        "FROM pg_stat_activity"
+        " WHERE datname = current_database() AND backend_type = 'client backend' AND pid <> pg_backend_pid()"
+    )
     with connection.cursor() as cursor:
-        cursor.execute(
-            "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity"
-            " WHERE datname = current_database() AND pid <> pg_backend_pid()"
-        )
+        # the server takes a moment to see that the session which sent the probe has left
+        until(lambda: cursor.execute(f"SELECT count(*) {others}").fetchone() == (1,))
+        cursor.execute(f"SELECT count(pg_terminate_backend(pid)) {others}")
         return int(cursor.fetchone()[0])
 
 

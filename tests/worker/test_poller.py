@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import math
-import time
 from datetime import timedelta
 from uuid import UUID
 
@@ -23,10 +22,17 @@ from django_durable.worker.slots import Slots
 from django_durable.worker.when_to_poll import FOLLOW_UP, LISTENING_INTERVAL, SOON
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
+from tests.still_clock import StillClock
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
 LONGEST = 30
+POLLING = ("worker.lost_answers", "worker.poller", "worker.queue_state", "worker.write_and_claim")
+
+
+@pytest.fixture(autouse=True)
+def clock(monkeypatch) -> StillClock:
+    return StillClock(monkeypatch, *POLLING)
 
 
 class Lease:
@@ -81,12 +87,6 @@ class Watch:
 
     def tick(self) -> float:
         return self.poller.tick()
-
-    def rests(self, least: float, most: float) -> bool:
-        """Whether a tick rests for so many seconds, from the moment at which it chose them."""
-        began = time.monotonic()
-        rest = self.tick()
-        return least <= rest + time.monotonic() - began and rest <= most
 
     @property
     def taken(self) -> list[str]:
@@ -194,7 +194,7 @@ def test_all_queues_are_asked_for_in_the_same_question(django_assert_max_num_que
 
 def test_an_idle_one_asks_once_an_interval(django_assert_num_queries):
     watch = Watch(slots=1, interval=10.0)
-    assert watch.rests(9.5, 10.5)
+    assert 9.5 <= watch.tick() <= 10.5
     with django_assert_num_queries(0):
         assert 9 < watch.tick() <= 10.5
 
@@ -202,19 +202,19 @@ def test_an_idle_one_asks_once_an_interval(django_assert_num_queries):
 def test_where_it_hears_of_new_work_it_asks_less_often():
     watch = Watch(slots=1, interval=0.1)
     watch.served_queues.is_listening = lambda: True
-    assert watch.rests(LISTENING_INTERVAL * 0.95, LISTENING_INTERVAL * 1.05)
+    assert LISTENING_INTERVAL * 0.95 <= watch.tick() <= LISTENING_INTERVAL * 1.05
 
 
 def test_a_queue_has_an_interval_of_its_own():
     QueueFactory.create(name="slow", polling_interval=100.0)
     watch = Watch(slots=1, interval=10.0)
-    assert watch.rests(9.5, 10.5)
+    assert 9.5 <= watch.tick() <= 10.5
     Queue.objects.exclude(name="slow").delete()
     watch.served_queues.tick()
     assert 90 < watch.tick() <= 105
 
 
-def test_a_notice_makes_it_ask_for_all_at_once_and_once_more():
+def test_a_notice_makes_it_ask_for_all_at_once_and_once_more(clock):
     """What is enqueued next may come without a notice of its own."""
     watch = Watch(slots=1, interval=100.0)
     watch.tick()
@@ -222,18 +222,17 @@ def test_a_notice_makes_it_ask_for_all_at_once_and_once_more():
     assert watch.wakes == 1
     assert 0 <= watch.tick() <= FOLLOW_UP
     ready(1)
-    until = time.monotonic() + FOLLOW_UP
-    while not watch.taken and time.monotonic() < until:
-        watch.tick()
+    clock.now += FOLLOW_UP
+    watch.tick()
     assert watch.taken == ["default"]
 
 
-def test_it_cools_down_when_nothing_is_found():
+def test_it_cools_down_when_nothing_is_found(clock):
     watch = Watch(slots=1, interval=100.0)
     watch.poller.notice()
-    until = time.monotonic() + LONGEST
     while (rest := watch.tick()) <= FOLLOW_UP:
-        assert time.monotonic() < until
+        clock.now += max(rest, SOON)
+        assert clock.now < LONGEST
     assert rest > 90
 
 
@@ -360,20 +359,21 @@ def test_a_worker_limit_that_is_reached_is_known_without_asking():
     assert watch.pool.counts.done["claimed"] == 2
 
 
-def test_a_waiting_run_is_claimed_when_it_wakes():
+def test_a_waiting_run_is_claimed_when_it_wakes(clock):
     WorkflowFactory.create(
         status=Status.WAITING,
-        wake_at=ClockTimestamp() + timedelta(seconds=0.05),
+        wake_at=ClockTimestamp() + timedelta(seconds=50),
         input="",
         started_at=ClockTimestamp(),
     )
     watch = Watch(slots=1, interval=100.0)
-    until = time.monotonic() + LONGEST
-    rests = [watch.tick()]
-    while not watch.taken and time.monotonic() < until:
-        rests.append(watch.tick())
+    rest = watch.tick()
+    assert rest <= 50
+    assert watch.taken == []
+    WorkflowStatus.objects.update(wake_at=ClockTimestamp())
+    clock.now += rest
+    watch.tick()
     assert watch.taken == ["default"]
-    assert rests[0] <= 0.05
 
 
 def test_a_run_that_goes_to_wait_here_wakes_in_time_though_its_queue_is_seldom_asked_for(monkeypatch):
@@ -383,34 +383,33 @@ def test_a_run_that_goes_to_wait_here_wakes_in_time_though_its_queue_is_seldom_a
     assert watch.tick() > 90
     WorkflowFactory.create(
         status=Status.WAITING,
-        wake_at=ClockTimestamp() + timedelta(seconds=0.05),
+        wake_at=ClockTimestamp() + timedelta(seconds=50),
         input="",
         started_at=ClockTimestamp(),
     )
     watch.poller.run_waits()
-    assert watch.tick() <= 0.05
+    assert watch.tick() <= 50
 
 
 def test_a_conflict_makes_it_ask_less_often(caplog):
     ready(1)
     watch = Watch(slots=1, interval=1.0)
     with fault("40001", times=1, condition=CLAIMS):
-        assert watch.rests(1.9, 2.1)
+        assert 1.9 <= watch.tick() <= 2.1
     assert caplog.records == []
     watch.poller.poll_all()
     watch.tick()
     assert watch.taken == ["default"]
 
 
-def test_a_lock_that_a_peer_holds_is_tried_again_soon(caplog):
+def test_a_lock_that_a_peer_holds_is_tried_again_soon(caplog, clock):
     ready(1)
     watch = Watch(slots=1, interval=100.0)
     with fault("55P03", times=1, condition=CLAIMS):
         assert watch.tick() <= SOON
     assert caplog.records == []
-    until = time.monotonic() + LONGEST
-    while not watch.taken and time.monotonic() < until:
-        watch.tick()
+    clock.now += SOON
+    watch.tick()
     assert watch.taken == ["default"]
 
 

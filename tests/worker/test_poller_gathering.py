@@ -11,10 +11,16 @@ from django_durable.models import WorkflowStatus
 from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.statuses import Status
 from django_durable.worker.write_and_claim import ENOUGH, GATHER, WriteAndClaim
-from tests.worker.test_poller import Watch, ready
+from tests.still_clock import StillClock
+from tests.worker.test_poller import POLLING, Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 SLOTS = 2 * ENOUGH
+
+
+@pytest.fixture(autouse=True)
+def clock(monkeypatch) -> StillClock:
+    return StillClock(monkeypatch, *POLLING)
 
 
 class Full(Watch):

@@ -46,27 +46,27 @@ def started(bucket: str, *seconds_ago: float) -> None:
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_it_comes_back_when_the_window_has_room(kind):
-    bucket = allow(kind, 3, 60)
-    started(bucket, 50, 20, 10)
+    bucket = allow(kind, 3, 6000)
+    started(bucket, 5000, 2000, 1000)
     line(1)
-    watch = Watch(slots=5, interval=100.0)
-    assert 9 < watch.tick() <= 10
+    watch = Watch(slots=5, interval=10_000.0)
+    assert 990 < watch.tick() <= 1000
     assert watch.taken == []
 
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_where_more_were_started_than_are_allowed_now_that_is_later(kind):
-    bucket = allow(kind, 2, 60)
-    started(bucket, 50, 20, 10)
+    bucket = allow(kind, 2, 6000)
+    started(bucket, 5000, 2000, 1000)
     line(1)
-    assert 39 < Watch(slots=5, interval=100.0).tick() <= 40
+    assert 3990 < Watch(slots=5, interval=10_000.0).tick() <= 4000
 
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_it_comes_back_no_later_than_its_interval(kind):
     started(allow(kind, 1, 3600), 1)
     line(1)
-    assert 9 < Watch(slots=5, interval=10.0).tick() <= 10.5
+    assert 900 < Watch(slots=5, interval=1000.0).tick() <= 1050
 
 
 @pytest.mark.parametrize("kind", KINDS)
@@ -83,12 +83,12 @@ def test_a_short_window_is_used_whenever_it_opens(kind):
 
 
 def test_between_two_windows_it_asks_nothing(django_assert_num_queries):
-    started(allow("queue", 1, 60), 30)
+    started(allow("queue", 1, 6000), 3000)
     line(2)
-    watch = Watch(slots=5, interval=100.0)
+    watch = Watch(slots=5, interval=10_000.0)
     watch.tick()
     with django_assert_num_queries(0):
-        assert 29 < watch.tick() <= 30
+        assert 2990 < watch.tick() <= 3000
 
 
 def test_of_other_limits_no_window_is_asked_for():

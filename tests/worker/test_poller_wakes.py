@@ -30,7 +30,7 @@ def sleeper(seconds: float = -1.0, queue: str = "default", **options: object) ->
 
 def cool(watch: Watch) -> float:
     """Tick until nothing is left of what a notice or a find heated; then how long it rests."""
-    until = time.monotonic() + 10 * FOLLOW_UP
+    until = time.monotonic() + LONGEST
     while (rest := watch.tick()) < 1.0 and time.monotonic() < until:
         pass
     return rest

@@ -21,6 +21,7 @@ from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import Status
+from django_durable.worker import connection_reset
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.returned_runs import ReturnedRuns
@@ -305,9 +306,17 @@ def test_a_connection_is_kept_behind_what_changes_nothing_about_it(house, body):
     assert len(set(seen)) == 1
 
 
-def test_without_an_age_a_connection_is_kept_for_the_next_run_and_closed_when_the_slot_idles(house):
+def test_without_an_age_a_connection_is_kept_for_the_next_run_and_closed_when_the_slot_idles(
+    house, monkeypatch
+):
     seen: list[int] = []
-    house.run(*[lambda: seen.append(ask("SELECT pg_backend_pid()"))] * 3)
+    kept_for = [LONGEST, LONGEST, connection_reset.BRIEF]  # the next run is in time on a slow machine too
+
+    def body() -> None:
+        monkeypatch.setattr(connection_reset, "BRIEF", kept_for.pop(0))
+        seen.append(ask("SELECT pg_backend_pid()"))
+
+    house.run(body, body, body)
     assert len(set(seen)) == 1
     alive = f"SELECT count(*) FROM pg_stat_activity WHERE pid = {seen[0]}"
     until = time.monotonic() + LONGEST
@@ -317,10 +326,10 @@ def test_without_an_age_a_connection_is_kept_for_the_next_run_and_closed_when_th
 
 def test_a_connection_that_the_server_ended_while_it_was_kept_fails_no_run(house):
     """B120"""
-    cut = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE pid <> pg_backend_pid()"
+    cut = "SELECT count(pg_terminate_backend(pid, 30000)) FROM pg_stat_activity"
     for _ in range(3):
         assert house.run(lambda: ask("SELECT 1")) == [Status.SUCCESS]
-        ask(f"{cut} AND datname = current_database()")
+        ask(f"{cut} WHERE pid <> pg_backend_pid() AND datname = current_database()")
 
 
 @pytest.mark.filterwarnings("ignore:.*fork.*:DeprecationWarning")

@@ -158,10 +158,13 @@ def test_a_message_that_comes_to_who_gave_up_is_left_for_the_next(drain, die_onc
     assert Message.objects.get(workflow_id=run.id).consumed_step is not None
 
 
-def test_a_retry_of_the_whole_makes_the_call_again_that_it_ended_with(drain):
+def test_a_retry_of_the_whole_makes_the_call_again_that_it_ended_with(drain, monkeypatch):
+    monkeypatch.setattr(async_tasks, "MARGIN", 3600.0)  # a call that still counted as given up would time out
+
     @workflow(max_attempts=2)
     async def hasty():
-        return await under_a_timeout(patient)
+        async with asyncio.timeout(30 if calls else 0.02):
+            return await patient()
 
     run = hasty.enqueue()
     drain()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import signal
 import subprocess
@@ -15,6 +16,7 @@ from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProces
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import Status
 from tests.lifecycle.workers import until
+from tests.still_clock import StillClock
 
 
 @pytest.fixture
@@ -94,10 +96,17 @@ def test_its_errors_are_raised_here(run):
     assert run(body).result() == 7
 
 
-def test_it_is_ended_with_its_own_processes_when_its_time_is_over(tmp_path):
+def test_it_is_ended_with_its_own_processes_when_its_time_is_over(tmp_path, monkeypatch):
+    pids = tmp_path / "pids"
+    pids.touch()
+    # however slow the step is, no time passes until it has named its processes
+    began = time.monotonic()
+    monkeypatch.setattr(
+        asyncio.BaseEventLoop, "time", lambda loop: time.monotonic() if pids.read_text() else began
+    )
     with pytest.raises(StepTimeout, match="took longer"):
-        goes_on(str(tmp_path / "pids"))
-    for pid in (tmp_path / "pids").read_text().split():
+        goes_on(str(pids))
+    for pid in pids.read_text().split():
         until(lambda pid=pid: not is_running(pid))
 
 
@@ -106,7 +115,7 @@ def is_running(pid):
     try:
         with open(f"/proc/{pid}/stat") as file:
             return file.read().rpartition(")")[2].split()[0] != "Z"
-    except FileNotFoundError:
+    except (FileNotFoundError, ProcessLookupError):
         return False
 
 
@@ -163,7 +172,9 @@ def test_a_step_learns_that_its_run_was_cancelled(run):
     assert not cancelled()
 
 
-def test_fractions_are_written_now_and_then_and_the_last_one_always(run):
+def test_fractions_are_written_now_and_then_and_the_last_one_always(run, monkeypatch):
+    StillClock(monkeypatch, "workflows.progress")
+
     @step
     def long():
         for done in range(1, 11):
