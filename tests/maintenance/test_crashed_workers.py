@@ -72,7 +72,8 @@ def test_what_a_living_executor_runs_is_left_alone(recovery):
     assert Executor.objects.get() == living
 
 
-def test_it_goes_on_in_batches_until_none_is_left(db):
+def test_it_goes_on_in_batches_until_none_is_left(db, monkeypatch):
+    monkeypatch.setattr("django_durable.maintenance.crashed_workers.LONGEST", 60.0)  # no pass is cut short
     lost = [ExecutorFactory.create(lost=True), ExecutorFactory.create(lost=True)]
     for executor in lost:
         running(5, executor)

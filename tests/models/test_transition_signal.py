@@ -151,7 +151,8 @@ def test_a_receiver_that_raises_undoes_the_verb_and_its_caller_learns_why(verb, 
 
 
 @pytest.mark.parametrize("verb", MAINTENANCE)
-def test_a_run_that_a_receiver_keeps_as_it_is_holds_up_no_other_one(verb, ear, caplog):
+def test_a_run_that_a_receiver_keeps_as_it_is_holds_up_no_other_one(verb, ear, caplog, monkeypatch):
+    monkeypatch.setattr("django_durable.maintenance.crashed_workers.LONGEST", 60.0)  # no pass is cut short
     made, act = MAINTENANCE[verb]
     ids = [*made(), *made()]
     before = statuses(ids)
