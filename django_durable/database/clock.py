@@ -39,7 +39,12 @@ def now(using: str) -> float:
     return look.ahead + time.monotonic()
 
 
+def read(using: str) -> float:
+    """Ask the database for its Unix time."""
+    instant: datetime = statements.fetch("select_time", {}, using)[0][0]
+    return instant.timestamp()
+
+
 def _look(using: str) -> ClockReading:
     began = time.monotonic()
-    instant: datetime = statements.fetch("select_time", {}, using)[0][0]
-    return ClockReading(instant.timestamp() - began, began)
+    return ClockReading(read(using) - began, began)

@@ -10,8 +10,7 @@ from typing import Any
 
 from django_durable.claimed_run import Wait
 from django_durable.conf import settings
-from django_durable.database import statements
-from django_durable.database.clock import now
+from django_durable.database import clock, statements
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import DeadlinePassed, Superseded
 from django_durable.options import given_duration
@@ -29,7 +28,7 @@ RETRIES = "durable.retries"
 def rest(context: WorkflowContext, attempts: Attempts, seconds: float) -> Operation:
     """Wait before a step's next attempt; raises Superseded or DeadlinePassed if the run must stop."""
     is_short = seconds <= settings().suspend_after
-    until = 0.0 if is_short else now(context.using) + seconds
+    until = 0.0 if is_short else _now(context) + seconds
     _remember(context, attempts, until)
     if is_short:
         yield Pause(seconds)
@@ -86,11 +85,18 @@ def _remember(context: WorkflowContext, attempts: Attempts, until: float) -> Non
         raise Superseded(context.fence)
 
 
+def _now(context: WorkflowContext) -> float:
+    """Return the database's time. Only a worker estimates it: a test shifts time by exact amounts."""
+    if context.recorder.blocks:
+        return through_outages(lambda: clock.read(context.using), context.using)
+    return clock.now(context.using)
+
+
 def seconds_left(context: WorkflowContext, until: float) -> float:
     """Return the seconds left until `until`. Reads no clock if the run was claimed after it."""
     if until <= context.run.started_at.timestamp():
         return 0.0
-    return until - now(context.using)
+    return until - _now(context)
 
 
 def timer(context: WorkflowContext, number: int, name: str, seconds: float) -> float:
@@ -98,7 +104,7 @@ def timer(context: WorkflowContext, number: int, name: str, seconds: float) -> f
     recorded = context.find(number, name)
     if recorded is not None:
         return float(recorded.output or 0)
-    until = now(context.using) + seconds
+    until = _now(context) + seconds
     run = context.run
     checkpoint = Checkpoint(run.id, run.token, number, name, json.dumps(until), None, "json")
     context.recorder.hand_over(checkpoint).wait()

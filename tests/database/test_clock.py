@@ -6,7 +6,9 @@ from datetime import UTC, datetime
 
 import pytest
 
+from django_durable import sleep, workflow
 from django_durable.database import clock, statements
+from django_durable.testing import drain, shift
 from tests.still_clock import StillClock
 
 
@@ -47,3 +49,17 @@ def test_after_a_second_it_is_looked_at_again(db, here, monkeypatch):
     here.now += clock.HOLDS + 0.1
     clock.now("default")
     assert len(looks) == 2
+
+
+def test_a_shift_by_the_length_of_a_sleep_ends_it_however_late_the_estimate_is(db, monkeypatch):
+    monkeypatch.setattr(clock, "now", lambda using: clock.read(using) + 60)
+
+    @workflow
+    def sleeps():
+        sleep(3600)
+
+    run = sleeps.enqueue()
+    drain()
+    shift(3600)
+    drain()
+    assert run.status == "SUCCESS"
