@@ -34,14 +34,15 @@ class ReportBlockedLoop(Job):
 
     def __init__(self, loop: EventLoop) -> None:
         self._loop = loop
-        self._call: asyncio.Handle | None = None
+        self._frame: FrameType | None = None  # of the call: the loop reuses the Handle of a socket
         self._is_reported = False
 
     def tick(self) -> float:
         frames = list(_frames_of(self._loop.thread_id))
-        call = next(filter(None, map(_call_of, frames)), None)
-        if call is None or call is not self._call:
-            self._call, self._is_reported = call, False
+        frame = next(filter(_call_of, frames), None)
+        call = None if frame is None else _call_of(frame)
+        if call is None or frame is not self._frame:
+            self._frame, self._is_reported = frame, False
         elif not self._is_reported:
             self._is_reported = True
             _report(call, frames)

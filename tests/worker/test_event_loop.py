@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import socket
 import threading
 import time
 from collections.abc import Iterator
@@ -322,3 +323,24 @@ def test_a_blocking_body_is_let_go_when_its_run_is_lost_during_an_async_step(wor
     assert not slot.is_alive()
     worker.loop.submit(asyncio.sleep(0)).result(LONGEST)
     assert seen == ["cancelled"]
+
+
+def test_two_calls_of_one_socket_reader_are_not_taken_for_one_that_blocks(worker, caplog):
+    ours, theirs = socket.socketpair()
+    inside, leave = threading.Semaphore(0), threading.Semaphore(0)
+
+    def read():
+        if ours.recv(1) == b"2":
+            asyncio.get_running_loop().remove_reader(ours)
+        inside.release()
+        assert leave.acquire(timeout=LONGEST)
+
+    report = ReportBlockedLoop(worker.loop)
+    with ours, theirs:
+        theirs.send(b"12")
+        worker.loop.call(lambda: asyncio.get_running_loop().add_reader(ours, read))
+        for _ in range(2):
+            assert inside.acquire(timeout=LONGEST)
+            report.tick()
+            leave.release()
+    assert "busy" not in caplog.text
