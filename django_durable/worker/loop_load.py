@@ -12,10 +12,10 @@ import time
 from collections.abc import Callable, Sized
 
 ALWAYS = 150  # runs that a loop takes however busy it is
-MORE = 50  # further runs after each sample, while it is not busy
+MORE = 150  # further runs after a sample of an idle loop; the busier it is, the fewer
 BUSY = 0.75  # the part of its time that a busy loop works
 SAMPLE = 0.02  # seconds
-MEMORY = 2.0  # seconds in which a sample loses most of its weight
+MEMORY = 5.0  # seconds that a sample counts: runs that began together also wait together, for seconds
 
 
 class LoopLoad:
@@ -36,7 +36,7 @@ class LoopLoad:
 
     def watch(self) -> None:
         """Take samples for as long as there is little room. Call it on the loop, when runs have begun."""
-        if not self._is_sampling and self.room < MORE:
+        if not self._is_sampling and self.room < MORE // 3:
             self._is_sampling = True
             asyncio.get_running_loop().call_later(SAMPLE, self._sample, time.monotonic(), time.thread_time())
 
@@ -47,7 +47,8 @@ class LoopLoad:
         self._worked = self._worked * weight + max(time.thread_time() - cpu_before, lag)
         self._passed = self._passed * weight + now - began
         self._sampled_at, self._is_sampling = now, False
-        self._allowed = len(self._runs) + MORE if self._worked < BUSY * self._passed else 0
+        spare = 1 - self._worked / (BUSY * self._passed)
+        self._allowed = len(self._runs) + math.ceil(MORE * spare) if spare > 0 else 0
         if self.room:
             self._on_room()
         self.watch()

@@ -72,12 +72,13 @@ def test_a_loop_that_was_busy_for_long_takes_more_after_a_short_rest(loop):
     began = loop.now
     while not loop.wakes:
         loop.passes()
-    assert loop.now - began == pytest.approx(0.6, abs=0.1)
+    assert loop.now - began == pytest.approx(1.4, abs=0.1)
+    assert loop.wakes == [1]  # it is still nearly busy
 
 
 @pytest.mark.django_db(transaction=True)
 def test_runs_that_only_wait_all_run_at_once_however_many_they_are():
-    count = ALWAYS + 3 * MORE
+    count = ALWAYS + 2 * MORE
     all_are_here = asyncio.Barrier(count)
 
     @workflow
