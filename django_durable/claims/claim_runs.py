@@ -227,10 +227,10 @@ class Claimer:
         mine = self.identity.new_claim()
         if not self.cursors.engages(queue):
             return from_front(queue, slots, mine)
-        known = self.cursors.current_cursors(queue)
-        if known is None:
+        cursors = self.cursors.current_cursors(queue)
+        if cursors is None:
             return None
-        reader = CursorReader(queue, self.identity.ready, self.using, known)
+        reader = CursorReader(queue, self.identity.ready, self.using, cursors)
         return from_cursor(queue, reader, slots, mine, self.cursors)
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
