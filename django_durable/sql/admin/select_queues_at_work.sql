@@ -1,9 +1,9 @@
--- Read for each queue how many runs stand in line and are in flight, and since when the longest waits.
--- Counts end at `most`. The oldest is looked for among the first runs of each priority, at most 20 of them.
+-- Count the queued, running and in-flight runs of each queue, and find the run that has waited longest.
+-- Each count stops at `most`. The search for the oldest run reads the first run of each of the 20 highest priorities.
 --   rides on   durable_queue_pkey, durable_line, durable_in_flight
 --   locks      nothing
---   returns    queue, its concurrency, whether it is paused, in line, running, in flight, id of the first in line,
---              id of the run that waits longest, how long
+--   returns    queue, concurrency, whether it is paused, queued runs, running runs, runs in flight, id of the first
+--              queued run, id of the oldest run, how long that run has waited
 SELECT q.name, q.concurrency, q.paused_at IS NOT NULL, waiting.count, running.count, held.count, first.id, oldest.id,
     statement_timestamp() - oldest.since
 FROM (SELECT * FROM durable_queue ORDER BY name LIMIT %(queues)s) AS q

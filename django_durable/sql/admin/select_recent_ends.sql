@@ -1,7 +1,7 @@
--- Count the runs that ended lately, by queue, part of the time and whether they failed; the newest `most` of them.
+-- Count the runs that ended recently, by queue and time bucket. Only the newest `most` runs are counted.
 --   rides on   durable_settled
 --   locks      nothing
---   returns    queue, number of the part (0 is the latest), ended, failed of these
+--   returns    queue, time bucket (0 is the latest), ended runs, how many of them failed or were parked
 SELECT ended.queue, floor(extract(epoch FROM statement_timestamp() - ended.completed_at) / %(seconds)s)::int AS part,
     count(*), count(*) FILTER (WHERE ended.status IN ('ERROR', 'MAX_RECOVERY_ATTEMPTS_EXCEEDED'))
 FROM (

@@ -1,9 +1,9 @@
--- Sum up the runs that failed lately, the newest `most` of them: by workflow and type of error, and by queue.
--- The type is the first one that the record of an error names; where that is at its beginning, no pattern is searched
--- for: of 10,000 failures this takes 1 ms instead of 100.
---   rides on   durable_failed, or where few failed, durable_failed_alike
+-- Count the newest `most` recent failures, once by workflow and error type and once by queue.
+-- The error type is the first type in the stored error. If the error starts with it, no regular expression is needed,
+-- and 10,000 failures take 1 ms instead of 100 ms.
+--   rides on   durable_failed, or durable_failed_alike if few runs failed
 --   locks      nothing
---   returns    queue or null, workflow, type of error, how many, the last one's id, how long ago
+--   returns    queue or null, workflow, error type, count, id of the latest failure, time since that failure
 SELECT failed.queue, failed.name, failed.kind, count(*), (array_agg(failed.id ORDER BY failed.completed_at DESC))[1],
     statement_timestamp() - max(failed.completed_at)
 FROM (

@@ -1,8 +1,8 @@
--- Find queues that have runs in line, but no row: these runs wait until somebody makes the queue.
--- So many queues of the line are looked at, by name; counts end at `most`.
---   rides on   durable_line, one seek a queue; durable_queue_pkey
+-- Find queues that have queued runs but no queue row. These runs wait until the queue is created.
+-- It checks at most `queues` names, in alphabetical order. Each count stops at `most`.
+--   rides on   durable_line, one seek per queue; durable_queue_pkey
 --   locks      nothing
---   returns    name of the queue, in line, how long the first waits
+--   returns    queue name, queued runs, how long the first run has waited
 WITH RECURSIVE line AS (
     (
         SELECT w.queue, w.updated_at AS since, 1 AS place

@@ -1,9 +1,9 @@
--- Take back the starts of runs that are about to be put back unbegun, each guarded by its token.
--- A start was written by the claim of its run, whose transaction is the last that wrote the row; of several of one
--- claim it does not matter which goes. A run with a history is left alone: one that woke has counted no start.
+-- Remove runs from the rate limit counts before the worker gives them back unstarted. Each claim token must match.
+-- The claim inserted the starts and was the last transaction to write the run, so both have the same xmin. The starts
+-- of one claim are interchangeable. Runs with checkpoints are skipped, because a woken run has counted no start.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_rate_window
 --   locks      FOR NO KEY UPDATE SKIP LOCKED in id order, then the starts
---   returns    the ids of the starts that are gone
+--   returns    the ids of the deleted starts
 WITH held AS MATERIALIZED (
     SELECT w.id, w.claim_token, w.xmin AS claim, w.started_at, w.queue, w.partition_key, w.limit_key
     FROM durable_workflow_status AS w

@@ -1,4 +1,4 @@
--- Count starts of rates.
+-- Record one start in each of the given rate limit buckets.
 --   rides on   nothing
 --   locks      the new rows
 --   returns    nothing

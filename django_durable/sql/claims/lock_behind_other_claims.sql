@@ -1,7 +1,8 @@
--- Wait until no peer claims from this queue, but not for long; the user's own lock_timeout is in force again after it.
+-- Wait for the queue's advisory lock, so that competing claims run one after the other.
+-- The wait times out after `patience`. The statement then restores the previous lock_timeout.
 --   rides on   nothing
---   locks      the queue's advisory lock until the transaction ends; waits for it, holding nothing else
---   returns    the lock_timeout that was set before
+--   locks      the queue's advisory lock, until the transaction ends; the claim holds no other lock while it waits
+--   returns    the previous lock_timeout
 SELECT set_config('lock_timeout', asked.before, true)
 FROM (
     SELECT

@@ -1,7 +1,7 @@
--- Hold the limit rows of the keys a plan takes; a key that a peer holds waits for the next claim.
+-- Lock the limit rows of the planned keys. A key that another transaction has locked is left to the next claim.
 --   rides on   durable_limit_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
---   returns    the keys now held
+--   returns    the locked keys
 WITH bounded AS MATERIALIZED (SELECT {{idle_timeout}})
 SELECT l.key
 FROM durable_limit AS l

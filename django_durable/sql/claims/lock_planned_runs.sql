@@ -1,7 +1,7 @@
--- Lock planned rows before they are marked, where a row that is held or gone may change what else fits.
---   rides on   durable_workflow_status_pkey; the status is checked outside the scan, so no other index can serve it
+-- Lock the planned runs before claiming them. If one is locked elsewhere or gone, the plan may change.
+--   rides on   durable_workflow_status_pkey; the status is checked outside the scan, so no other index can be used
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
---   returns    the ids that this transaction now holds and that stand in line
+--   returns    the ids of the runs that this transaction has locked and that are still queued
 WITH bounded AS MATERIALIZED (
     SELECT {{idle_timeout}}
 ), locked AS MATERIALIZED (

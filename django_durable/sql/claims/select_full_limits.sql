@@ -1,8 +1,8 @@
--- Name the limited keys that have no room, all at once: cheaper than to meet them one by one.
--- It looks at the first `most` limits there are; of each it counts no further than to its bound.
---   rides on   durable_limit_pkey, durable_limit_in_flight from the oldest run in flight on, durable_rate_window
---   locks      nothing: they may have room by now, and wait for the next claim
---   returns    the keys, and for each the lowest number of those in flight, joined; nulls if every key has room
+-- List the limit keys that are at their limit. One query is cheaper than finding them one by one.
+-- It checks the first `most` limits by key. Each count of runs in flight stops at max_running.
+--   rides on   durable_limit_pkey, durable_limit_in_flight (from the oldest run in flight), durable_rate_window
+--   locks      nothing; a key that gains capacity meanwhile is left to the next claim
+--   returns    two joined strings: the keys, and the lowest claim number in flight of each; nulls if no key is full
 SELECT string_agg(full_key.key, E'\x1f'), string_agg(full_key.first, E'\x1f')
 FROM (
     SELECT l.key, coalesce(running.first::text, '') AS first

@@ -1,7 +1,7 @@
--- Name the partitions of a queue that have in flight what they may, all at once.
---   rides on   durable_in_flight, index only: all that the queue has in flight, from the oldest on
---   locks      nothing; exact only if the transaction holds the queue's row
---   returns    the partitions, joined, '' for the null partition; null if every one has room
+-- List the partitions of a queue that are at a concurrency limit.
+--   rides on   durable_in_flight, index only; reads all of the queue's runs in flight, starting at the oldest
+--   locks      nothing; exact only if the transaction has locked the queue's row
+--   returns    the partitions as one joined string, with '' for the null partition; null if none is full
 SELECT string_agg(coalesce(full_one.partition_key, ''), E'\x1f')
 FROM (
     SELECT w.partition_key

@@ -1,7 +1,7 @@
--- Read the last number that a claim drew, where numbers rise with every draw and one can see who is drawing.
+-- Read the last value of the claim sequence, if its values always increase and this role may read pg_locks.
 --   rides on   pg_sequence
 --   locks      nothing
---   returns    the last number, or null: cached, cycling, falling, or not for us to read
+--   returns    the last claim number; null if the sequence is cached, cycles or descends, or if a privilege is missing
 SELECT CASE
     WHEN s.seqcache = 1 AND s.seqincrement > 0 AND NOT s.seqcycle
         AND has_sequence_privilege(s.seqrelid, 'USAGE, SELECT')

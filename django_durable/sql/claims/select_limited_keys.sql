@@ -1,5 +1,5 @@
--- Name some keys that have a limit.
---   rides on   nothing: the first rows of the table
+-- List up to `most` keys that have a limit.
+--   rides on   nothing: it reads the first rows of the table
 --   locks      nothing
---   returns    keys; fewer than asked for: these are all
+--   returns    the keys; if there are fewer than `most`, the list is complete
 SELECT l.key FROM durable_limit AS l LIMIT %(most)s

@@ -1,7 +1,7 @@
--- Find transactions that stay open and have changed or locked rows of a table of limits.
---   rides on   nothing: it asks the server for its locks
+-- Find the oldest long-running transaction that has changed or locked rows in the queue table or the limit table.
+--   rides on   nothing: it reads pg_locks
 --   locks      nothing
---   returns    the server process, its application, its state, seconds since it began; those of other roles may be hidden
+--   returns    pid, application name, state, age in seconds; PostgreSQL may hide the transactions of other roles
 SELECT a.pid, a.application_name, a.state, extract(epoch FROM clock_timestamp() - a.xact_start)::float8
 FROM pg_locks AS k
 JOIN pg_stat_activity AS a ON a.pid = k.pid AND a.datname = current_database()

@@ -1,7 +1,8 @@
--- Read what became visible in line since a snapshot: for all queues at once, the first row of each group and rank.
---   rides on   durable_tail, in its order, so that a table without statistics is not scanned instead
+-- Find the queued runs that became visible since a snapshot: the first of each queue, group and rank.
+--   rides on   durable_tail; the ORDER BY prevents a sequential scan of a table without statistics
 --   locks      nothing
---   returns    the columns of `snapshot`, then queue, group_key, rank, line, rows; one row of nulls if none arrived
+--   returns    snapshot_columns, then queue, group_key, rank, line, row count; if no run is new, one row with the
+--              snapshot and nulls
 SELECT {{snapshot_columns}}, arrived.queue, arrived.group_key, arrived.rank, arrived.line, arrived.rows
 FROM (SELECT 1) AS always
 LEFT JOIN (

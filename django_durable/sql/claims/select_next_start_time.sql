@@ -1,9 +1,9 @@
--- Learn in how many seconds the first of some rates that are used up lets a start through again.
--- The last of as many starts as a rate allows, counted back from now, has to leave its window for that.
--- A window that was full when the claim began, so many seconds ago, and has opened since: 0 or less.
---   rides on   durable_limit_pkey, durable_rate_window, backwards, over as many starts as each rate allows
+-- Compute the seconds until the first of the exhausted rate limits allows another start.
+-- A limit of N starts allows one when the Nth most recent start leaves its window. The claim began `ago` seconds ago;
+-- if a window was full then and has capacity now, the result is 0 or less.
+--   rides on   durable_limit_pkey; durable_rate_window, read backwards over N starts per limit
 --   locks      nothing
---   returns    seconds; null: none of them was used up
+--   returns    seconds; null if none of the limits was exhausted
 WITH asked AS MATERIALIZED (
     SELECT own.bucket, own.starts, own.seconds
     FROM unnest(%(buckets)s::text[], %(starts)s::int[], %(seconds)s::float8[]) AS own (bucket, starts, seconds)

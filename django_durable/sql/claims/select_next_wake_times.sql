@@ -1,8 +1,9 @@
--- Learn in how many seconds the first waiting run of each queue wakes; if that is due, the next one that is not too.
--- The first due may be of a partition that the worker is full of: those behind it are claimed when they wake.
---   rides on   durable_wake, one seek a queue, and a second where the first is due
+-- Compute the seconds until the first suspended run of each queue wakes.
+-- If that run is already due, also find the first run that is not. The due run may belong to a partition that is full
+-- in this worker, and the worker must still claim later runs when they wake.
+--   rides on   durable_wake, one seek per queue, and a second if the first run is due
 --   locks      nothing
---   returns    queue, seconds, seconds of the next to come or null; queues where nobody wakes by time are left out
+--   returns    queue, seconds to the first wake time, seconds to the next or null; omits queues without a wake time
 SELECT asked.name, extract(epoch FROM first.wake_at - statement_timestamp())::float8,
     extract(epoch FROM later.wake_at - statement_timestamp())::float8
 FROM unnest(%(queues)s::text[]) AS asked (name)

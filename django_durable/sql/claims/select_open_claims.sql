@@ -1,7 +1,7 @@
--- Name the open transactions that drew a number of a claim: a draw locks the sequence until its transaction ended.
+-- List the open transactions that took a claim number. nextval() locks the sequence until its transaction ends.
 --   rides on   pg_locks
 --   locks      nothing
---   returns    virtual transactions
+--   returns    virtual transaction ids
 SELECT l.virtualtransaction
 FROM pg_locks AS l
 WHERE l.locktype = 'relation' AND l.relation = to_regclass('durable_claim_seq') AND l.mode = 'RowExclusiveLock'

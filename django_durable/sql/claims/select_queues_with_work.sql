@@ -1,7 +1,7 @@
--- Ask for all queues of a process at once which have a row that it may start, and what those queues allow.
---   rides on   durable_line, one seek a queue: a plain EXISTS would be planned as a join with the whole line
+-- Find which of a worker's queues have a run that it may start, and read their limits.
+--   rides on   durable_line, one seek per queue; a plain EXISTS would be planned as a join with all queued runs
 --   locks      nothing
---   returns    name, then the columns of core.budget.QueueLimits
+--   returns    name, then the columns of queues.limits.QueueLimits
 SELECT asked.name, {{queue_limit_columns}}
 FROM unnest(%(queues)s::text[]) AS asked (name)
 JOIN durable_queue AS q ON q.name = asked.name

@@ -1,8 +1,8 @@
--- Count what the limits of some keys still allow.
--- A window is a length in seconds: days taken off an instant would follow the clocks of the session's time zone.
---   rides on   durable_limit_pkey, durable_limit_in_flight from the oldest run in flight on, durable_rate_window
---   locks      nothing; exact only for keys whose limit row the transaction holds
---   returns    key, room, whether its starts are counted, whether its runs are, the lowest number of those in flight
+-- Compute how many more runs each of the given limit keys may start.
+-- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
+--   rides on   durable_limit_pkey, durable_limit_in_flight (from the oldest run in flight), durable_rate_window
+--   locks      nothing; exact only for keys whose limit row the transaction has locked
+--   returns    key, free capacity, whether it has max_starts, whether it has max_running, lowest claim number in flight
 SELECT
     l.key, least(l.max_running - running.count, l.max_starts - starts.count) AS room, l.max_starts IS NOT NULL,
     l.max_running IS NOT NULL, running.first

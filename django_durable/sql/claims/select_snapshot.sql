@@ -1,5 +1,5 @@
--- Ask for this statement's moment.
+-- Read the current snapshot.
 --   rides on   nothing
 --   locks      nothing
---   returns    the snapshot as text: xmin:xmax:running; since when nothing was lost
+--   returns    the snapshot as text (xmin:xmax:running), and the restart marker of snapshot_columns
 SELECT {{snapshot_columns}}

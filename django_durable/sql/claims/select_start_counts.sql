@@ -1,7 +1,7 @@
--- Count the starts of some rate buckets within their sliding windows.
--- A window is a length in seconds: days taken off an instant would follow the clocks of the session's time zone.
+-- Count the starts of the given rate limit buckets within their sliding window.
+-- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_rate_window
---   locks      nothing; exact only while the transaction holds the row that owns the bucket
+--   locks      nothing; exact only if the transaction has locked the row that defines the bucket's limit
 --   returns    bucket, starts
 SELECT asked.bucket, starts.count
 FROM unnest(%(buckets)s::text[]) AS asked (bucket)

@@ -1,7 +1,7 @@
--- Tell rows that another transaction holds from rows that are gone.
+-- Check which runs are still queued, to distinguish runs that are locked elsewhere from runs that are gone.
 --   rides on   durable_workflow_status_pkey
 --   locks      nothing
---   returns    the ids that stand in line by what is committed
+--   returns    the ids of the runs whose committed status is still queued
 WITH found AS MATERIALIZED (
     SELECT w.id, w.status, w.queue, w.expires_at, w.app_version
     FROM durable_workflow_status AS w

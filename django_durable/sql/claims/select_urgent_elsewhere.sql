@@ -1,7 +1,7 @@
--- Count, for some limit keys, the runs of higher priority that wait for them in other queues: the first of each queue.
---   rides on   durable_line, one seek a queue and few rows behind it; it looks at the first 100 queues
+-- Count the runs of higher priority that wait in other queues for the given limit keys.
+--   rides on   durable_line, one seek per queue; reads the first 20 runs of each of the first 100 queues
 --   locks      nothing
---   returns    the keys that are waited for, and by how many
+--   returns    each key that such runs wait for, and their number
 SELECT asked.key, count(*)
 FROM unnest(string_to_array(%(keys)s, E'\x1f'), %(ranks)s::int[]) AS asked (key, rank)
 JOIN (

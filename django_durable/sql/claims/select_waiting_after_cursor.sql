@@ -1,7 +1,7 @@
--- Read the next rows of a line behind the cursors of its ranks.
---   rides on   durable_line, index only, one seek a rank
+-- Read the next queued runs after the cursor of each rank.
+--   rides on   durable_line, index only, one seek per rank
 --   locks      nothing
---   returns    position of the cursor asked, then id, rank, line, partition_key, limit_key; in line order
+--   returns    position of the cursor in the arrays, then id, rank, line, partition_key, limit_key; in queue order
 SELECT seek.position, found.id, found.rank, found.line, found.partition_key, found.limit_key
 FROM unnest(%(ranks)s::int[], %(lines)s::bigint[], %(limits)s::int[]) WITH ORDINALITY
     AS seek (rank, line, size, position)

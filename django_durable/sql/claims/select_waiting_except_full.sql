@@ -1,9 +1,9 @@
--- Read the next rows of a line past limit keys, partitions and groups that cannot be claimed from.
--- However many those are, it looks at `stretch` rows at most: reading a line to its end must not be the only way on.
---   rides on   durable_line, index only; for the rows, and once more for the place where a stretch in vain ends
+-- Read the next queued runs, skipping the limit keys, partitions and groups that the claim has excluded.
+-- It scans at most `stretch` rows, so that the claim can switch to listing groups instead of scanning the whole queue.
+--   rides on   durable_line, index only; a second scan finds the last position if too few runs matched
 --   locks      nothing
---   returns    id, rank, line, partition_key, limit_key in line order; then, where fewer than `size` were found, with
---              id null the last place of the stretch: no such row says that the line is shorter
+--   returns    id, rank, line, partition_key, limit_key in queue order. If fewer than `size` runs matched, an extra row
+--              with a null id gives the last position scanned. That row is missing if the queue ended sooner
 WITH found AS MATERIALIZED (
     SELECT w.id, w.rank, w.line, w.partition_key, w.limit_key
     FROM (

@@ -1,8 +1,9 @@
--- Walk the groups of a line by jumping from each to the next; the first step has two forms, of which one gives nothing.
---   rides on   durable_group_line, index only, one seek a group
+-- List the groups that have queued runs, by skipping from one group to the next in the index.
+-- The first step has one branch for a null `after` and one for a given `after`, so that a generic plan can seek.
+--   rides on   durable_group_line, index only, one seek per group
 --   locks      nothing
---   returns    group_key, rank, line of the first row of each group, in group order, and its number; of those that are
---              `shut` none but the last, which says where to go on
+--   returns    group_key, rank and line of each group's first run, and the step number; in group order. Groups in
+--              `shut` are omitted, except at the last step, which shows where to continue
 WITH RECURSIVE walk AS (
     (
         (

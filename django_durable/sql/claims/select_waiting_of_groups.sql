@@ -1,7 +1,7 @@
--- Read the next rows of some groups, each from its own place.
---   rides on   durable_group_line, index only, one seek a group
+-- Read the next queued runs of the given groups, each from its own position.
+--   rides on   durable_group_line, index only, one seek per group
 --   locks      nothing
---   returns    group_key, then id, rank, line, partition_key, limit_key; in line order within each group
+--   returns    group_key, then id, rank, line, partition_key, limit_key; in queue order within each group
 SELECT seek.group_key, found.id, found.rank, found.group_line, found.partition_key, found.limit_key
 FROM unnest(%(groups)s::text[], %(ranks)s::int[], %(lines)s::bigint[], %(limits)s::int[])
     AS seek (group_key, rank, line, size)

@@ -1,7 +1,8 @@
--- Read the next rows behind the cursors of some groups and ranks.
---   rides on   durable_group_line, one seek a cursor
+-- Read the next queued runs after the cursors of the given groups and ranks.
+--   rides on   durable_group_line, one seek per cursor
 --   locks      nothing
---   returns    position of the cursor asked, then id, rank, line, partition_key, limit_key; in line order within each
+--   returns    position of the cursor in the arrays, then id, rank, line, partition_key, limit_key; in queue order for
+--              each cursor
 SELECT seek.position, found.id, found.rank, found.group_line, found.partition_key, found.limit_key
 FROM unnest(%(groups)s::text[], %(ranks)s::int[], %(lines)s::bigint[], %(limits)s::int[]) WITH ORDINALITY
     AS seek (group_key, rank, line, size, position)

@@ -1,7 +1,7 @@
--- Read the next rows of a line, all of them.
+-- Read the next queued runs after a position, without excluding any key, partition or group.
 --   rides on   durable_line, index only
 --   locks      nothing
---   returns    id, rank, line, partition_key, limit_key in line order
+--   returns    id, rank, line, partition_key, limit_key in queue order
 SELECT w.id, w.rank, w.line, w.partition_key, w.limit_key
 FROM durable_workflow_status AS w
 WHERE w.queue = %(queue)s AND w.line IS NOT NULL AND (w.rank, w.line) > (%(rank)s::int, %(line)s::bigint)

@@ -1,10 +1,11 @@
--- Claim the first rows behind the cursor of a line that no limit and no turn can reorder, in one statement.
--- Rows that peers hold are passed over, and told: no cursor may rise above them. Where those leave too few, none is taken.
---   rides on   durable_line, one seek; then the places of the rows: their status, which no index serves, tells
---              those that were claimed while the statement began
---   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it takes
---   returns    id, rank, line of the rows seen, with the whole row if it is taken, else
---              nulls; none if the queue is paused or limited by now, or any key is
+-- Claim the first runs after the cursor of a queue without limits or fairness, in one statement.
+-- It skips rows that other claims have locked, but returns them, because the cursor must not advance past them. If too
+-- few unlocked rows remain, it claims nothing.
+--   rides on   durable_line, one seek; then the rows by ctid. The status check, which has no index, drops runs that
+--              another worker claimed after the statement began
+--   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it claims
+--   returns    id, rank, line of each row read, then claimed_run_columns, or nulls if it was not claimed; no rows if
+--              the queue is now paused or limited, or if any key has a limit
 WITH plain AS MATERIALIZED (
     SELECT {{commit_without_disk}}, {{idle_timeout}}
     FROM durable_queue AS q

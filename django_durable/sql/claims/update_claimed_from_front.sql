@@ -1,7 +1,7 @@
--- Claim the head of a line that no limit and no turn can reorder, in one statement.
---   rides on   durable_line; once to see whether a key of the head is limited, before anything is locked
---   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it takes
---   returns    the whole rows; none if the queue is paused or limited by now, or a row at the head carries a limit
+-- Claim the first runs of a queue without limits or fairness, in one statement.
+--   rides on   durable_line; a first scan, without locks, checks whether one of these runs has a limited key
+--   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it claims
+--   returns    claimed_run_columns; no rows if the queue is now paused or limited, or one of the runs has a limited key
 WITH plain AS MATERIALIZED (
     SELECT {{commit_without_disk}}, {{idle_timeout}}
     FROM durable_queue AS q

@@ -1,10 +1,10 @@
--- Take the planned rows: all of them, or none where one is held elsewhere or gone, since that may change the plan.
--- A row that somebody changed while the statement began is locked where its new version stands, which this
--- statement does not see: it keeps its place and is left to the next claim.
---   rides on   durable_workflow_status_pkey, then the places of the rows locked; the status is checked outside the
---              scan, so no other index can serve it
+-- Claim all planned runs. Claim none if one is locked elsewhere or gone, because that may change the plan.
+-- If another transaction changed a row after the statement began, the lock is on a row version that the UPDATE cannot
+-- see. That run keeps its position and is left to the next claim.
+--   rides on   durable_workflow_status_pkey, then the locked rows by ctid; the status is checked outside the scan, so
+--              no other index can be used
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
---   returns    the whole rows that are now this executor's
+--   returns    claimed_run_columns of the claimed runs
 WITH locked AS MATERIALIZED (
     SELECT w.ctid, w.status, w.queue, w.expires_at, w.app_version
     FROM durable_workflow_status AS w

@@ -1,9 +1,9 @@
--- Claim runs that woke: they kept their place in the limits while they waited, so only those of this worker count.
--- Where each partition has its own, more runs are looked at than are taken, and locked once they were chosen: the
--- first due may all be of partitions that this worker is full of. It looks no further than at the first 10 000.
---   rides on   durable_wake; durable_owned where a limit of the worker counts
+-- Claim suspended runs that are due. They still count toward the shared limits, so only per-worker limits apply.
+-- With partition_worker_concurrency, the first due runs may all belong to partitions that are full in this worker. The
+-- statement then reads up to 10,000 due runs, chooses those that fit, and locks only these.
+--   rides on   durable_wake; durable_owned if the queue has a per-worker limit
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows that are due and fit
---   returns    the whole rows
+--   returns    claimed_run_columns of the claimed runs
 WITH allowed AS MATERIALIZED (
     SELECT q.worker_concurrency AS most, q.partition_worker_concurrency AS of_partition,
         {{commit_without_disk}}, {{idle_timeout}}

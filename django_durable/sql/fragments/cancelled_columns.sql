@@ -1,5 +1,5 @@
--- What a row gets that is cancelled, by whomever and for whatever reason. Where a worker has it, its body may work on:
--- until that has ended, or its worker is lost, the row keeps its place in limits and stays that worker's.
+-- The columns to set when a run is cancelled, for any reason. A worker may still be executing its body. The run then
+-- stays assigned to that worker and counts toward limits until the body ends or the worker is lost.
 status = 'CANCELLED', error = %(error)s, completed_at = clock_timestamp(),
     claim_seq = CASE WHEN w.executor_id IS NOT NULL THEN w.claim_seq END,
     cancelled_claim = coalesce(w.claim_token, w.cancelled_claim), claim_token = NULL,

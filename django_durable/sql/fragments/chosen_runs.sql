@@ -1,4 +1,4 @@
--- The runs that a verb was said to, held in id order: verbs that meet wait for one another, and none for ever.
+-- Lock the runs that a command changes. Locking in id order lets concurrent commands wait without a deadlock.
 chosen AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w

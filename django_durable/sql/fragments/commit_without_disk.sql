@@ -1,2 +1,2 @@
--- Let the claim's commit not wait for the disk: a claim lost with the server was followed by no write of its runs.
+-- Commit the claim without waiting for the disk. A server crash can lose a claim only if its runs have written nothing.
 set_config('synchronous_commit', 'off', true)

@@ -1,2 +1,2 @@
--- The type that the record of an error names first.
+-- The first exception type in a stored error.
 substring(w.error FROM '"type": ?"([^"]*)"')

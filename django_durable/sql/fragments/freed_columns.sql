@@ -1,2 +1,2 @@
--- What a cancelled row loses when its body has ended.
+-- The columns to clear when the body of a cancelled run has ended.
 claim_seq = NULL, cancelled_claim = NULL, executor_id = NULL, updated_at = clock_timestamp()

@@ -1,5 +1,5 @@
--- Let the server end the claim, with its locks, where no statement follows: its process is stopped, or gone unheard.
--- What the role has been given stands where it is shorter.
+-- Make PostgreSQL end a claim and release its locks after 30 idle seconds: its worker is frozen or unreachable.
+-- If the role has a shorter timeout, that one applies.
 set_config(
     'idle_in_transaction_session_timeout',
     CASE

@@ -1,6 +1,8 @@
--- Ranges of numbers that a cut of the runs in `given` from a number of the body on leaves alone: of the branches whose
--- first record began before that of the body's call at that number. A branch has a thousand numbers from 1 001 000 on,
--- each number from 2^30 on stands for itself (workflows/step_numbers.py). From 1 on, and from a number of a branch, all is cut.
+-- Find the step numbers of async branches to keep when the history of the runs in `given` is cut at a step of the body.
+-- A branch is kept if its first checkpoint began before that step. A cut at step 1, or at a step of a branch, keeps
+-- none.
+-- This applies to runs that use OldNumbers (workflows/step_numbers.py): each branch has 1,000 numbers, starting at
+-- 1,001,000, and each number from 2^30 up is a range by itself.
 older AS MATERIALIZED (
     SELECT given.id, min(place.first) AS first, min(place.last) AS last
     FROM given

@@ -1,2 +1,2 @@
--- Where a session's own isolation is another one, rows that change meanwhile would be an error.
+-- True at READ COMMITTED. At a stricter isolation level, a concurrent change to a row would raise an error.
 current_setting('transaction_isolation') = 'read committed'

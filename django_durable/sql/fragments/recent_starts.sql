@@ -1,4 +1,4 @@
--- Count the starts of the limit `l` within its window, a length in seconds; none where it counts no starts.
+-- Count the starts of the limit `l` within its window, measured in seconds; 0 if it has no max_starts.
 SELECT count(*) AS count
 FROM durable_rate_start AS s
 WHERE l.max_starts IS NOT NULL

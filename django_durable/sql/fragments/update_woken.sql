@@ -1,4 +1,5 @@
--- Wake the runs in `waiters` that still wait, in id order; the status is put so that the primary key alone can serve.
+-- Wake the runs in `waiters` that are still suspended, locking them in id order.
+-- `status || ''` makes PostgreSQL use the primary key instead of a partial index.
 held AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w

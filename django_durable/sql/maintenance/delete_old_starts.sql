@@ -1,8 +1,8 @@
--- Delete counted starts that their own rate does not look back at any more, of some buckets that follow one by name.
--- A window is a length in seconds: days taken off an instant would follow the clocks of the session's time zone.
---   rides on   durable_rate_window: a jump from each bucket to the next, and those of each; then durable_rate_start_pkey
+-- Delete the starts that have left their rate limit's window, for the next `buckets` buckets after `after`.
+-- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
+--   rides on   durable_rate_window, to skip from bucket to bucket and read the old starts; then durable_rate_start_pkey
 --   locks      FOR UPDATE SKIP LOCKED
---   returns    how many were deleted, how many buckets were looked at, the last of them or null
+--   returns    number of deleted starts, number of buckets checked, the last bucket or null
 WITH RECURSIVE walk AS (
     (
         SELECT s.bucket, 1 AS step

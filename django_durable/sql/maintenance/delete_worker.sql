@@ -1,4 +1,4 @@
--- Remove an executor that runs nothing any more.
+-- Delete an executor that owns no runs.
 --   rides on   durable_executor_pkey, durable_owned
 --   locks      the row
 --   returns    the id; nothing if it still owns a run, or is gone

@@ -1,4 +1,4 @@
--- Take executors whose lease ran out, so that one worker recovers each.
+-- Lock the executors whose lease has expired, so that only one worker recovers each.
 --   rides on   durable_lease
 --   locks      FOR UPDATE SKIP LOCKED
 --   returns    their ids

@@ -1,9 +1,9 @@
--- Hold runs of one status that ended long enough ago, for their deletion. A run that did not succeed may still ask
--- for the results of those that it started: once it goes on, or is tried again.
--- A length is so many seconds: days put on an instant would follow the clocks of the session's time zone.
+-- Lock runs of one status that are past their retention time, before deleting them.
+-- Children are kept while their parent has not succeeded: it may need their results when it continues or is retried.
+-- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_settled, durable_workflow_status_pkey
 --   locks      FOR UPDATE SKIP LOCKED, the oldest first
---   returns    their ids, and when they had ended
+--   returns    id, completed_at
 SELECT w.id, w.completed_at
 FROM durable_workflow_status AS w
 WHERE w.completed_at IS NOT NULL AND w.status = %(status)s AND w.executor_id IS NULL

@@ -1,5 +1,5 @@
--- Find executors whose lease ran out, and owners of running rows that are not registered any more.
---   rides on   durable_owned, one seek an owner; durable_lease
+-- Find executors whose lease has expired, and executors that own runs but are no longer registered.
+--   rides on   durable_owned, one seek per executor; durable_lease
 --   locks      nothing
 --   returns    their ids, and whether they are registered
 WITH RECURSIVE owner AS (

@@ -1,6 +1,6 @@
--- Put delayed rows whose time has come in line.
+-- Move the delayed runs that are due into their queues.
 --   rides on   durable_due
---   locks      FOR UPDATE SKIP LOCKED, in order of their time
+--   locks      FOR UPDATE SKIP LOCKED, in delay_until order
 --   returns    the ids, and the queues they joined
 WITH due AS MATERIALIZED (
     SELECT w.id, w.seq, w.delay_until

@@ -1,7 +1,7 @@
--- Cancel runs that were not started by the time they had to be.
+-- Cancel runs that did not start before expires_at.
 --   rides on   durable_expiry
 --   locks      FOR NO KEY UPDATE SKIP LOCKED, the oldest first
---   returns    the ids cancelled
+--   returns    the ids of the cancelled runs
 WITH late AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w

@@ -1,7 +1,7 @@
 -- Cancel runs whose deadline passed.
 --   rides on   durable_deadline
 --   locks      FOR NO KEY UPDATE SKIP LOCKED, the oldest first
---   returns    the ids cancelled
+--   returns    the ids of the cancelled runs
 WITH late AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w

@@ -1,8 +1,8 @@
--- Put the runs of a lost executor back at their place in line, and park those dispatched too often. What was cancelled
--- under its bodies frees its place in limits.
+-- Requeue the runs of a lost executor at their old positions, and park those that were claimed too often.
+-- Runs that were cancelled while it executed them stop counting toward limits.
 --   rides on   durable_owned, durable_executor_pkey
---   locks      FOR NO KEY UPDATE SKIP LOCKED; a run that is just settling is left to the next pass
---   returns    id, status of each run given back or parked
+--   locks      FOR NO KEY UPDATE SKIP LOCKED; a run whose outcome is being written is left to the next pass
+--   returns    id, status of each requeued or parked run
 WITH owned AS MATERIALIZED (
     SELECT w.id, w.seq, w.claim_token, w.claims > %(max_claims)s AS worn_out
     FROM durable_workflow_status AS w

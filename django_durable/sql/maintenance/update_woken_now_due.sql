@@ -1,5 +1,5 @@
--- Put woken runs of queues where waiting holds no slot back in line, at their old place.
---   rides on   durable_wake_into_line, one seek a queue; durable_workflow_status_pkey
+-- Requeue suspended runs that are due, at their old positions. This applies to queues with waiting_holds_slot=False.
+--   rides on   durable_wake_into_line, one seek per queue; durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    the ids, and the queues they joined
 WITH due AS MATERIALIZED (

@@ -1,9 +1,9 @@
--- Read limits beside what is in use of them: of some keys, or of all.
--- A window is a length in seconds: days taken off an instant would follow the clocks of the session's time zone.
---   rides on   durable_limit_pkey, durable_limit_in_flight, durable_rate_window, and for what waits durable_line,
---              all of it, or the table where most of that stands in line
---   locks      nothing: a look, not a count to start anything by
---   returns    key, max_running, in flight, max_starts, window, starts within it, rows in line
+-- Read the limits of the given keys with their current usage, or of all keys if `keys` is null.
+-- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
+--   rides on   durable_limit_pkey, durable_limit_in_flight, durable_rate_window; the count of queued runs reads all of
+--              durable_line, or the table if most runs are queued
+--   locks      nothing; the counts are for display, and a claim must not rely on them
+--   returns    key, max_running, runs in flight, max_starts, window, starts in the window, queued runs
 SELECT l.key, l.max_running, running.count, l.max_starts, l.window, starts.count, coalesce(waiting.count, 0)
 FROM durable_limit AS l
 CROSS JOIN LATERAL (

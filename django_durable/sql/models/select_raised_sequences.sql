@@ -1,7 +1,7 @@
--- Let new places in line and new claims come behind those of rows that were loaded with their numbers.
+-- Advance the sequences of queue positions and claim numbers past the values in rows loaded from a fixture.
 --   rides on   nothing: the table is read once
 --   locks      nothing
---   returns    the numbers from which the sequences go on; null where one is further already
+--   returns    the new value of each sequence; null if it was high enough
 SELECT
     CASE
         WHEN loaded.line > (SELECT s.last_value FROM durable_line_seq AS s)

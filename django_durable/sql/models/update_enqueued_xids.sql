@@ -1,6 +1,6 @@
--- Let workers see rows in line that were loaded: the transactions that they name are of another server.
+-- Give queued runs the current transaction id, so that workers find them. Loaded rows have ids from another server.
 --   rides on   durable_tail
---   locks      the rows in line
+--   locks      all queued runs
 --   returns    nothing
 UPDATE durable_workflow_status AS w
 SET enqueued_xid = pg_current_xact_id()

@@ -1,11 +1,12 @@
--- Cut the history of runs from a step on, and single failed steps before it: what they recorded, received,
--- published and streamed. Where no step is given, from the first failure that no success followed. From a number of
--- the body on, what branches recorded that had begun before stays.
+-- Delete the history of runs from a given step on, and the given failed steps before it.
+-- This deletes checkpoints, events and stream entries, and marks received messages as not received. Without a step, the
+-- cut starts at the first failure that no success followed. A cut at a step of the body keeps the branches that began
+-- before it (see older_branch_numbers).
 --   rides on   durable_step_output_pkey, durable_mailbox, durable_stream_entry_pkey, durable_event_history_pkey,
 --              durable_event_pkey, durable_workflow_status_pkey
---   locks      the rows it changes; exact only while the runs' rows are held
---   returns    the children that failed, of whose failures the records are cut, and whose calls are kept; with
---              those whose calls are cut and will find them again, since their ids are not made of the calls
+--   locks      the rows it changes; exact only if the transaction has locked the runs
+--   returns    the failed children whose recorded failure was deleted and that the parent will find again: either the
+--              call that started the child is kept, or the child's id is not derived from that call
 WITH asked AS MATERIALIZED (
     SELECT * FROM unnest(%(ids)s::text[], %(steps)s::int[]) AS asked (id, step)
 ), given AS MATERIALIZED (

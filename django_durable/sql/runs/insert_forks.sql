@@ -1,6 +1,5 @@
--- Start copies of runs under new ids, with the history of their originals before a step, all as one snapshot shows
--- it, and what branches of them recorded that had begun before; an id that is taken, or a run that is not there, adds
--- nothing.
+-- Enqueue copies of runs under new ids, and copy their history before a given step, all from one snapshot.
+-- Branches that began before that step are copied too. A copy is skipped if its id is taken or the original is missing.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_event_history_pkey,
 --              durable_stream_entry_pkey
 --   locks      the rows it inserts

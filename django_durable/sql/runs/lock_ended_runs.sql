@@ -1,6 +1,6 @@
--- Hold runs that have ended for their deletion, behind everybody who still tells them something.
+-- Lock ended runs before deleting them, after any transactions that are sending them messages.
 --   rides on   durable_workflow_status_pkey
---   locks      FOR UPDATE in id order: waits for senders, who hold FOR KEY SHARE until their message is committed
+--   locks      FOR UPDATE in id order: waits for senders, which hold FOR KEY SHARE until their message is committed
 --   returns    their ids
 SELECT w.id
 FROM durable_workflow_status AS w

@@ -1,4 +1,4 @@
--- Hold a run that publishes events against publishing, while somebody decides to wait for one.
+-- Lock a run so that it cannot set an event while another run decides whether to wait for that event.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR SHARE: waits for an event that is being set
 --   returns    the id; nothing if there is no such run yet

@@ -1,4 +1,4 @@
--- Confirm and hold the ownership of a run for the rest of a transaction.
+-- Check that this execution still owns a run, and lock the run until the transaction ends.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE
 --   returns    the id; nothing if the run was superseded

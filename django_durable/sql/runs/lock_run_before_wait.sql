@@ -1,6 +1,6 @@
--- Hold a run against everybody who is about to tell it something, before it decides to wait.
+-- Lock a run before it decides whether to suspend, so that it cannot miss a message that is being sent.
 --   rides on   durable_workflow_status_pkey
---   locks      FOR UPDATE: waits for senders, who hold FOR KEY SHARE until their message is committed
+--   locks      FOR UPDATE: waits for senders, which hold FOR KEY SHARE until their message is committed
 --   returns    the id; nothing if the run was superseded
 SELECT w.id
 FROM durable_workflow_status AS w

@@ -1,4 +1,4 @@
--- Whose the runs are, to tell those that were superseded from those that another transaction only holds.
+-- Read the claim tokens of runs, to distinguish superseded runs from runs that are only locked elsewhere.
 --   rides on   durable_workflow_status_pkey
 --   locks      nothing
 --   returns    id, claim_token of those that exist

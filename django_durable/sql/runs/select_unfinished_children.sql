@@ -1,5 +1,5 @@
--- Find the runs that have not ended among those that others started, however deep, also below one that has ended.
--- Each is looked up by its parent: the lateral subquery keeps the planner from reading the table instead.
+-- Find all descendants of the given runs that have not ended, including those below a child that has ended.
+-- The lateral subquery makes PostgreSQL look up children by parent instead of scanning the table.
 --   rides on   durable_children
 --   locks      nothing
 --   returns    their ids

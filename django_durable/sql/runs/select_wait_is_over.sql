@@ -1,7 +1,7 @@
--- Ask whether what a run is about to wait for is there already.
+-- Check whether the message, event or result that a run is about to wait for already exists.
 --   rides on   durable_mailbox, durable_event_pkey, durable_workflow_status_pkey
---   locks      nothing; exact only behind hold_own_run, await_runs and hold_publisher
---   returns    one truth value
+--   locks      nothing; exact only after lock_run_before_wait, update_awaited and lock_event_sender
+--   returns    a boolean
 SELECT
     EXISTS (
         SELECT FROM durable_message AS m

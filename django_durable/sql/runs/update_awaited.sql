@@ -1,6 +1,6 @@
--- Say that somebody waits for the outcome of runs, so that whoever settles them looks for the waiters.
+-- Mark runs as awaited, so that the transaction that ends one also wakes the runs that wait for it.
 --   rides on   durable_workflow_status_pkey
---   locks      FOR NO KEY UPDATE in id order: an outcome being written is there, or will see the mark
+--   locks      FOR NO KEY UPDATE in id order: a concurrent outcome either commits first or sees the mark
 --   returns    nothing
 WITH awaited AS MATERIALIZED (
     SELECT w.id, w.awaited, w.completed_at

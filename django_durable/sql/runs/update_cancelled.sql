@@ -1,7 +1,7 @@
 -- Cancel runs whose status allows it.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE in id order
---   returns    the ids cancelled
+--   returns    the ids of the cancelled runs
 WITH {{chosen_runs}}
 UPDATE durable_workflow_status AS w
 SET {{cancelled_columns}}, {{dequeued_columns}}

@@ -1,6 +1,6 @@
--- Keep runs that were just put back in line out of it while the body of their cancelled claim still works.
+-- Delay runs that were just requeued if a worker is still executing their cancelled body.
 --   rides on   durable_workflow_status_pkey
---   locks      the rows, which the transaction holds already
+--   locks      the rows, which the transaction has already locked
 --   returns    the ids
 UPDATE durable_workflow_status AS w
 SET status = 'DELAYED', delay_until = statement_timestamp(), {{dequeued_columns}}

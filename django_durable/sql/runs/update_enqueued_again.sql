@@ -1,7 +1,7 @@
--- Put runs that ended, or stand in line, (back) in line at a new place, their counters reset.
+-- Enqueue ended or queued runs at a new position, and reset their counters.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE in id order
---   returns    id of each, and the error it had ended with
+--   returns    id and previous error of each run
 WITH chosen AS MATERIALIZED (
     SELECT w.id, w.error, w.status
     FROM durable_workflow_status AS w
@@ -30,13 +30,14 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue), claims = 0, atte
     ),
     expires_at = NULL, started_at = NULL, completed_at = NULL, output = NULL, error = NULL, failed_attempts = NULL,
     wake_at = NULL, wait_topic = NULL,
-    -- the body of a claim that was cancelled may still work: then its place is kept, by a new number in another queue
+    -- a run whose cancelled body still executes keeps counting toward limits; another queue needs a new claim number
     claim_seq = CASE
         WHEN w.executor_id IS NULL THEN NULL
         WHEN coalesce(%(queue)s, w.queue) = w.queue THEN w.claim_seq
         ELSE nextval('durable_claim_seq')
     END,
-    -- none of these has a claim, but the version that the snapshot shows may: it is checked before the newest is looked up
+    -- these runs have no token, but the row version in the snapshot may have one, and PostgreSQL checks constraints
+    -- on that version before it fetches the newest
     claim_token = NULL
 FROM place
 WHERE w.id = place.id AND place.status = ANY(%(sources)s::text[])

@@ -1,7 +1,8 @@
--- Write the outcomes of many runs, each guarded by the token of its own claim.
+-- Write the outcomes of many runs. Each is written only if its claim token still matches.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE in id order
---   returns    place in the arrays from 0, whether it is left for a transaction that wakes its waiters; one that is missing was superseded
+--   returns    array index (from 0) of each outcome, and whether it was left unwritten for a transaction that wakes its
+--              waiters; omits runs that were superseded
 WITH ended AS MATERIALIZED (
     SELECT * FROM unnest(
         %(ids)s::text[], %(tokens)s::uuid[], %(statuses)s::text[], %(outputs)s::text[], %(errors)s::text[]

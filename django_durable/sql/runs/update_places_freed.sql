@@ -1,7 +1,7 @@
--- Free the places in limits of runs that were cancelled while their body worked, now that it has ended.
+-- Stop counting cancelled runs toward limits, now that their bodies have ended.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED in id order
---   returns    id, token of each that keeps its place for now, as another transaction holds its row
+--   returns    id, token of each run that still counts because another transaction has locked its row
 WITH given AS MATERIALIZED (
     SELECT * FROM unnest(%(ids)s::text[], %(tokens)s::uuid[]) AS given (id, token)
 ), held AS MATERIALIZED (

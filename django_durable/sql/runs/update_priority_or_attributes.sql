@@ -1,7 +1,7 @@
--- Change the priority of runs that are under way, or replace the attributes of any.
+-- Change the priority of runs that have not ended, or replace the attributes of any runs.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE in id order
---   returns    the ids changed
+--   returns    the ids of the changed runs
 WITH {{chosen_runs}}
 UPDATE durable_workflow_status AS w
 SET priority = coalesce(%(priority)s, w.priority), attributes = coalesce(%(attributes)s::jsonb, w.attributes),

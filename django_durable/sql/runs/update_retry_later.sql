@@ -1,5 +1,5 @@
--- Set a run aside for a while, guarded by its token: a retry, a snooze, or code that is not here.
--- One that began has started in time; code that is not here has begun nothing.
+-- Delay a run for a retry or a snooze, or because this worker lacks its code. The claim token must match.
+-- A run whose body began has started in time, so its expires_at is cleared. A run that did not begin keeps it.
 --   rides on   durable_workflow_status_pkey
 --   locks      the row
 --   returns    the id; nothing if the run was superseded

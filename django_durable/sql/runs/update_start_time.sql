@@ -1,8 +1,8 @@
--- Give runs that have not started another time to start.
--- A length is so many seconds: days put on an instant would follow the clocks of the session's time zone.
+-- Change the start time of runs that have not started.
+-- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE in id order
---   returns    the ids changed
+--   returns    the ids of the changed runs
 WITH {{chosen_runs}}
 UPDATE durable_workflow_status AS w
 SET status = 'DELAYED',

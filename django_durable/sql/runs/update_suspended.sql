@@ -1,7 +1,7 @@
--- Let runs leave their worker and wait in the table, each guarded by the token of its own claim.
+-- Suspend runs, so that they wait without a worker. Each claim token must match.
 --   rides on   durable_workflow_status_pkey, durable_queue_pkey
 --   locks      FOR NO KEY UPDATE in id order
---   returns    id, token of each that waits now; one that is missing was superseded
+--   returns    id, token of each suspended run; omits runs that were superseded
 WITH asleep AS MATERIALIZED (
     SELECT * FROM unnest(
         %(ids)s::text[], %(tokens)s::uuid[], %(wakes)s::timestamptz[], %(topics)s::text[], %(several)s::text[]

@@ -1,5 +1,5 @@
--- Wake a run that waits for a message on this topic, which was sent in this transaction.
---   rides on   durable_workflow_status_pkey; the status is put so that no index of those who wait can serve it
+-- Wake a run if it waits for the topic of a message that this transaction has sent.
+--   rides on   durable_workflow_status_pkey; `status || ''` rules out the partial indexes of suspended runs
 --   locks      the row, if it waits
 --   returns    the id, if it was woken
 UPDATE durable_workflow_status AS w

@@ -1,8 +1,8 @@
--- Wake the runs that wait for others, which were settled in this transaction.
---   rides on   durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey; for those looked up by id
---              status and end are put so that no other index can serve them
+-- Wake the runs that wait for the given runs, which ended in this transaction.
+--   rides on   durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey; in the lookups by id,
+--              `status || ''` and num_nonnulls() rule out the partial indexes
 --   locks      FOR NO KEY UPDATE in id order
---   returns    the ids woken
+--   returns    the ids of the woken runs
 WITH settled AS MATERIALIZED (
     SELECT w.id, w.parent_id
     FROM durable_workflow_status AS w

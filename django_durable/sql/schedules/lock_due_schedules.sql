@@ -1,8 +1,8 @@
--- Take schedules whose next occurrence has come, or has to be worked out.
--- A worker leaves those to others whose workflow its own code has not opened, or does not declare any more.
+-- Lock the schedules whose next occurrence is due or has not been computed yet.
+-- A worker skips a schedule that its code does not declare, or whose workflow its code does not mark as schedulable.
 --   rides on   durable_schedule_due
---   locks      FOR UPDATE SKIP LOCKED, the longest due first
---   returns    what firing them takes, and the time of the database; instants in UTC, as some projects read them without zone
+--   locks      FOR UPDATE SKIP LOCKED, the most overdue first
+--   returns    the columns of schedules.firing.DueSchedule; times are in UTC, as some projects read naive datetimes
 SELECT
     s.name, s.workflow, s.queue, s.cron, s.interval, s.zone, s.input, s.serialization, s.options::text, s.catch_up,
     s.jitter, s.next_at AT TIME ZONE 'UTC', s.last_fired_at AT TIME ZONE 'UTC', statement_timestamp() AT TIME ZONE 'UTC'

@@ -1,4 +1,4 @@
--- Note which occurrence was the last with a run, and which is the next.
+-- Save the last occurrence that each schedule fired, and its next occurrence.
 --   rides on   durable_schedule_pkey
 --   locks      the rows, which the caller has locked
 --   returns    nothing

@@ -1,4 +1,4 @@
--- Bind the sequences to their columns, and vacuum the hot tables early, so that windows stay index-only.
+-- Bind the sequences to their columns. Vacuum the busy tables early, so that claims can use index-only scans.
 --   rides on   nothing
 --   locks      SHARE UPDATE EXCLUSIVE on the tables
 --   returns    nothing

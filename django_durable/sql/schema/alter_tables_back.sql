@@ -1,5 +1,5 @@
--- Undo tune_tables: the sequences outlive the tables that are dropped next.
--- A table in use by a long transaction ends the migration within seconds, rather than everybody's work behind it.
+-- Unbind the sequences that alter_tables bound, so that dropping the tables does not drop them.
+-- If a long transaction locks a table, the migration fails after 5 seconds instead of blocking all other queries.
 --   rides on   nothing
 --   locks      SHARE UPDATE EXCLUSIVE on the tables
 --   returns    nothing

@@ -1,10 +1,11 @@
--- Doors for triggers and for programs in other languages: they enqueue and send in their own transaction.
--- A delay is so many seconds: days put on an instant would follow the clocks of the session's time zone.
--- They keep the schema of their tables as search_path, so that a role with another one can call them.
--- JSON is refused where its values could not be read: above 8 MiB, deeper than 500 levels, with the key "$".
+-- Create the functions with which triggers and non-Python programs enqueue runs and send messages.
+-- The functions run in the caller's transaction. They fix search_path to the schema of the tables, so that a role with
+-- another search_path can call them. They reject JSON that a worker could not read: larger than 8 MiB, deeper than 500
+-- levels, or with the key "$".
+-- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_workflow_status_pkey, durable_deduplication, durable_message_once
---   locks      the rows they insert; durable_send its receiver FOR KEY SHARE, and the row if it waits
---   returns    durable_enqueue the id of the run; durable_send whether the message is new
+--   locks      the rows they insert; durable_send locks the receiver FOR KEY SHARE, and updates it if it waits
+--   returns    durable_enqueue: the id of the run; durable_send: whether the message is new
 SELECT set_config('search_path', quote_ident(current_schema()), true);
 CREATE OR REPLACE FUNCTION durable_check_identifier(kind text, value text) RETURNS void
 LANGUAGE plpgsql IMMUTABLE SET search_path FROM CURRENT AS $$

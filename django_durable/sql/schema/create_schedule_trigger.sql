@@ -1,5 +1,7 @@
--- Workers learn by `next_at` which schedules are due. It is cleared when someone changes when a schedule runs, in the
--- admin, by update() or in psql: the next worker works it out anew, from that moment on. Any edit may mend a problem.
+-- Create the trigger that clears `next_at` when a schedule's timing changes, whether in the admin, by update() or in
+-- psql.
+-- Workers find due schedules by `next_at`, and recompute a cleared one from the current time. Any edit also clears
+-- `problem`, because the edit may have fixed it.
 CREATE OR REPLACE FUNCTION durable_schedule_changed() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     IF NEW.problem = OLD.problem THEN

@@ -1,5 +1,5 @@
--- Places in line, arrivals and claims: cache 1, so that their order is the order in which they were asked for.
--- A table in use by a long transaction ends the migration within seconds, rather than everybody's work behind it.
+-- Create the sequences of queue positions, arrivals and claim numbers. CACHE 1 keeps values in the order of the calls.
+-- If a long transaction locks a table, the migration fails after 5 seconds instead of blocking all other queries.
 --   rides on   nothing
 --   locks      nothing
 --   returns    nothing

@@ -1,4 +1,4 @@
--- Let the rest of a migration give up within seconds where a long transaction holds what it needs.
+-- Make the rest of a migration fail after 5 seconds if a long transaction holds a lock that it needs.
 --   rides on   nothing
 --   locks      nothing
 --   returns    nothing

@@ -1,4 +1,4 @@
--- On the way back: give the rows in line the numbers of their arrival, which the constraint then asks for.
+-- For a reverse migration: give queued runs the arrival number that the older constraint requires.
 --   rides on   durable_line
 --   locks      the rows
 --   returns    nothing

@@ -1,4 +1,4 @@
--- On the way back: no row belongs to a worker that does not run it.
+-- For a reverse migration: detach runs from their executor if they have no claim token.
 --   rides on   durable_owned
 --   locks      the rows
 --   returns    nothing

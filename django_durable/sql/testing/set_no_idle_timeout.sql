@@ -1,5 +1,5 @@
--- Let the open transaction, which is a test's, rest between its statements as the session's begin: a claim bounded that.
+-- Reset the idle timeout of a test's transaction to the session's default, after a claim has shortened it.
 --   rides on   nothing
 --   locks      nothing
---   returns    nothing of use
+--   returns    nothing that the caller uses
 SELECT set_config(s.name, s.reset_val, true) FROM pg_settings AS s WHERE s.name = 'idle_in_transaction_session_timeout'

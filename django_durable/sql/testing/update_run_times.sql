@@ -1,4 +1,4 @@
--- Let time pass for all runs, in tests.
+-- Move the timestamps of all runs back, to simulate passing time in tests.
 --   rides on   nothing: it reads the whole table
 --   locks      every row
 --   returns    nothing

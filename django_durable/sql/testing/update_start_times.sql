@@ -1,4 +1,4 @@
--- Let time pass for counted starts, in tests.
+-- Move the starts that rate limits count back, to simulate passing time in tests.
 --   rides on   nothing: it reads the whole table
 --   locks      every row
 --   returns    nothing

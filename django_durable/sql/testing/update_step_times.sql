@@ -1,5 +1,5 @@
--- Let time pass for what bodies recorded, the timers and retry delays among it, in tests.
--- All of it moves alike: the order in which calls ended counts.
+-- Move the times in all checkpoints back, including timers and retry delays, to simulate passing time in tests.
+-- All move by the same amount, because a replay depends on the order in which calls ended.
 --   rides on   nothing: it reads the whole table
 --   locks      every row
 --   returns    nothing

@@ -1,6 +1,6 @@
--- Forget that a call was given up, so that it can be made and recorded.
+-- Delete the checkpoint that marks a call as cancelled, so that the call can run and be recorded.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey
---   locks      the run's row, the step's
+--   locks      the run's row, then the checkpoint
 --   returns    the id; nothing if the run was superseded
 WITH owned AS MATERIALIZED (
     SELECT w.id

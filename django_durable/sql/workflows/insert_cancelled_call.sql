@@ -1,7 +1,7 @@
--- Record that a body gave a call up, also in the place of what the call gave meanwhile; a child that it started
--- stays, a message that it took is there again.
+-- Record that a body cancelled a call, replacing any result that the call has recorded meanwhile.
+-- A child that the call started is kept. A message that it received can be received again.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox
---   locks      the run's row, the step's, the message's
+--   locks      the run's row, the checkpoint, the message
 --   returns    the id; nothing if the run was superseded
 WITH owned AS MATERIALIZED (
     SELECT w.id

@@ -1,4 +1,4 @@
--- Keep what a step's retries must know after a long delay, under the negative number of the step.
+-- Save a step's retry state under its negated step number, so that retries continue after a long delay.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      the run's row
 --   returns    the id; nothing if the run was superseded

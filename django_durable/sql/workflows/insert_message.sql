@@ -1,4 +1,4 @@
--- Put a message into a run's mailbox; one with an idempotency key that is there already adds nothing.
+-- Insert a message for a run, unless it has one with the same idempotency key.
 --   rides on   durable_message_once, to find conflicts
 --   locks      the row it inserts
 --   returns    the id of the message, if it is new

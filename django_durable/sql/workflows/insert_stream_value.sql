@@ -1,4 +1,4 @@
--- Append a value to a run's stream, or close it; exact because the run's row is held.
+-- Append a value to a run's stream, or close the stream. The caller has locked the run, so positions cannot collide.
 --   rides on   durable_stream_entry_pkey
 --   locks      the row it inserts
 --   returns    the position, from 0; nothing if the stream is closed

@@ -1,6 +1,6 @@
--- Find the receivers of messages, and hold them against deciding to wait until the messages are committed.
+-- Lock the receivers of messages, so that they cannot suspend until the messages are committed.
 --   rides on   durable_workflow_status_pkey
---   locks      FOR KEY SHARE in id order: in nobody's way but a run's that is about to wait, or a deletion's
+--   locks      FOR KEY SHARE in id order; this blocks only a run that is about to suspend, or a deletion
 --   returns    the id and status of each that exists
 SELECT w.id, w.status
 FROM durable_workflow_status AS w

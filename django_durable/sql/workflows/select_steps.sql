@@ -1,5 +1,4 @@
--- Read the whole history of a run in one go, for its replay; large results are left out, and read when they are asked
--- for.
+-- Read all checkpoints of a run for its replay. Large results are left out, and loaded when the body needs them.
 --   rides on   durable_step_output_pkey
 --   locks      nothing
 --   returns    step, name, output, error, serialization, child, completed_at, key, whether its result is left out

@@ -1,7 +1,8 @@
--- Read a stream on from a position, together with whether its writer may still go on.
+-- Read a stream from a position, and check whether the run that writes it is still active.
 --   rides on   durable_stream_entry_pkey, durable_workflow_status_pkey
 --   locks      nothing
---   returns    whether the writer is active, then position, value, serialization, closes (null: nothing new); no row: no such run
+--   returns    whether the run is active, then position, value, serialization, closes (nulls if nothing is new); no row
+--              if the run does not exist
 SELECT w.completed_at IS NULL, s.position, s.value, s.serialization, s.closes
 FROM durable_workflow_status AS w
 LEFT JOIN LATERAL (

@@ -1,5 +1,5 @@
 -- Read the database's clock.
 --   rides on   nothing
 --   locks      nothing
---   returns    one instant
+--   returns    a timestamp
 SELECT clock_timestamp()

@@ -1,4 +1,4 @@
--- Tell under which topics messages wait for a run.
+-- List the topics of the messages that a run has not received yet.
 --   rides on   durable_mailbox
 --   locks      nothing
 --   returns    each topic once

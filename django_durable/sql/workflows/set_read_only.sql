@@ -1,5 +1,5 @@
--- Refuse whatever would write or lock in the rest of this transaction, or of the savepoint that is open.
+-- Forbid writes and row locks for the rest of this transaction, or of the open savepoint.
 --   rides on   nothing
 --   locks      nothing
---   returns    nothing of use
+--   returns    nothing that the caller uses
 SELECT set_config('transaction_read_only', 'on', true)

@@ -1,5 +1,6 @@
--- Let a run begin anew with other arguments: what it recorded and received is dropped, what it published stays, as
--- if it had been there before its first step. Messages with an idempotency key stay too, so that none comes twice.
+-- Restart a run with new arguments, for continue_as_new(). This deletes its checkpoints and received messages.
+-- Events and streams are kept, as if written before the first step. Messages with an idempotency key are kept too, so
+-- that none is delivered twice.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox, durable_message_once,
 --              durable_stream_entry_pkey, durable_event_history_pkey
 --   locks      the run's row, then the rows it changes

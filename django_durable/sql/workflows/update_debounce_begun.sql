@@ -1,5 +1,5 @@
--- Mark a delayed run as a debounced one: calls may put it off, until its longest wait is over.
--- A length is so many seconds: days put on an instant would follow the clocks of the session's time zone.
+-- Mark a delayed run as debounced: later calls can postpone it until `max_wait` has passed.
+-- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_workflow_status_pkey
 --   locks      the row
 --   returns    nothing

@@ -1,8 +1,8 @@
--- Put a debounced run off that has not started, and give it new arguments.
--- A length is so many seconds: days put on an instant would follow the clocks of the session's time zone.
+-- Postpone a debounced run that has not started, and replace its arguments.
+-- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_deduplication
 --   locks      the row
---   returns    its id; nothing if no debounced run of this function holds the key
+--   returns    its id; nothing if no debounced run of this workflow has the key
 UPDATE durable_workflow_status AS w
 SET delay_until = least(
         clock_timestamp() + make_interval(secs => extract(epoch FROM %(period)s::interval)::float8),

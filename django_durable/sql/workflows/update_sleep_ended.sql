@@ -1,6 +1,6 @@
--- Record that a sleep has ended, among other branches of its body: a replay ends it at the same place among theirs.
+-- Record when a sleep ended, so that a replay ends it in the same order relative to the body's other branches.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey
---   locks      the run's row, then the step's
+--   locks      the run's row, then the checkpoint
 --   returns    the id; nothing if the run was superseded
 WITH owned AS MATERIALIZED (
     SELECT w.id

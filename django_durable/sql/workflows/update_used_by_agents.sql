@@ -1,4 +1,4 @@
--- Keep what the agents of a run have used so far in its attributes, beside those of the project.
+-- Save the usage of a run's agents in its `usage` attribute, and keep its other attributes.
 --   rides on   durable_workflow_status_pkey
 --   locks      the run's row
 --   returns    nothing
