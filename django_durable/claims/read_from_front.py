@@ -56,6 +56,7 @@ class FrontReader:
         self._walked: dict[str, Place] = {}
         self._walked_to: str | None = None
         self._walk_ended = False
+        self._budget = 0  # groups that the next step of the walk may list
 
     def asks_first(self, slots: int) -> list[statements.Statement]:
         """Return the query for the first window."""
@@ -108,8 +109,11 @@ class FrontReader:
         """
         if self._walk_ended or self._windows < WINDOWS_BEFORE_DIRECTORY:
             return None
-        groups = max(self._grown(GROUPS_A_STEP), min(2 * busy + 1, MOST_GROUPS_AT_FIRST))
-        shut = SEPARATOR.join(planner.shut_groups)
+        self._budget += max(self._grown(GROUPS_A_STEP), min(2 * busy + 1, MOST_GROUPS_AT_FIRST))
+        full = planner.shut_groups
+        if self._walked_to is None and self._budget < len(full):
+            return None  # only a whole list is of use, and it likely includes the full groups
+        groups, self._budget, shut = self._budget, 0, SEPARATOR.join(full)
         asked = {**self.params, "after": self._walked_to, "groups": groups, "shut": shut}
         found = statements.fetch("select_waiting_groups", asked, self.using)
         step = 0
