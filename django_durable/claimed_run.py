@@ -86,11 +86,13 @@ class Wait(NamedTuple):
     @property
     def topic(self) -> str | None:
         """The topic of the wait, or `any` if no single topic describes it; then see `topics`."""
+        if self.is_sleep:
+            return None
         topics = [*(f"message {topic}" for topic in self.mailboxes), *self._of_others]
         if len(topics) > 1:
             only_children = self.children_only and not (self.mailboxes or self.events)
             return "children" if only_children else "any"
-        return topics[0] if topics else None
+        return topics[0]
 
     @property
     def topics(self) -> list[str]:

@@ -64,7 +64,7 @@ class Step(Generic[P, R]):
         if context is None:
             result = call_plainly(self.declaration, args, kwargs)
         else:
-            result = context.call_step(self.declaration, args, kwargs)
+            result = context.call_step(context, self.declaration, args, kwargs)
         return result
 
     acall = twin(__call__, "acall")

@@ -11,10 +11,11 @@ import logging
 import sys
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
+from functools import cache
 from types import TracebackType
 from typing import Any, NamedTuple, TextIO
 
-from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Overtaken, Parked, Waiting
+from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Parked, Waiting
 from django_durable.exceptions import WorkflowFailed
 from django_durable.exceptions.traceback_notes import leave_out_package, line_of, show_traceback
 from django_durable.instrumentation import Span, subscribe
@@ -95,15 +96,20 @@ def connect() -> Callable[[], None]:
 
 def log(span: Span) -> None:
     """Write the line of one span, if its level is shown."""
-    logger = package.getChild(span.name.partition(".")[0])
+    logger = _logger_of(span.name)
     describe = LINES.get(span.name)
     if describe is None and not logger.isEnabledFor(logging.DEBUG):
         return
-    if isinstance(span.facts.get("outcome"), Completed) and not logger.isEnabledFor(logging.INFO):
-        return  # this is the most frequent line, so build it only if it is logged
+    if isinstance(span.facts.get("outcome"), (Completed, Waiting)) and not logger.isEnabledFor(logging.INFO):
+        return  # these are the most frequent lines, so build them only if they are logged
     line = (describe or _any)(span)
     extra = {"event": span.name, "seconds": span.seconds, **line.extra}
     logger.log(line.level, line.message, extra=extra, exc_info=line.error)
+
+
+@cache
+def _logger_of(event: str) -> logging.Logger:
+    return package.getChild(event.partition(".")[0])
 
 
 def _any(span: Span) -> LogLine:
@@ -120,8 +126,6 @@ def _workflow(span: Span) -> LogLine:
         more = _reason(outcome.error, outcome.cause, facts["workflow"])
     elif isinstance(outcome, Deferred) and outcome.failures:
         more += f": {_reason(outcome.error or '', outcome.cause, facts['workflow'])}"
-    elif outcome is None and span.error is not None:
-        error = (type(span.error), span.error, span.error.__traceback__)
     run = {"workflow_id": facts["id"], "workflow": facts["workflow"], "queue": facts["queue"]}
     what = f"{facts['workflow']} {facts['id']} {word}{': ' if more else ''}{more}"
     return LogLine(level, f"{what}, {span.seconds * 1000:.0f} ms", {**run, "outcome": word}, error)
@@ -149,10 +153,8 @@ def _outcome(outcome: object) -> tuple[int, str, str]:
             return logging.WARNING, "to be retried", f"due in {seconds:.1f} s"
         case Waiting():
             return logging.INFO, "waits in the table", ""
-        case Overtaken():
-            why = "it was cancelled or taken over while it ran here, so this outcome is not written"
-            return logging.INFO, "superseded", why
-    return logging.ERROR, "broke off", "the run is recovered when the lease of this worker ends"
+    why = "it was cancelled or taken over while it ran here, so this outcome is not written"
+    return logging.INFO, "superseded", why
 
 
 def _step_failed(span: Span) -> LogLine:

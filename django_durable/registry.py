@@ -23,7 +23,6 @@ from django_durable.retry_policy import RetryPolicy
 from django_durable.text import quoted
 
 _signature = lru_cache(maxsize=1024)(inspect.signature)
-_is_async = lru_cache(maxsize=1024)(inspect.iscoroutinefunction)
 
 
 @lru_cache(maxsize=1024)
@@ -127,7 +126,7 @@ class StepDeclaration:
         wants_key = key is not None and key.kind is not inspect.Parameter.POSITIONAL_ONLY
         object.__setattr__(self, "wants_idempotency_key", wants_key)
         object.__setattr__(self, "title", f"step {self.name!r}")
-        object.__setattr__(self, "is_async", _is_async(self.function))
+        object.__setattr__(self, "is_async", inspect.iscoroutinefunction(self.function))
         object.__setattr__(self, "timeout", _seconds(f"the timeout of step {self.name!r}", self.timeout))
         if self.atomic and self.is_async:
             raise InvalidOption(
@@ -182,32 +181,30 @@ class WorkflowDeclaration:
     retries: RetryPolicy
     schedulable: bool = False  # allows schedules created at run time, as in the admin
     headers: Mapping[str, Any] = field(default_factory=dict)  # for runs that a schedule starts
+    is_async: bool = field(init=False)
+    fills_keys: bool = field(init=False)  # whether a key is a template
 
     def __post_init__(self) -> None:
         _check_name("workflow name", self.name)
         for alias in self.aliases:  # an alias may be an old name that the rule above would reject
             check_identifier("workflow name", alias)
         _check_body(f"workflow {self.name!r}", self.function)
-        for option in KEYS:
-            if is_template(key := getattr(self.options, option)):
-                check_template(option, key, _signature(self.function).parameters, f"workflow {self.name!r}")
-
-    @property
-    def fills_keys(self) -> bool:
-        return any(is_template(getattr(self.options, name)) for name in KEYS)
+        templates = {option: key for option in KEYS if is_template(key := getattr(self.options, option))}
+        for option, key in templates.items():
+            check_template(option, key, _signature(self.function).parameters, f"workflow {self.name!r}")
+        object.__setattr__(self, "is_async", inspect.iscoroutinefunction(self.function))
+        object.__setattr__(self, "fills_keys", bool(templates))
 
     def options_of(self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Options:
         """Return the options of one call, with the decorator's key templates filled from its arguments."""
+        if not self.fills_keys:
+            return options
         own = ((name, getattr(self.options, name)) for name in KEYS)
         ours = {name: key for name, key in own if is_template(key) and getattr(options, name) == key}
         if not ours:
             return options
         arguments = self.arguments(args, kwargs)
         return options.changed(**{name: filled(key, arguments) for name, key in ours.items()})
-
-    @property
-    def is_async(self) -> bool:
-        return _is_async(self.function)
 
     @property
     def parameters(self) -> tuple[str, ...]:
@@ -257,7 +254,7 @@ class Registry:
         return name in self._declared
 
     def get(self, name: str) -> WorkflowDeclaration:
-        if not self.knows(name):
+        if name not in self._declared and not self.knows(name):
             raise UnknownWorkflow(name, self.meant_by(name))
         return self._declared[name]
 

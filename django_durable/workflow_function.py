@@ -49,6 +49,7 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 
+@functools.cache
 def _children() -> ModuleType:
     # `children` needs the models, and this module is imported before Django has loaded them.
     from django_durable.workflows import children

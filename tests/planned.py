@@ -131,6 +131,7 @@ CLAIM = {
 }
 LINE = {
     "select_queues_with_work": Wanted({"queues": [QUEUE, "other"], **READY}, walks_graves=True),
+    "insert_run": Wanted({**ENQUEUED, "id": COPIES[0], "input": "[]"}, inserts=True),
     "insert_runs": Wanted(ENQUEUED, 900, inserts=True, sorts=True),
     "update_delayed_now_due": Wanted({"batch": 100, "refused": []}, 500, sorts=True),
     "select_next_due_times": Wanted(SCHEDULABLE, 50),
@@ -180,6 +181,7 @@ EXECUTION = {
     "update_begun_anew": Wanted(
         {"id": IDS[0], "token": TOKEN, "input": "{}", "serialization": "json"}, 200, sorts=True
     ),
+    "select_steps_of_runs": Wanted({"ids": ["ended7", "ended9"], "most": 21, "large": 2000}, 40, sorts=True),
     "select_steps": Wanted({"id": "ended7", "large": 100_000}, 20, sorts=True),
     "update_retry_later": Wanted(
         {

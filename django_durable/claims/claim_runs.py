@@ -44,6 +44,7 @@ from django_durable.claims.unlimited_queue import (
     commits_by_itself,
     from_cursor,
     from_front,
+    of_woken,
     take_behind,
     take_head,
 )
@@ -221,10 +222,12 @@ class Claimer:
         """
         known = self.memory.limits.get(queue)
         is_plain = known is not None and known.is_plain and queue not in self.memory.keyed
-        waits = self.memory.may_have_woken(queue) or self.contention.waits(queue)
+        waits = self.memory.woken is None or self.contention.waits(queue)
         if not is_plain or waits or not commits_by_itself(self.using):
             return None
         mine = self.identity.new_claim()
+        if self.memory.may_have_woken(queue):
+            return of_woken(queue, slots, mine, self.memory)
         if not self.cursors.engages(queue):
             return from_front(queue, slots, mine)
         cursors = self.cursors.current_cursors(queue)

@@ -77,7 +77,7 @@ class CursorReader:
         return cursors[0] if len(cursors) == 1 else None
 
     def saw(self, cursor: Cursor, rows: list[Candidate]) -> None:
-        """Record for `rise` the rows that other code read after a cursor, in order and without gaps."""
+        """Record for `rise` the rows that other code read after a cursor, or the first unclaimed one."""
         self._seen[cursor] = rows
 
     def next_window(self, planner: Planner) -> Window:

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 from django.db import connections
 
 from django_durable.claimed_run import Run
+from django_durable.claims.queues_with_work import QueueHints
 from django_durable.claims.read_from_cursor import CursorReader
 from django_durable.claims.skip_dead_rows import Cursors
 from django_durable.database import statements
@@ -34,6 +35,7 @@ class PlainClaim(NamedTuple):
     slots: int
     asked: Sequence[statements.Statement]
     take: Callable[[Sequence[Rows]], list[Run]]
+    only_woken: bool = False
 
 
 def commits_by_itself(using: str) -> bool:
@@ -64,6 +66,18 @@ def from_front(queue: str, slots: int, mine: Mapping[str, Any]) -> PlainClaim:
     return PlainClaim(queue, slots, [asked], lambda answers: in_rank_order([Run(*row) for row in answers[0]]))
 
 
+def of_woken(queue: str, slots: int, mine: Mapping[str, Any], hints: QueueHints) -> PlainClaim:
+    """Prepare a claim of woken runs, to be sent with other writes."""
+
+    def take(answers: Sequence[Rows]) -> list[Run]:
+        if 0 < len(answers[0]) < slots:
+            hints.forget_woken(queue)
+        return [Run(*row) for row in answers[0]]
+
+    asked = ("update_claimed_woken", {"queue": queue, "slots": slots, **mine})
+    return PlainClaim(queue, slots, [asked], take, only_woken=True)
+
+
 def from_cursor(
     queue: str, reader: CursorReader, slots: int, mine: Mapping[str, Any], cursors: Cursors
 ) -> PlainClaim | None:
@@ -92,7 +106,8 @@ def _taken_behind(cursor: Cursor, reader: CursorReader, rows: Rows) -> list[Run]
     rows.sort(key=_in_line)
     runs = [Run(*row[3:]) for row in rows if row[3] is not None]
     if runs:
-        reader.saw(cursor, [Candidate(*row[:3]) for row in rows])
+        left = next((row for row in rows if row[3] is None), None)  # the cursor stops before it
+        reader.saw(cursor, [Candidate(*row[:3]) for row in (rows if left is None else [left])])
     return runs
 
 

@@ -7,34 +7,34 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
+from uuid import UUID
 
 
 def text_array(values: Iterable[str | None]) -> str:
     """The literal of a text[]."""
-    return "{" + ",".join([_NULL if value is None else _quoted(value) for value in values]) + "}"
+    quoted = [
+        _NULL if value is None else '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
+        for value in values
+    ]
+    return "{" + ",".join(quoted) + "}"
+
+
+def uuid_array(values: Iterable[UUID]) -> str:
+    """The literal of a uuid[]."""
+    return "{" + ",".join([value.int.to_bytes(16).hex() for value in values]) + "}"
 
 
 def plain_array(values: Iterable[object]) -> str:
-    """The literal of an array of numbers or UUIDs, which need no quotes."""
+    """The literal of an array of numbers, which need no quotes."""
     return "{" + ",".join(map(str, values)) + "}"
 
 
 def nullable_array(values: Iterable[object | None]) -> str:
-    """The literal of an array of numbers or UUIDs that may contain NULL."""
+    """The literal of an array of numbers that may contain NULL."""
     return "{" + ",".join([_NULL if value is None else str(value) for value in values]) + "}"
 
 
 _NULL = "NULL"
-
-
-def _quoted(value: str) -> str:
-    if "\\" in value:
-        value = value.replace("\\", "\\\\")
-    if '"' in value:
-        value = value.replace('"', '\\"')
-    return f'"{value}"'
-
-
 ROWS_A_STATEMENT = 1000
 # a character may take four bytes in the statement, and PostgreSQL disconnects above 1 GiB
 CHARACTERS_A_STATEMENT = 4 * 1024 * 1024

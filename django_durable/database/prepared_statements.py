@@ -15,7 +15,7 @@ import re
 import time
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
-from weakref import WeakKeyDictionary
+from weakref import WeakKeyDictionary, proxy
 
 from django.db import Error
 from django.db.backends.base.base import BaseDatabaseWrapper
@@ -29,6 +29,9 @@ if TYPE_CHECKING:
 GONE = "26000"  # there is no plan of that name
 LOST = frozenset({GONE, "0A000", "42P05"})  # missing, changed result type, or duplicate name
 LIFETIME = 5.0  # seconds
+# their plans suit a table of any size, and a caller or a run waits for each of them
+NEVER_EXPIRE = frozenset({"insert_run", "update_claimed_from_front"})
+IDLE, IN_ERROR = 0, 3  # transaction states of libpq
 NOT_PLANNED = frozenset({"listen"})
 SETTINGS = ("set_plans_general", "set_plans_as_before", "set_sorts_forbidden", "set_sorts_allowed")
 _PARAMETER = re.compile(r"%\((\w+)\)s")
@@ -68,22 +71,25 @@ class Plans:
 
     def __init__(self, raw: Connection[Any], *, may_keep: bool = True) -> None:
         """`may_keep` is False if a connection pool resets the session."""
-        self._raw = raw
+        self._raw: Connection[Any] = proxy(raw)  # or `_of` would keep every connection alive
         self._since: dict[str, float] = {}  # when each statement was first sent, or its plan was made
         self._made: dict[str, str] = {}  # the SQL of each prepared statement
         self._left: list[str] = []  # pending DEALLOCATEs of unusable plans
+        self._settings: tuple[str, ...] = ()  # the SQL that executes the SETTINGS
         self._generation = 0
         self._is_direct: bool | None = None if may_keep else False
 
     def texts(self, names: tuple[str, ...]) -> StatementTexts:
         """Return the SQL to send for these statements, after preparing any that are due."""
-        if self._status == "INERROR":  # a failed transaction also refuses PREPARE and DEALLOCATE
+        if (
+            self._raw.pgconn.transaction_status == IN_ERROR
+        ):  # a failed transaction also refuses PREPARE and DEALLOCATE
             return unplanned(names)
         now = time.monotonic()
         texts = tuple(self._text(name, now) for name in names)
         if self._made.keys().isdisjoint(names):
             return unplanned(names)
-        return StatementTexts(texts, tuple(self._prepared(name).use for name in SETTINGS), uses_plans=True)
+        return StatementTexts(texts, self._settings, uses_plans=True)
 
     def begin_anew(self, error: Error) -> bool:
         """Forget all plans after one was lost. Returns whether to resend: no transaction is open."""
@@ -92,21 +98,19 @@ class Plans:
         self._since.clear()
         self._made.clear()
         self._generation += 1
-        return self._status == "IDLE"
+        return self._raw.pgconn.transaction_status == IDLE
 
     def _text(self, name: str, now: float) -> str:
         text = sql.load(name)
-        if now - self._since.get(name, -LIFETIME) >= LIFETIME or self._made.get(name, text) != text:
+        since = self._since.get(name)
+        has_expired = since is None or (now - since >= LIFETIME and name not in NEVER_EXPIRE)
+        if has_expired or self._made.get(name, text) != text:
             self._since[name] = now
             self._drop(name)
             return text
         if name in NOT_PLANNED or (name not in self._made and not self._make(name, text)):
             return text
         return self._prepared(name).use
-
-    @property
-    def _status(self) -> str:
-        return self._raw.info.transaction_status.name
 
     def _make(self, name: str, text: str) -> bool:
         if self._is_direct is None:
@@ -121,6 +125,7 @@ class Plans:
                 for one in new:
                     del self._made[one]
                 raise
+            self._settings = tuple(self._prepared(one).use for one in SETTINGS)
         return self._is_direct
 
     def _drop(self, name: str) -> None:

@@ -8,7 +8,7 @@ cheap as reading a few rows from the index, and could choose either.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from functools import lru_cache
 from typing import Any, NamedTuple
@@ -86,7 +86,7 @@ def _send(asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapp
     """Send statements as one query, prepared if possible. Returns the indexes of their result sets."""
     known = plans(connection)
     names = tuple(name for name, _ in asked)
-    params = parameters(params for _, params in asked)
+    params = parameters([params for _, params in asked])
     is_transaction = connection.get_autocommit()
     uses_plans = True
     try:
@@ -182,6 +182,8 @@ def compose(names: tuple[str, ...], texts: StatementTexts, *, is_transaction: bo
 
     Planner settings are restored at the end, unless the query is a whole transaction (`is_transaction`).
     """
+    if names == ("insert_run",):  # it needs no settings: it has one possible plan, and waits for no row
+        return Batch(texts.statements[0], (0,))
     plan_in_general, plan_as_before, forbid_sorts, allow_sorts = texts.settings
     parts = [plan_in_general]
     answers = []
@@ -191,12 +193,14 @@ def compose(names: tuple[str, ...], texts: StatementTexts, *, is_transaction: bo
             parts.append(allow_sorts if is_forbidden else forbid_sorts)
             is_forbidden = not is_forbidden
         answers.append(len(parts))
-        parts.append(_PARAMETER.sub(f"%({place}_", text))
+        parts.append(text if len(names) == 1 else _PARAMETER.sub(f"%({place}_", text))
     if not is_transaction:
         parts += [*[allow_sorts] * is_forbidden, plan_as_before]
     return Batch(";\n".join(parts), tuple(answers))
 
 
-def parameters(given: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
+def parameters(given: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
     """Merge the parameters of several statements, prefixing each name with its statement's index."""
+    if len(given) == 1:
+        return given[0]
     return {f"{place}_{name}": value for place, params in enumerate(given) for name, value in params.items()}

@@ -40,6 +40,8 @@ ENCODER = json.JSONEncoder(
 
 def to_json(value: Any) -> str:
     """Serialize a value as JSON text; raise NotSerializable with an empty `where` on failure."""
+    if value is None:  # the most frequent result
+        return "null"
     text = _encode_plain(value) if is_plain(value) else None
     return text if text is not None else storable(_encode_tree(value))
 

@@ -159,9 +159,10 @@ def own() -> Serializer:
 
 def by_tag(tag: str) -> Serializer:
     """The serializer that a row was written with; raises UnknownSerialization, which leaves the row alone."""
-    for known in (own(), json_serializer):
-        if known.tag == tag:
-            return known
+    if (configured := own()).tag == tag:
+        return configured
+    if tag == json_serializer.tag:
+        return json_serializer
     raise UnknownSerialization(tag, sorted({json_serializer.tag, own().tag}))
 
 

@@ -6,7 +6,7 @@ import json
 import logging
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import nullcontext
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any, NamedTuple, NoReturn
 
 from django.db import connections, transaction
@@ -25,15 +25,18 @@ from django_durable.exceptions.errors import (
 from django_durable.models.queue import DEFAULT_QUEUE, Queue
 from django_durable.models.queues_from_settings import make_missing
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.options import Options
+from django_durable.options import Options, given_duration
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
 from django_durable.runs import duplicates, request_context
 from django_durable.runs.new_ids import free_ids, own_id, uuid7
 from django_durable.signals import workflow_enqueued
 
-NONE = text_array(())
+NO_COLUMNS = dict.fromkeys(
+    ("limit_keys", "partition_keys", "schedules", "occurrences", "starts"), text_array(())
+)
 INSERT_TRIES = 3
+HOUR = timedelta(hours=1)
 
 Call = tuple[tuple[Any, ...], dict[str, Any]]
 Parent = tuple[str | None, int | None]  # its id and the number of the step that starts the child
@@ -105,8 +108,12 @@ def put(
     _warn_of_other_transaction(using)
     params = _params(name, options, parent, headers)
     workflow_id = options.id or uuid7()
+    if options.id is None and options.deduplication_id is None:
+        statement, params = "insert_run", {**params, "id": workflow_id, "input": given}
+    else:
+        statement, params = "insert_runs", _columns([workflow_id], [given]) | params
     for _ in range(INSERT_TRIES):
-        inserted = _insert(params, [(workflow_id, given)], using, makes_queue=makes_queue)
+        inserted = _insert(statement, params, using, makes_queue=makes_queue)
         if inserted:
             return EnqueueResult(workflow_id, from_microseconds(inserted[workflow_id]))
         existing = duplicates.find_existing(name, workflow_id, options, params["queue"], using, given=given)
@@ -132,7 +139,7 @@ def enqueue_scheduled(
     marks = {"schedules": schedules, "occurrences": occurrences, "starts": starts}
     headers = workflows.get(name).headers if name in workflows else NO_HEADERS
     params = {**_params(name, options, NO_PARENT, headers), **marks, "serialization": serialization}
-    return list(_insert(params, list(zip(ids, inputs, strict=True)), using, makes_queue=True))
+    return list(_insert("insert_runs", _columns(ids, inputs) | params, using, makes_queue=True))
 
 
 def enqueue_children(
@@ -168,11 +175,11 @@ def insert_many(name: str, options: Options, calls: Sequence[tuple[str, Call]], 
     with transaction.atomic(using=using, savepoint=False) if len(batches) > 1 else nullcontext():
         for batch in batches:
             ids, inputs, own = zip(*batch, strict=True)
-            keys = {
-                "limit_keys": text_array(each.limit_key for each in own),
-                "partition_keys": text_array(each.partition_key for each in own),
-            }
-            inserted = _insert({**params, **keys}, list(zip(ids, inputs, strict=True)), using)
+            columns = _columns(ids, inputs)
+            if fill_keys:
+                columns["limit_keys"] = text_array(each.limit_key for each in own)
+                columns["partition_keys"] = text_array(each.partition_key for each in own)
+            inserted = _insert("insert_runs", columns | params, using)
             for workflow_id in ids:
                 if workflow_id not in inserted:
                     raise WorkflowIDInUse(workflow_id)
@@ -188,15 +195,17 @@ def refuse_shared_identity() -> NoReturn:
     raise InvalidOption("enqueue_many() makes many runs, so they cannot share an id or a deduplication_id")
 
 
+def _columns(ids: Iterable[str], inputs: Iterable[str]) -> dict[str, Any]:
+    return {**NO_COLUMNS, "ids": text_array(ids), "inputs": text_array(inputs)}
+
+
 def _insert(
-    params: dict[str, Any], rows: Sequence[tuple[str, str]], using: str, *, makes_queue: bool = False
+    statement: str, params: dict[str, Any], using: str, *, makes_queue: bool = False
 ) -> dict[str, int]:
     """Insert the runs whose ids are free. Returns their ids, with the time in microseconds since 1970."""
-    ids, inputs = zip(*rows, strict=True)
-    own = {"ids": text_array(ids), "inputs": text_array(inputs), "notify": is_notice_due()}
-    answer = statements.fetch("insert_runs", {**params, **own}, using)
+    answer = statements.fetch(statement, {**params, "notify": is_notice_due()}, using)
     inserted: dict[str, int] = {row[0]: row[1] for row in answer}
-    queue_exists = all(row[2] for row in answer)
+    queue_exists = not answer or answer[0][2]
     if not queue_exists and makes_queue:
         make_missing(using)  # with its limits, if the settings declare it
         Queue.objects.using(using).get_or_create(name=params["queue"])
@@ -222,27 +231,34 @@ def _params(
         "app_version": options.app_version or settings().app_version,
         "max_attempts": options.max_attempts or 1,
         "run_at": options.run_at,
-        "delay": options.delay,
+        "delay": _in_seconds(options.delay),
         "expires_at": options.expires_at,
-        "expires_in": options.expires_in,
+        "expires_in": _in_seconds(options.expires_in),
         "timeout": options.timeout,
         "deadline": options.deadline,
         "serialization": serializer.own().tag,
         "parent": parent[0],
         "parent_step": parent[1],
-        "limit_keys": NONE,
-        "partition_keys": NONE,
-        "schedules": NONE,
-        "occurrences": NONE,
-        "starts": NONE,
         "attributes": attributes_text(options),
-        "headers": json.dumps({**request_context.capture(), **headers}),
+        "headers": _json({**request_context.capture(), **headers}),
     }
+
+
+def _in_seconds(length: timedelta | float | None) -> str | None:
+    """Write an interval without days, which would follow the clocks of the session's time zone."""
+    if length is None:
+        return None
+    length = given_duration("a duration", length)
+    return f"{length // HOUR} hours {(length % HOUR).total_seconds():f} seconds"
+
+
+def _json(values: Mapping[str, Any]) -> str:
+    return json.dumps(dict(values)) if values else "{}"
 
 
 def attributes_text(options: Options) -> str:
     """Serialize the attributes; raises PayloadTooLarge."""
-    text = json.dumps(dict(options.attributes))
+    text = _json(options.attributes)
     limit = settings().max_payload
     if len(text) > limit:
         raise PayloadTooLarge("attributes", len(text), limit)
@@ -251,7 +267,7 @@ def attributes_text(options: Options) -> str:
 
 def _warn_of_other_transaction(using: str) -> None:
     """Warn if the caller's transaction is on another database, as its rollback would leave the run."""
-    if connections[using].in_atomic_block:
+    if len(connections.settings) == 1 or connections[using].in_atomic_block:
         return
     for other in connections.all(initialized_only=True):
         if other.in_atomic_block and not routing.is_executing_in(other.alias):

@@ -15,6 +15,7 @@ from django.db import Error, OperationalError, transaction
 from django_durable.claimed_run import Deferred, Fence, Run, Waiting
 from django_durable.claims.unlimited_queue import PlainClaim
 from django_durable.database import statements
+from django_durable.database.bulk_rows import text_array
 from django_durable.database.transactions import is_locked, read_committed
 from django_durable.exceptions import Refused
 from django_durable.models.transition_signal import has_receivers
@@ -122,7 +123,7 @@ def _settle(endings: Sequence[Ending], using: str) -> set[Fence]:
 
 def _set_aside(endings: Sequence[Ending], using: str) -> set[Fence]:
     with read_committed(using), transaction.atomic(using=using):
-        ids = [ending.fence.workflow_id for ending in endings]
+        ids = text_array(ending.fence.workflow_id for ending in endings)
         free = {workflow_id for (workflow_id,) in statements.fetch("lock_free_runs", {"ids": ids}, using)}
         ours = [ending for ending in endings if ending.fence.workflow_id in free]
         asleep = [(fence, outcome.wait) for fence, outcome in ours if isinstance(outcome, Waiting)]

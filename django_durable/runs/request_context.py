@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import json
 import logging
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from contextvars import Context, ContextVar
 from datetime import timedelta, tzinfo
 from datetime import timezone as fixed
 from functools import lru_cache
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 from zoneinfo import ZoneInfo
 
 from django.conf import settings as django_settings
@@ -18,9 +18,10 @@ from django.utils import timezone, translation
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
+from django_durable.database.routing import DatabaseScope
 from django_durable.text import quoted
 
-R = TypeVar("R")
+UNCHANGED = nullcontext()
 
 _has_defaults: ContextVar[bool] = ContextVar("durable_has_default_surroundings", default=False)
 
@@ -38,11 +39,12 @@ class ContextHook(Protocol):
 def capture() -> dict[str, Any]:
     """Capture the current context as the headers of a new run, in plain JSON values."""
     headers: dict[str, Any] = {}
-    language, zone = translation.get_language(), told(timezone.get_current_timezone())
+    language, zone = translation.get_language(), timezone.get_current_timezone()
     if language is not None and language != django_settings.LANGUAGE_CODE:
         headers["language"] = language
-    if zone != told(timezone.get_default_timezone()):
-        headers["timezone"] = zone
+    default = timezone.get_default_timezone()
+    if zone is not default and _stored_zone(zone) != _stored_zone(default):
+        headers["timezone"] = _stored_zone(zone)
     for path in settings().context:
         value = _hook(path).capture()
         if value is not None:
@@ -50,18 +52,15 @@ def capture() -> dict[str, Any]:
     return headers
 
 
-def default_context() -> Context:
-    """Return an empty context, in which Django uses its default language and time zone.
+def default_context(using: str) -> Context:
+    """Return a context for the runs of a database, with Django's default language and time zone.
 
     `restored` then sets only what a run overrides: Django keeps both behind a lock that all threads share.
     """
     context = Context()
     context.run(_has_defaults.set, True)
+    context.run(DatabaseScope(using).__enter__)
     return context
-
-
-def call_in_defaults(function: Callable[..., R], *args: Any) -> R:
-    return default_context().run(function, *args)
 
 
 def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContextManager[None]:
@@ -70,7 +69,7 @@ def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContext
     if has_defaults:
         _has_defaults.set(False)  # the body may change them, and run once more in this context
         if headers == "{}":
-            return nullcontext()
+            return UNCHANGED
     given = json.loads(headers) if isinstance(headers, str) else headers
     return _overridden(given, workflow_id, has_defaults=has_defaults)
 
@@ -82,7 +81,7 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
             stack.enter_context(translation.override(given.get("language", django_settings.LANGUAGE_CODE)))
         if not has_defaults or "timezone" in given:
             # None selects the default zone; the override also undoes any zone that the body activates
-            stack.enter_context(timezone.override(found(given.get("timezone"), workflow_id)))
+            stack.enter_context(timezone.override(_loaded_zone(given.get("timezone"), workflow_id)))
         for path in settings().context if given else ():
             if path in given:
                 stack.enter_context(_hook(path).restored(given[path]))
@@ -103,8 +102,8 @@ UNKNOWN = (
 logger = logging.getLogger("django_durable.surroundings")
 
 
-def told(zone: tzinfo) -> Any:
-    """Serialize a time zone for `found`."""
+def _stored_zone(zone: tzinfo) -> Any:
+    """Serialize a time zone for `_loaded_zone`."""
     name = getattr(zone, "key", None) or getattr(zone, "zone", None)  # as zoneinfo and pytz call it
     if name is not None:
         return name
@@ -114,7 +113,7 @@ def told(zone: tzinfo) -> Any:
     return {"offset": offset.total_seconds(), "name": zone.tzname(None) or ""}
 
 
-def found(given: Any, workflow_id: str) -> tzinfo | None:
+def _loaded_zone(given: Any, workflow_id: str) -> tzinfo | None:
     """Deserialize a time zone. Warns and returns None if this machine does not know it."""
     if given is None:
         return None

@@ -25,7 +25,7 @@ from django_durable.claimed_run import (
 )
 from django_durable.claims.rate_limits import uncount_starts
 from django_durable.database import statements
-from django_durable.database.bulk_rows import nullable_array, plain_array, text_array
+from django_durable.database.bulk_rows import nullable_array, plain_array, text_array, uuid_array
 from django_durable.database.outages import through_outages
 from django_durable.database.transactions import read_committed
 from django_durable.exceptions import Superseded
@@ -36,6 +36,8 @@ from django_durable.runs.suspend_and_wake import suspend_all, wake_waiters
 from django_durable.statuses import PARKED, Status
 
 NOTHING: Mapping[Fence, int] = {}
+SUCCESS = Status.SUCCESS.value
+UNSUCCESSFUL: Mapping[type, str] = {Failed: Status.ERROR, Cancelled: Status.CANCELLED, Parked: PARKED}
 PAUSE = 0.05  # seconds, while another transaction holds the row of a run
 
 
@@ -90,20 +92,18 @@ def write_checkpoints(checkpoints: Sequence[Checkpoint], using: str) -> dict[int
 
 def step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
     """Build the parameters of the statements that insert checkpoints."""
-    ids, tokens, steps, names, outputs, errors, tags, children, attempts, seconds = zip(
-        *checkpoints, strict=True
-    )
+    column = dict(zip(Checkpoint._fields, zip(*checkpoints, strict=True), strict=True))
     return {
-        "ids": text_array(ids),
-        "tokens": plain_array(tokens),
-        "steps": plain_array(steps),
-        "names": text_array(names),
-        "outputs": text_array(outputs),
-        "errors": text_array(errors),
-        "serializations": text_array(tags),
-        "children": text_array(children),
-        "attempts": plain_array(attempts),
-        "seconds": plain_array(seconds),
+        "ids": text_array(column["workflow_id"]),
+        "tokens": uuid_array(column["token"]),
+        "steps": plain_array(column["step"]),
+        "names": text_array(column["name"]),
+        "outputs": text_array(column["output"]),
+        "errors": text_array(column["error"]),
+        "serializations": text_array(column["serialization"]),
+        "children": text_array(column["child"]),
+        "attempts": plain_array(column["attempts"]),
+        "seconds": plain_array([f"{seconds:.6f}" for seconds in column["seconds"]]),
         "keys": text_array([checkpoint.key for checkpoint in checkpoints]),
     }
 
@@ -158,24 +158,19 @@ def settle_params(endings: Sequence[Ending], behind: Mapping[Fence, int] = NOTHI
     statuses, outputs, errors = zip(*[_settlement(ending.outcome) for ending in endings], strict=True)
     return {
         "ids": text_array([ending.fence.workflow_id for ending in endings]),
-        "tokens": plain_array([ending.fence.token for ending in endings]),
+        "tokens": uuid_array([ending.fence.token for ending in endings]),
         "statuses": text_array(statuses),
         "outputs": text_array(outputs),
         "errors": text_array(errors),
-        "steps": nullable_array([behind.get(ending.fence) for ending in endings]),
+        "steps": nullable_array([behind.get(ending.fence) for ending in endings] if behind else ()),
     }
 
 
 def _settlement(outcome: Outcome) -> tuple[str, str | None, str | None]:
-    match outcome:
-        case Completed(output):
-            return Status.SUCCESS, output, None
-        case Failed(error):
-            return Status.ERROR, None, error
-        case Cancelled(error):
-            return Status.CANCELLED, None, error
-        case Parked(error):
-            return PARKED, None, error
+    if isinstance(outcome, Completed):
+        return SUCCESS, outcome.output, None
+    if isinstance(outcome, Failed | Cancelled | Parked):
+        return UNSUCCESSFUL[type(outcome)], None, outcome.error
     raise TypeError(f"{outcome!r} settles nothing")
 
 

@@ -7,10 +7,10 @@ the caller's connection; a worker's `ResultWriter` batches the writes of many sl
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple, Protocol
+from typing import Any, NamedTuple, Protocol
 from uuid import UUID
 
-from django_durable.claimed_run import Fence, Outcome
+from django_durable.claimed_run import Fence, Outcome, Run
 
 
 class StepNumber(int):
@@ -52,6 +52,14 @@ class Checkpoint(NamedTuple):
     child: str | None = None
     attempts: int = 1
     seconds: float = 0.0
+
+    @classmethod
+    def of(
+        cls, run: Run, step: int, name: str, output: str | None = None, error: str | None = None, **more: Any
+    ) -> Checkpoint:
+        """Build a checkpoint of this run. Every durable call does it here."""
+        more.setdefault("serialization", run.serialization)
+        return cls(run.id, run.token, step, name, output, error, **more)
 
     @property
     def fence(self) -> Fence:

@@ -18,6 +18,7 @@ from django_durable.claimed_run import Fence, Run, Wait
 from django_durable.claims.waiting_reasons import Cause
 from django_durable.claims.why_waiting import why_waiting
 from django_durable.database import statements
+from django_durable.database.bulk_rows import text_array, uuid_array
 from django_durable.database.notices import give_notice
 from django_durable.database.transactions import read_committed
 from django_durable.models import Queue, WorkflowStatus
@@ -101,11 +102,11 @@ def suspend_all(waits: Sequence[tuple[Fence, Wait]], using: str) -> set[Fence]:
     if not waits:
         return set()
     params = {
-        "ids": [fence.workflow_id for fence, _ in waits],
-        "tokens": [fence.token for fence, _ in waits],
-        "wakes": [wait.until for _, wait in waits],
-        "topics": [wait.topic for _, wait in waits],
-        "several": [json.dumps(wait.topics) if wait.topics else None for _, wait in waits],
+        "ids": text_array(fence.workflow_id for fence, _ in waits),
+        "tokens": uuid_array(fence.token for fence, _ in waits),
+        "wakes": text_array(None if wait.until is None else wait.until.isoformat() for _, wait in waits),
+        "topics": text_array(wait.topic for _, wait in waits),
+        "several": text_array(json.dumps(wait.topics) if wait.topics else None for _, wait in waits),
     }
     with together(using):
         held = {Fence(*row) for row in statements.fetch("update_suspended", params, using)}

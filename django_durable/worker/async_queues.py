@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections.abc import Collection
 
-from django_durable.claimed_run import Run
 from django_durable.exceptions import UnknownWorkflow
 from django_durable.registry import workflows
 
@@ -34,8 +33,8 @@ class AsyncQueues:
         return tuple(seen)
 
 
-def is_async(run: Run) -> bool:
+def is_async(workflow: str) -> bool:
     try:
-        return workflows.get(run.name).is_async
+        return workflows.get(workflow).is_async
     except UnknownWorkflow:
         return False  # the run will only be deferred

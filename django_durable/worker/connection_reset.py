@@ -5,6 +5,7 @@ The next run must not inherit an open or broken transaction, a role or a search 
 
 from __future__ import annotations
 
+import logging
 import re
 import threading
 from collections.abc import Callable
@@ -29,6 +30,8 @@ OWN = "'durable.before'"  # marks the package's own session changes, which it un
 IDLE = 30.0
 HOLDS = 5.0  # seconds until an idle slot checks whether another one needs its connection
 BRIEF = 1.0  # seconds that a connection without an age (CONN_MAX_AGE = 0) is kept for the slot's next run
+
+logger = logging.getLogger("django_durable.worker")
 _mine = threading.local()
 
 
@@ -65,6 +68,16 @@ def patience() -> float:
 
 def leave_clean() -> None:
     """Undo a run's changes to this thread's sessions. Called after each run."""
+    if not _mine.opened:
+        return
+    try:
+        _undo_changes()
+    except Exception:
+        logger.exception("the connections of a thread could not be cleaned; they are closed")
+        connections.close_all()
+
+
+def _undo_changes() -> None:
     for connection in list(_mine.opened.values()):
         connection.queries_log.clear()
         if is_left_changed(connection):

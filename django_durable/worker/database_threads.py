@@ -6,7 +6,6 @@ fails, and what else it changed about its session is undone before the next call
 
 from __future__ import annotations
 
-import logging
 import threading
 import time
 from collections import deque
@@ -25,8 +24,6 @@ from django_durable.worker import connection_reset
 
 P = ParamSpec("P")
 R = TypeVar("R")
-
-logger = logging.getLogger("django_durable.worker")
 
 
 class DatabaseThreads:
@@ -142,11 +139,11 @@ class _Call:
             _refuse_open_transaction()
         except BaseException as error:
             note_outage(error, using)
-            _clean_up()
+            connection_reset.leave_clean()
             self._future.set_exception(error)
             del self  # the error's traceback holds this frame
         else:
-            _clean_up()
+            connection_reset.leave_clean()
             self._future.set_result(result)
 
 
@@ -154,11 +151,3 @@ def _refuse_open_transaction() -> None:
     for connection in connections.all(initialized_only=True):
         if connection.in_atomic_block or (connection.connection and not connection.get_autocommit()):
             raise TransactionLeftOpen(connection.alias)
-
-
-def _clean_up() -> None:
-    try:
-        connection_reset.leave_clean()
-    except Exception:
-        logger.exception("the connections of a thread could not be cleaned; they are closed")
-        connections.close_all()

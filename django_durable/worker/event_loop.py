@@ -6,60 +6,51 @@ Clients, pools, semaphores and locks of a module belong to this loop, so that ru
 from __future__ import annotations
 
 import asyncio
-import gc
-import logging
 import threading
 import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
 from concurrent.futures import Future
 from contextlib import suppress
-from functools import partial
 from typing import Any
 
-from django_durable.claimed_run import Deferred, Fence, Outcome, Run
 from django_durable.runs.request_context import default_context
-from django_durable.runs.step_record import Ending
 from django_durable.worker.database_threads import DatabaseThreads
 from django_durable.worker.loop_load import LoopLoad
 from django_durable.workflows.async_tasks import CountingTaskFactory
+from django_durable.workflows.executions import Execution
 from django_durable.workflows.runner import Runner
 
 DATABASE_THREADS = 8
-SET_ASIDE = 5.0  # seconds to defer a run whose execution crashed without an outcome
 GRACE = 1.0  # seconds for the `finally` blocks of bodies that a shutdown stops
-
-Ended = Callable[[Run, Outcome, bool], None]
-
-logger = logging.getLogger("django_durable.worker")
 
 
 class AsyncRuns:
-    """Executes async runs as tasks. `ended` gets each outcome, and whether the run was still ours."""
+    """Executes async runs as tasks."""
 
-    def __init__(
-        self, runner: Runner, loop: EventLoop, ended: Ended, on_room: Callable[[], None] = lambda: None
-    ) -> None:
+    def __init__(self, runner: Runner, loop: EventLoop, on_room: Callable[[], None] = lambda: None) -> None:
         self._runner = runner
-        self._ended = ended
         self._loop = loop
-        self._busy: set[Fence] = set()  # the runs whose body has not ended
-        self._new: deque[Run] = deque()
+        self._busy: set[Execution] = set()  # those whose body has not ended
+        self._new: deque[Execution] = deque()
         self.load = LoopLoad(self._busy, on_room)
         self._is_called = False
 
-    def submit(self, run: Run) -> None:
+    def submit(self, execution: Execution) -> None:
         """Begin the run soon."""
-        self._busy.add(run.fence)
-        self._runner.executions.expect(run)
-        self._new.append(run)
+        self._busy.add(execution)
+        self._new.append(execution)
         if not self._is_called:  # one callback starts all runs submitted meanwhile
             self._is_called = True
             self._loop.call(self._begin)
 
     def join(self, deadline: float) -> bool:
         """Wait for all bodies until a monotonic time, then close the loop; False if one still runs."""
-        return self._loop.close(deadline, lambda: self._runner.executions.stop(list(self._busy)))
+        return self._loop.close(deadline, self._stop_all)
+
+    def _stop_all(self) -> None:
+        for execution in self._busy.copy():
+            execution.stop()
 
     def _begin(self) -> None:
         self._is_called = False
@@ -67,19 +58,14 @@ class AsyncRuns:
             self._loop.start_task(self._execute(self._new.popleft()))
         self.load.watch()
 
-    async def _execute(self, run: Run) -> None:
+    async def _execute(self, execution: Execution) -> None:
         try:
-            await self._runner.arun(run, partial(self._ended, run))
+            await self._runner.aexecute(execution)
         except BaseException as error:  # the loop outlives whatever a body does
-            self._set_aside(run, error)
+            self._runner.set_aside(execution, error)
         finally:
-            self._busy.discard(run.fence)
-
-    def _set_aside(self, run: Run, error: BaseException) -> None:
-        extra = {"event": "run_error", "workflow_id": run.id, "workflow": run.name}
-        logger.critical("workflow %r could not be executed: %r", run.id, error, exc_info=error, extra=extra)
-        outcome = Deferred(SET_ASIDE, keeps_place=True)
-        self._runner.recorder.end(Ending(run.fence, outcome), partial(self._ended, run, outcome))
+            self._busy.discard(execution)
+            self.load.ended += 1
 
 
 class EventLoop:
@@ -90,6 +76,7 @@ class EventLoop:
         self._loop: asyncio.AbstractEventLoop | None = None
         self._thread: threading.Thread | None = None
         self._tasks: set[asyncio.Task[None]] = set()
+        self._defaults = default_context(using)
         self._closing = asyncio.Event()
         self._lock = threading.Lock()
 
@@ -112,7 +99,7 @@ class EventLoop:
 
     def start_task(self, work: Coroutine[Any, Any, None]) -> None:
         """Start a task in a fresh context. Call this only on the loop."""
-        task = asyncio.get_running_loop().create_task(self._served(work), context=default_context())
+        task = asyncio.get_running_loop().create_task(self._served(work), context=self._defaults.copy())
         self._tasks.add(task)  # the loop itself keeps no task alive
         task.add_done_callback(self._tasks.discard)
 
@@ -142,7 +129,6 @@ class EventLoop:
         self._closing.set()
 
     def _start(self) -> asyncio.AbstractEventLoop:
-        gc.freeze()  # tasks trigger many collections, which need not scan the loaded modules
         started: Future[asyncio.AbstractEventLoop] = Future()
         self._thread = threading.Thread(
             target=lambda: asyncio.run(self._run(started)), name="durable-event-loop", daemon=True

@@ -11,9 +11,13 @@ import math
 import time
 from collections.abc import Callable, Sized
 
-ALWAYS = 150  # runs that a loop takes however busy it is
+from django_durable.worker.throughput import Throughput
+
+ALWAYS = 100  # runs that a loop takes however busy it is
 MORE = 150  # further runs after a sample of an idle loop; the busier it is, the fewer
 BUSY = 0.75  # the part of its time that a busy loop works
+BRIEF = 0.25  # it also takes as many as end in so many seconds, because short runs need large batches
+LARGEST_BATCH = 300
 SAMPLE = 0.02  # seconds
 MEMORY = 5.0  # seconds that a sample counts: runs that began together also wait together, for seconds
 
@@ -24,6 +28,8 @@ class LoopLoad:
     def __init__(self, runs: Sized, on_room: Callable[[], None]) -> None:
         self._runs = runs
         self._on_room = on_room
+        self.ended = 0  # how many bodies have ended on the loop
+        self._throughput = Throughput()
         self._allowed = 0
         self._worked = self._passed = 0.0  # seconds, in which older samples count less
         self._sampled_at = time.monotonic()
@@ -32,10 +38,12 @@ class LoopLoad:
     @property
     def room(self) -> int:
         count = len(self._runs)
-        return max(ALWAYS - count, min(self._allowed - count, MORE), 0)
+        least = ALWAYS + int(self._throughput.per_second * BRIEF)
+        return max(min(least - count, LARGEST_BATCH), min(self._allowed - count, MORE), 0)
 
     def watch(self) -> None:
         """Take samples for as long as there is little room. Call it on the loop, when runs have begun."""
+        self._throughput.note(self.ended, time.monotonic())
         if not self._is_sampling and self.room < MORE // 3:
             self._is_sampling = True
             asyncio.get_running_loop().call_later(SAMPLE, self._sample, time.monotonic(), time.thread_time())

@@ -137,7 +137,8 @@ class Poller:
     def took(self, runs: list[Run], claim: PlainClaim) -> None:
         """Dispatch what a plain claim took."""
         self._dispatch(runs, claim.slots)
-        self._was_claimed(self._queues[claim.queue], ClaimResult(runs), claim.slots)
+        count = len(runs) if claim.only_woken else claim.slots  # queued runs may follow the last woken one
+        self._was_claimed(self._queues[claim.queue], ClaimResult(runs), count)
 
     @property
     def until_next_poll(self) -> float:

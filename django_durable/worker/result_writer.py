@@ -203,6 +203,10 @@ def send(
         written = record_and_settle(
             [write.checkpoint for write in checkpoints], _endings(plain), using, claim
         )
+        if len(written.steps) + len(written.ended) == len(some) and not locked:
+            for each in some:
+                each.answer(True)
+            return [], written.claimed
         for place, write in enumerate(checkpoints):
             _answer(write, place in written.steps, written, locked)
         return [*_answer_endings(plain, written, locked), *awaited, *leaving], written.claimed

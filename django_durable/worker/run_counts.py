@@ -47,10 +47,6 @@ class RunCounts:
     def in_queue(self, queue: str) -> int:
         return self._queues[queue]
 
-    @property
-    def total(self) -> int:
-        return sum(self._queues.copy().values())
-
 
 def word_for(outcome: Outcome, held: bool) -> str:
     """Return the word under which the worker's last log line counts this outcome."""

@@ -39,11 +39,11 @@ from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import current
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.ownership import guarded
-from django_durable.workflows.runner import Runner
+from django_durable.workflows.runner import SET_ASIDE, Runner
 
 THREADS = 32
 LATE = 0.01  # seconds to wait after a deadline, so that it has passed on the database's clock too
-SET_ASIDE = 5.0  # seconds to defer a run whose execution crashed without an outcome
+
 
 logger = logging.getLogger("django_durable.start")
 

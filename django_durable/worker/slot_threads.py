@@ -15,8 +15,8 @@ from queue import Empty, SimpleQueue
 
 from django.db import connections
 
-from django_durable.claimed_run import Run
 from django_durable.worker import connection_reset
+from django_durable.workflows.executions import Execution
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -24,10 +24,10 @@ logger = logging.getLogger("django_durable.worker")
 class SlotThreads:
     """Up to `most` threads, each of which calls `execute` with one run at a time."""
 
-    def __init__(self, most: int, execute: Callable[[Run], object]) -> None:
+    def __init__(self, most: int, execute: Callable[[Execution], object]) -> None:
         self.most = most
         self._execute = execute
-        self._line: deque[Run] = deque()
+        self._line: deque[Execution] = deque()
         self._threads: list[threading.Thread] = []
         self._resting = 0
         self._wakes: SimpleQueue[None] = SimpleQueue()
@@ -39,7 +39,7 @@ class SlotThreads:
         """How many runs no thread has begun."""
         return len(self._line)
 
-    def add(self, run: Run) -> bool:
+    def add(self, run: Execution) -> bool:
         """Queue the run for a thread. Returns False if no thread exists or can be started."""
         self._line.append(run)
         self._wake_another()
@@ -48,9 +48,9 @@ class SlotThreads:
         self._line.remove(run)
         return False
 
-    def take_back(self) -> list[Run]:
+    def take_back(self) -> list[Execution]:
         """Remove and return the runs that no thread has started."""
-        runs: list[Run] = []
+        runs: list[Execution] = []
         while (run := self._next()) is not None:
             runs.append(run)
         return runs
@@ -67,7 +67,7 @@ class SlotThreads:
             thread.join(max(0.0, deadline - time.monotonic()))
         return not any(thread.is_alive() for thread in self._threads)
 
-    def _next(self) -> Run | None:
+    def _next(self) -> Execution | None:
         try:
             return self._line.popleft()
         except IndexError:

@@ -6,27 +6,26 @@ import logging
 import math
 import threading
 from collections.abc import Callable
-from functools import partial
 
-from django.db import connections
+from django.db import Error
 
 from django_durable.claimed_run import (
-    Deferred,
     Fence,
     Outcome,
     Run,
 )
-from django_durable.runs.request_context import call_in_defaults
-from django_durable.runs.step_record import Ending, Recorder
+from django_durable.runs.request_context import default_context
+from django_durable.runs.step_record import Recorded, Recorder
 from django_durable.worker import connection_reset
 from django_durable.worker.async_queues import AsyncQueues, is_async
 from django_durable.worker.event_loop import AsyncRuns, EventLoop
 from django_durable.worker.returned_runs import ReturnedRuns
 from django_durable.worker.run_counts import RunCounts, word_for
 from django_durable.worker.slot_threads import SlotThreads
+from django_durable.workflows.executions import Execution
+from django_durable.workflows.history import read_short_histories
 from django_durable.workflows.runner import Runner
 
-SET_ASIDE = 5.0  # seconds to defer a run whose execution crashed without an outcome
 ASYNC_SLOTS = 1000
 
 logger = logging.getLogger("django_durable.worker")
@@ -51,18 +50,19 @@ class Slots:
         self.async_slots = async_slots
         self.most = most
         self.counts = RunCounts()
+        self.ended = 0  # about how many sync bodies have ended
         self.returns = returns
         self.on_slot_free = on_slot_free
         self.on_end = on_end
-        self._recorder = recorder
+        self._defaults = default_context(using)
         self.event_loop = EventLoop(using)
         self.runner = Runner(recorder, using, self.event_loop.submit)
-        self._async_runs = AsyncRuns(self.runner, self.event_loop, self._told, on_slot_free)
-        self._async_owned: set[Fence] = set()
+        self._async_runs = AsyncRuns(self.runner, self.event_loop, on_slot_free)
+        self._async_owned: set[Execution] = set()
         self._async_queues = AsyncQueues()
         self._threads = SlotThreads(sync_slots, self._occupy)
-        self._busy: dict[Fence, Run] = {}
-        self._owned: dict[Fence, Run] = {}
+        self._busy: set[Execution] = set()
+        self._owned: dict[Execution, Run] = {}
         self._lock = threading.Lock()
         self._is_open = True
 
@@ -102,14 +102,26 @@ class Slots:
         """
         free = {True: self.free_async_slots, False: max(self.free_slots, ahead)}
         refused: list[Run] = []
+        histories = self._histories([run.id for run in runs if run.has_history])
+        kinds = {name: is_async(name) for name in {run.name for run in runs}}
+        for queue, kind in {(run.queue, kinds[run.name]) for run in runs}:
+            self._async_queues.note(queue, kind)
         for run in runs:
-            kind = is_async(run)
-            self._async_queues.note(run.queue, kind)
-            if free[kind] <= 0 or not self.submit(run):
+            kind = kinds[run.name]
+            if free[kind] <= 0 or not self.submit(run, histories.get(run.id)):
                 refused.append(run)
             free[kind] -= 1
         if refused:
             self.returns.hand_over(refused)
+
+    def _histories(self, ids: list[str]) -> dict[str, dict[int, Recorded]]:
+        try:
+            return read_short_histories(ids, self.runner.using) if ids else {}
+        except Error as error:  # the runs are claimed, so they must start anyway
+            logger.warning(
+                "%d runs each read their own history, as one query for all failed: %s", len(ids), error
+            )
+            return {}
 
     def _at_most(self, free: int) -> int:
         return free if self.most == math.inf else min(free, int(self.most) - self.counts.done["claimed"])
@@ -132,24 +144,24 @@ class Slots:
     @property
     def busy(self) -> dict[Fence, Run]:
         """The sync runs whose body has not ended."""
-        return self._busy.copy()
+        return {execution.fence: execution.run for execution in self._busy.copy()}
 
-    def submit(self, run: Run) -> bool:
+    def submit(self, run: Run, history: dict[int, Recorded] | None = None) -> bool:
         """Execute the run. Returns False if closed or without a thread; the caller must release it."""
         with self._lock:
             if not self._is_open:
                 return False
-            fence = run.fence
+            execution = Execution(run, self._written, history)
             self.counts.take(run)
-            self._owned[fence] = run
-            if is_async(run):
-                self._async_owned.add(fence)
-                self._async_runs.submit(run)
+            self._owned[execution] = run
+            if is_async(run.name):
+                self._async_owned.add(execution)
+                self._async_runs.submit(execution)
                 return True
-            self._busy[fence] = run
-        if self._threads.add(run):
+            self._busy.add(execution)
+        if self._threads.add(execution):
             return True
-        self._without([run])
+        self._without([execution])
         return False
 
     def close(self) -> list[Run]:
@@ -172,55 +184,45 @@ class Slots:
         """How many blocking runs have ended and wait for their outcome to be written."""
         return len(self._owned) - len(self._async_owned) - len(self._busy)
 
-    def _without(self, unbegun: list[Run]) -> list[Run]:
-        for run in unbegun:
-            del self._busy[run.fence]
-        self.disown(unbegun)
-        return unbegun
+    def _without(self, unbegun: list[Execution]) -> list[Run]:
+        self._busy.difference_update(unbegun)
+        for execution in unbegun:
+            self._end(execution, "released")
+        return [execution.run for execution in unbegun]
 
     def disown(self, runs: list[Run]) -> None:
         """Forget runs that were given back although their bodies have not ended; async ones are cancelled."""
-        self.runner.executions.stop(run.fence for run in runs)
-        for run in runs:
-            self._end(run.fence, "released")
+        fences = {run.fence for run in runs}
+        for execution in self._owned.copy():
+            if execution.fence in fences:
+                execution.stop()
+                self._end(execution, "released")
 
     def join(self, deadline: float) -> bool:
         """Wait for all threads until a monotonic instant; False if one is still busy then."""
         is_quiet = self._threads.join(deadline)
         return self._async_runs.join(deadline) and is_quiet
 
-    def _occupy(self, run: Run) -> None:
+    def _occupy(self, execution: Execution) -> None:
         try:
             connection_reset.refresh()
-            call_in_defaults(self.runner.run, run, partial(self._told, run))
+            self._defaults.copy().run(self.runner.execute, execution)
         except BaseException as error:  # the slot outlives whatever a body does
-            self._set_aside(run, error)
+            self.runner.set_aside(execution, error)
         finally:
-            self._clean_up()
-            self._busy.pop(run.fence, None)
+            connection_reset.leave_clean()
+            self._busy.discard(execution)
+            self.ended += 1
             self.on_slot_free()
 
-    def _set_aside(self, run: Run, error: BaseException) -> None:
-        extra = {"event": "slot_error", "workflow_id": run.id, "workflow": run.name}
-        logger.critical("workflow %r broke its slot: %r", run.id, error, exc_info=error, extra=extra)
-        outcome = Deferred(SET_ASIDE, keeps_place=True)
-        self._recorder.end(Ending(run.fence, outcome), partial(self._told, run, outcome))
+    def _written(self, execution: Execution, held: bool) -> None:
+        if not held and execution in self._owned:
+            self.returns.free_place(execution.run)
+        self._end(execution, word_for(execution.outcome, held), execution.outcome)
 
-    def _clean_up(self) -> None:
-        try:
-            connection_reset.leave_clean()
-        except Exception:
-            logger.exception("a slot's connections could not be cleaned; they are closed")
-            connections.close_all()
-
-    def _told(self, run: Run, outcome: Outcome, held: bool) -> None:
-        if not held and run.fence in self._owned:
-            self.returns.free_place(run)
-        self._end(run.fence, word_for(outcome, held), outcome)
-
-    def _end(self, fence: Fence, what_became: str, outcome: Outcome | None = None) -> None:
-        run = self._owned.pop(fence, None)
-        self._async_owned.discard(fence)
+    def _end(self, execution: Execution, what_became: str, outcome: Outcome | None = None) -> None:
+        run = self._owned.pop(execution, None)
+        self._async_owned.discard(execution)
         if run is not None:
             self.counts.give_back(run, what_became)
             self.on_end(run, outcome)

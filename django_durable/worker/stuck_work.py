@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import random
 import time
+from collections.abc import Callable
 
 from django_durable.claimed_run import Fence, Run
 from django_durable.claims.able_workers import AbleWorkers
@@ -64,11 +65,14 @@ class ReportUnservedQueues(Job):
 
     name = "unserved queues"
 
-    def __init__(self, using: str) -> None:
+    def __init__(self, using: str, is_registered: Callable[[], bool] = lambda: True) -> None:
         self.using = using
+        self._is_registered = is_registered
         self._reported: set[str] = set()
 
     def tick(self) -> float:
+        if not self._is_registered():  # or it would report the queues of this worker
+            return 1.0
         workers = AbleWorkers(self.using)
         names = Queue.objects.using(self.using).filter(paused_at=None).values_list("name", flat=True)
         unserved = [name for name in names if not workers.serving(name)]

@@ -11,6 +11,7 @@
 
 from __future__ import annotations
 
+import gc
 import math
 import time
 from functools import partial
@@ -84,6 +85,7 @@ class WorkerThreads:
         self._is_closing = False
 
     def start(self) -> None:
+        gc.freeze()  # runs trigger many collections, which need not scan the loaded modules
         self._opens_at = time.monotonic() + WAIT_FOR_MAINTENANCE
         for thread in self.job_threads.values():
             thread.start()
@@ -182,7 +184,7 @@ class WorkerThreads:
             RecoverCrashedWorkers(self.using, self.settings.lease, on_work=self.poller.notice),
             Prune(Pruner(self.using, self.settings.retention)),
             self.held_slots,
-            ReportUnservedQueues(self.using),
+            ReportUnservedQueues(self.using, is_registered=lambda: self.heartbeat.executor is not None),
         ]
 
     def _wake(self, thread: str, job: Job) -> None:

@@ -12,7 +12,7 @@ from typing import Generic, TypeVar
 
 from django.db import Error, InterfaceError, OperationalError
 
-from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Fence, Parked, Waiting
+from django_durable.claimed_run import Completed, Deferred, Fence, Waiting
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
 from django_durable.database.error_codes import Meaning, meaning_of
 from django_durable.database.transactions import is_conflict
@@ -26,10 +26,11 @@ logger = logging.getLogger("django_durable.worker")
 class UnwrittenCheckpoint:
     """A pending checkpoint. It is also the receipt on which any thread can wait for the commit."""
 
-    __slots__ = ("_is_answered", "_then", "checkpoint", "pid", "refusal")
+    __slots__ = ("_is_answered", "_then", "checkpoint", "pid", "refusal", "size")
 
     def __init__(self, checkpoint: Checkpoint, pid: int) -> None:
         self.checkpoint = checkpoint
+        self.size = checkpoint.size
         self.pid = pid
         self.refusal: BaseException | None = None
         self._is_answered = False
@@ -56,11 +57,6 @@ class UnwrittenCheckpoint:
     def fence(self) -> Fence:
         return self.checkpoint.fence
 
-    @property
-    def size(self) -> int:
-        """The size of the payload in characters."""
-        return self.checkpoint.size
-
     def answer(self, held: bool) -> None:
         if not held:
             self.refusal = Superseded(self.fence)
@@ -79,29 +75,17 @@ class UnwrittenCheckpoint:
 class UnwrittenOutcome:
     """A pending outcome, with the callback that learns whether it was written."""
 
-    __slots__ = ("ending", "is_awaited", "then")
+    __slots__ = ("ending", "fence", "is_awaited", "leaves_the_worker", "size", "then")
 
     def __init__(self, ending: Ending, then: Ended) -> None:
         self.ending = ending
+        self.fence, outcome = ending
+        self.size = len(
+            outcome.output if isinstance(outcome, Completed) else getattr(outcome, "error", None) or ""
+        )
+        self.leaves_the_worker = isinstance(outcome, (Deferred, Waiting))
         self.then = then
         self.is_awaited = False  # set when the first write finds that the run has waiters
-
-    @property
-    def fence(self) -> Fence:
-        return self.ending.fence
-
-    @property
-    def size(self) -> int:
-        """The size of the payload in characters."""
-        match self.ending.outcome:
-            case Completed(text) | Failed(text) | Cancelled(text) | Parked(text):
-                return len(text)
-        return 0
-
-    @property
-    def leaves_the_worker(self) -> bool:
-        """Whether the run is suspended or deferred."""
-        return isinstance(self.ending.outcome, Deferred | Waiting)
 
     def answer(self, held: bool) -> None:
         try:

@@ -15,12 +15,13 @@ from django_durable.worker.background_loop import Job
 from django_durable.worker.poller import Poller
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.slots import Slots
+from django_durable.worker.throughput import Throughput
 
 GATHER = 0.005  # seconds for more runs to end: to write many costs little more than to write one
-MANY = 100  # this many results are written without waiting for more; runs continue meanwhile
 ENOUGH = 5  # stop gathering once one slot in this many is free
-AHEAD = 0.1  # seconds of work that is claimed ahead: several times what a claim and a write take
-MOST_AHEAD = 800
+BATCH = 0.06  # seconds of work that one claim takes ahead
+LARGEST_BATCH = 400
+BATCHES_AHEAD = 3  # one runs while the next is claimed, and their sizes vary
 STALLED = 0.1  # seconds without a finished run, after which runs claimed ahead are released
 
 
@@ -55,11 +56,8 @@ class WriteAndClaim(Job):
     @property
     def _may_gather(self) -> bool:
         """Whether results can wait for a larger batch: no body waits for them, and there is more work."""
-        if self.writer.is_waited_for:
+        if self.writer.is_waited_for or (self.slots.unbegun and self._ahead):
             return False
-        unbegun = self.slots.unbegun
-        if unbegun:  # keep enough runs to occupy the slots during the write
-            return self.writer.backlog < min(unbegun, MANY)
         return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
     def request_tick(self) -> None:
@@ -70,7 +68,7 @@ class WriteAndClaim(Job):
 
     def _write(self) -> bool:
         """Write the results, with a claim if possible. Returns whether that claim was filled."""
-        self._throughput.note(self.slots.unwritten, time.monotonic())
+        self._throughput.note(self.slots.ended, time.monotonic())
         ahead = self._ahead
         claim = None if self._goes_apart else self.poller.plain_claim(ahead)
         if claim is None:
@@ -93,7 +91,8 @@ class WriteAndClaim(Job):
     def _ahead(self) -> int:
         if self.slots.most != math.inf:
             return 0
-        return max(0, min(int(self._throughput.per_second * AHEAD), MOST_AHEAD) - self.slots.unbegun)
+        batch = min(int(self._throughput.per_second * BATCH), LARGEST_BATCH)
+        return max(0, min(batch, BATCHES_AHEAD * batch - self.slots.unbegun))
 
     def _give_back_stalled(self) -> float:
         """Release runs claimed ahead if the slots have stalled. Returns the seconds to the next check."""
@@ -104,21 +103,3 @@ class WriteAndClaim(Job):
         if left <= 0:
             self.slots.give_back_unbegun()
         return max(left, 0.0)
-
-
-class Throughput:
-    """Measures finished runs per second. It uses the lower of two samples, as one may be an outlier."""
-
-    def __init__(self) -> None:
-        self.last_end = -math.inf
-        self._rates = (0.0, 0.0)
-
-    @property
-    def per_second(self) -> float:
-        return min(self._rates)
-
-    def note(self, ended: int, now: float) -> None:
-        """Record that `ended` runs have finished since the last sample."""
-        if ended:
-            self._rates = (self._rates[1], ended / max(now - self.last_end, 0.001))
-            self.last_end = now

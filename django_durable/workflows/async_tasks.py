@@ -16,8 +16,7 @@ import asyncio
 import json
 import sys
 import time
-from collections.abc import Coroutine, Generator, Iterator
-from contextlib import contextmanager
+from collections.abc import Coroutine, Generator
 from contextvars import Context, copy_context
 from types import FrameType
 from typing import Any, NamedTuple
@@ -39,21 +38,23 @@ MAKERS = ("as_completed", "_AsCompletedIterator")
 DEEPEST = 10  # frames between the start of a task and as_completed
 
 
-@contextmanager
-def counted_apart(context: WorkflowContext) -> Iterator[None]:
-    """Make each task that the body starts within the block a branch of it."""
-    loop = asyncio.get_running_loop()
-    be_quiet_about_ends(loop)
-    before = loop.get_task_factory()
-    token = place_here.set(TaskScope(context.numbering, context.numbering.body))
-    if not isinstance(before, CountingTaskFactory):
-        loop.set_task_factory(CountingTaskFactory(before))
-    try:
-        yield
-    finally:
-        if loop.get_task_factory() is not before:
-            loop.set_task_factory(before)
-        place_here.reset(token)
+class counted_apart:
+    """Makes each task that the body starts within the block a branch of it."""
+
+    def __init__(self, context: WorkflowContext) -> None:
+        self._scope = TaskScope(context.numbering, context.numbering.body)
+        self._loop = asyncio.get_running_loop()
+        self._before = self._loop.get_task_factory()
+
+    def __enter__(self) -> None:
+        be_quiet_about_ends(self._loop)
+        self._token = place_here.set(self._scope)
+        if not isinstance(self._before, CountingTaskFactory):
+            self._loop.set_task_factory(CountingTaskFactory(self._before))
+
+    def __exit__(self, *_: object) -> None:
+        self._loop.set_task_factory(self._before)
+        place_here.reset(self._token)
 
 
 class CountingTaskFactory:

@@ -88,14 +88,11 @@ class AtomicStep:
     def _record(self, ended: StepOutcome) -> str:
         run = self.context.run
         output = self._encode(ended.value)
-        checkpoint = Checkpoint(
-            run.id,
-            run.token,
+        checkpoint = Checkpoint.of(
+            run,
             self.attempts.number or 0,
             self.step.name,
             output,
-            None,
-            run.serialization,
             attempts=ended.attempts,
             seconds=ended.seconds,
         )

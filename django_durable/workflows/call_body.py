@@ -10,12 +10,13 @@ import asyncio
 import threading
 import time
 import traceback
+from collections.abc import Awaitable
 from typing import Any
 
 from asgiref.sync import async_to_sync
 
 from django_durable.claimed_run import Run
-from django_durable.exceptions import ControlFlow, DeadlinePassed
+from django_durable.exceptions import ControlFlow, DeadlinePassed, Suspended
 from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.request_context import restored
 from django_durable.workflows.async_tasks import counted_apart
@@ -26,9 +27,9 @@ from django_durable.workflows.writes_of_bodies import watch_connections
 
 def due_of(run: Run) -> float | None:
     """Convert the run's deadline from the database's clock to this process's monotonic clock."""
-    if run.deadline is None:
+    if run.deadline_us is None:
         return None
-    return time.monotonic() + (run.deadline - run.started_at).total_seconds()
+    return time.monotonic() + (run.deadline_us - run.started_us) / 1_000_000
 
 
 def call_body(
@@ -39,7 +40,7 @@ def call_body(
 ) -> Any:
     """Call the body and return its result. If the run was lost, raise that even if the body caught it.
 
-    The checkpoint that the body recorded last may not be committed yet when it returns; it is when it raises.
+    The last checkpoint may not be committed yet when the body returns or falls asleep; after an error it is.
     """
     if declaration.is_async:
         return async_to_sync(acall_body)(context, declaration, args, kwargs)
@@ -47,7 +48,8 @@ def call_body(
         with running_workflow(context), restored(context.run.headers, context.run.id):
             value = _call_blocking(declaration, args, kwargs)
     except BaseException as error:
-        context.land()
+        if not (isinstance(error, Suspended) and error.wait.is_sleep):
+            context.land()
         meant = _meant(context, error)
         if meant is error:
             raise
@@ -106,22 +108,28 @@ async def _call_async(
     args: tuple[Any, ...],
     kwargs: dict[str, Any],
 ) -> Any:
-    left = None if context.due is None else max(context.due - time.monotonic(), 0)
     watch()
     watch_connections()
     context.threads.add(threading.get_ident())
-    limit = asyncio.timeout(left)
     try:
-        async with limit:
-            with counted_apart(context):
-                return await _call_and_end_generators(context, declaration, args, kwargs)
-    except TimeoutError:
-        if limit.expired():
-            raise DeadlinePassed(context.run.id) from None
-        raise
+        with counted_apart(context):
+            body = _call_and_end_generators(context, declaration, args, kwargs)
+            return await (body if context.due is None else _until(context.due, body, context.run.id))
     finally:
         context.is_over = True
-        await _end(context.branches.that_called())
+        if context.numbering.has_tasks:
+            await _end(context.branches.that_called())
+
+
+async def _until(due: float, body: Awaitable[Any], workflow_id: str) -> Any:
+    limit = asyncio.timeout(max(due - time.monotonic(), 0))
+    try:
+        async with limit:
+            return await body
+    except TimeoutError:
+        if limit.expired():
+            raise DeadlinePassed(workflow_id) from None
+        raise
 
 
 async def _call_and_end_generators(

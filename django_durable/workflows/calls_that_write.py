@@ -96,9 +96,7 @@ def _commit(
 def _record(context: WorkflowContext, number: int, name: str, done: WriteResult) -> None:
     run = context.run
     output = serializer.encode(done.value, f"the result of {name}", run.serialization)
-    checkpoint = Checkpoint(
-        run.id, run.token, number, name, output, None, run.serialization, child=done.child
-    )
+    checkpoint = Checkpoint.of(run, number, name, output, child=done.child)
     if not write_checkpoint(checkpoint, context.using):
         raise CommittedBefore
 
@@ -115,7 +113,7 @@ def keep(context: WorkflowContext, number: int, name: str, value: Any) -> Any:
     """Record a value that was only read."""
     run = context.run
     output = serializer.encode(value, f"the result of {name}", run.serialization)
-    context.record(Checkpoint(run.id, run.token, number, name, output, None, run.serialization))
+    context.record(Checkpoint.of(run, number, name, output))
     return value
 
 
@@ -123,7 +121,7 @@ def keep_error(context: WorkflowContext, number: int, name: str, error: Exceptio
     """Record the error and return it as `Raised`, or return the result that an earlier attempt committed."""
     run, error = context.run, locate.explained(error, context.using)
     text = serializer.encode_error(error)
-    checkpoint = Checkpoint(run.id, run.token, number, name, None, text, run.serialization)
+    checkpoint = Checkpoint.of(run, number, name, error=text)
     if through_outages(lambda: write_checkpoint(checkpoint, context.using), context.using):
         return raised(error, text, number)
     return _found(context, number)

@@ -72,14 +72,13 @@ class WorkflowContext:
     history: dict[int, Recorded]
     recorder: Recorder
     using: str
-    step_caller: StepCaller
-    lost_connections: LostConnections
+    call_step: StepCaller
+    due: float | None = None  # the deadline, by the monotonic clock
     atomic_depth: int = 0
     is_async: bool = False
     # the topics that had messages when they were last read; None: not read yet
     topics: frozenset[str] | None = None
     topics_until: float = 0.0  # by the monotonic clock; then they are read again
-    due: float | None = None  # the deadline, by the monotonic clock
     event_loop: EventLoop | None = None  # runs the async steps of a sync body
     calls: int = 0  # how many step numbers were taken
     broken_by: BaseException | None = None
@@ -91,6 +90,10 @@ class WorkflowContext:
     reported_at: float = -math.inf  # monotonic time of the last progress report
     asked_at: float = -math.inf  # monotonic time of the last check for cancellation
     threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
+
+    @cached_property
+    def lost_connections(self) -> LostConnections:
+        return LostConnections(f"the body of {self.run.name}", self.run.id, self.using)
 
     @cached_property
     def numbering(self) -> Numbering:
@@ -119,9 +122,6 @@ class WorkflowContext:
     @property
     def is_due(self) -> bool:
         return self.due is not None and time.monotonic() >= self.due
-
-    def call_step(self, step: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-        return self.step_caller(self, step, args, kwargs)
 
     def take_number(self) -> StepNumber:
         """Wait until the last checkpoint is committed, and return the next step number."""

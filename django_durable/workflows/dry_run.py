@@ -32,7 +32,6 @@ from django_durable.workflows.call_body import call_body
 from django_durable.workflows.calls_that_write import depth
 from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.history import read_history
-from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.replay import EndOfHistory
 from django_durable.workflows.steps import call_step
 from django_durable.workflows.wait_for_result import EndedRun
@@ -180,7 +179,6 @@ def replay(workflow_id: str, using: str) -> Replay:
             NoRecorder(),
             using,
             call_step,
-            LostConnections(row.name, workflow_id, using),
             atomic_depth=depth(using),
             is_async=declaration.is_async,
         )

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import partial
 
 from django_durable.database import statements
+from django_durable.database.bulk_rows import text_array
 from django_durable.database.outages import through_outages
 from django_durable.runs.step_record import Recorded
 
 LARGE = 100_000  # bytes; larger results are loaded on demand
+FEW_STEPS, SMALL = 20, 2_000  # a short history has at most so many checkpoints, of so many bytes each
 
 
 def read_history(workflow_id: str, using: str) -> dict[int, Recorded]:
@@ -22,6 +25,19 @@ def read_history(workflow_id: str, using: str) -> dict[int, Recorded]:
         step: Recorded._make([step, *rest, partial(later, step) if is_large else None])
         for step, *rest, is_large in rows
     }
+
+
+def read_short_histories(workflow_ids: Sequence[str], using: str) -> dict[str, dict[int, Recorded]]:
+    """Return the checkpoints of those runs whose history is short, with one query."""
+    params = {"ids": text_array(workflow_ids), "most": FEW_STEPS + 1, "large": SMALL}
+    histories: dict[str, dict[int, Recorded]] = {}
+    long = set()
+    for workflow_id, is_large, step, *rest in statements.fetch("select_steps_of_runs", params, using):
+        history = histories.setdefault(workflow_id, {})
+        history[step] = Recorded(step, *rest)
+        if is_large or len(history) > FEW_STEPS:
+            long.add(workflow_id)
+    return {workflow_id: history for workflow_id, history in histories.items() if workflow_id not in long}
 
 
 def read_topics(workflow_id: str, using: str) -> frozenset[str]:

@@ -27,7 +27,6 @@ from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProces
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.context import WorkflowContext, running_workflow, surrounding
-from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.step_context import StepContext, running_step, step_context
 
 OUT_OF_MEMORY = "out of memory"
@@ -182,8 +181,7 @@ def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
     with running_step(work.step):
         if run is None:
             return function(*work.args, **work.kwargs)
-        lost = LostConnections(work.step.name, run.id, using)
-        context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step, lost)
+        context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)
         with routing.DatabaseScope(using), running_workflow(context), restored(run.headers, run.id):
             return function(*work.args, **work.kwargs)
 

@@ -77,7 +77,9 @@ def _remember(context: WorkflowContext, attempts: Attempts, until: float) -> Non
         "name": RETRIES,
         "key": getattr(attempts.number, "key", None),
         "attempts": attempts.failures,
-        "output": json.dumps({"until": until, "failures": attempts.failures, "errors": attempts.records}),
+        "output": json.dumps(
+            {"until": until, "failures": attempts.failures, "errors": attempts.record_last_error()}
+        ),
     }
     if not through_outages(
         lambda: statements.fetch("insert_failed_attempts", params, context.using), context.using
@@ -101,13 +103,17 @@ def seconds_left(context: WorkflowContext, until: float) -> float:
 
 def timer(context: WorkflowContext, number: int, name: str, seconds: float) -> float:
     """Return the Unix time at which a timer ends. The first call computes and records it."""
+    until = _start_timer(context, number, name, seconds)
+    context.land()
+    return until
+
+
+def _start_timer(context: WorkflowContext, number: int, name: str, seconds: float) -> float:
     recorded = context.find(number, name)
     if recorded is not None:
         return float(recorded.output or 0)
     until = _now(context) + seconds
-    run = context.run
-    checkpoint = Checkpoint(run.id, run.token, number, name, json.dumps(until), None, "json")
-    context.recorder.hand_over(checkpoint).wait()
+    context.record(Checkpoint.of(context.run, number, name, json.dumps(until), serialization="json"))
     return until
 
 
@@ -145,7 +151,9 @@ def begin(context: WorkflowContext, call: str) -> None:
 
 
 def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
-    until = timer(context, number, SLEEP, seconds)
+    until = _start_timer(context, number, SLEEP, seconds)
+    if seconds <= settings().suspend_after:  # or the timer is written with the suspension
+        context.land()
     while (left := seconds_left(context, until)) > 0:
         yield Pause(left) if left <= settings().suspend_after else Wait(until=instant(until))
     if context.numbering.body.tasks and not context.deliveries.has(number):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections import deque
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any, NamedTuple
@@ -49,8 +48,8 @@ class Attempts:
         self.workflow_id = workflow_id
         self.number = number
         self.failures = 0
-        self.errors: deque[BaseException] = deque(maxlen=KEPT_ERRORS)
-        self._records: deque[str] = deque(maxlen=KEPT_ERRORS)
+        self.errors: list[BaseException] = []
+        self._records: list[str] = []
         self.started = time.monotonic()
 
     def context(self, limit: asyncio.Timeout | None = None) -> StepContext:
@@ -59,21 +58,20 @@ class Attempts:
         number = None if self.number is None else int(self.number)
         return StepContext(self.workflow_id, number, self.step.name, self.failures + 1, due, limit)
 
-    @property
-    def records(self) -> list[str]:
-        """Serialize the latest error and return all kept ones. Read this only once per failure."""
-        self._records.append(recorded_exceptions.describe(self.errors[-1]))
-        return list(self._records)
+    def record_last_error(self) -> list[str]:
+        """Serialize the latest error, and return all kept ones."""
+        self._records = [*self._records, recorded_exceptions.describe(self.errors[-1])][-KEPT_ERRORS:]
+        return self._records
 
     def go_on(self, records: Sequence[str], failures: int | None) -> None:
         """Restore the failures of an earlier execution. Older releases kept all errors and no count."""
         self.failures = len(records) if failures is None else failures
-        self._records.extend(records)
-        self.errors.extend(map(recorded_exceptions.restore, self._records))
+        self._records = list(records[-KEPT_ERRORS:])
+        self.errors = [recorded_exceptions.restore(record) for record in self._records]
 
     def failed(self, error: BaseException, *, again: bool = True) -> StepOutcome | float:
         """Count a failure. Returns the step's outcome, or the seconds until the next attempt."""
-        self.errors.append(error)
+        self.errors = [*self.errors, error][-KEPT_ERRORS:]
         self.failures += 1
         tries = self.failures
         if again and self.step.retries.should_retry(tries, error):
@@ -98,7 +96,7 @@ class Attempts:
 
     def ended(self, result: Result) -> StepOutcome | float:
         value, error = result
-        return self.succeeded(value) if error is None else self.failed(error)
+        return self._end(value, None) if error is None else self.failed(error)
 
     def _end(self, value: Any, error: BaseException | None) -> StepOutcome:
         tries = self.failures + (error is None)
@@ -127,16 +125,19 @@ def try_once(attempts: Attempts, body: Body) -> Operation:
 
 
 async def _awaited(attempts: Attempts, body: Body) -> Result:
-    limit = asyncio.timeout(None if attempts.step.isolated else attempts.step.timeout)
+    step = attempts.step
+    limit = None if step.isolated or step.timeout is None else asyncio.timeout(step.timeout)
     try:
         with running_step(attempts.context(limit)):
+            if limit is None:
+                return await body(), None
             async with limit:
                 return await body(), None
     except ControlFlow:
         raise
     except BaseException as error:
-        if limit.expired() and isinstance(error, TimeoutError):
-            return None, StepTimeout(attempts.step.name, attempts.step.timeout or 0)
+        if limit is not None and limit.expired() and isinstance(error, TimeoutError):
+            return None, StepTimeout(step.name, step.timeout or 0)
         if isinstance(error, asyncio.CancelledError) and _is_being_cancelled():
             raise
         return None, error

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
-from collections import Counter
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -35,17 +34,15 @@ class Branch:
 
     name: str = ""
     calls: int = 0
-    kinds: Counter[str] = field(default_factory=Counter)  # started tasks, by function
+    tasks: int = 0  # how many it has started
+    kinds: dict[str, int] = field(default_factory=dict)  # the same, by function
     has_place: bool = True
     path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
-    @property
-    def tasks(self) -> int:
-        return self.kinds.total()
-
     def started(self, kind: str = "task", *, in_order: bool = True) -> Branch:
         """Create the branch of a new task; `in_order` says whether its start order is deterministic."""
-        self.kinds[kind] += 1
+        self.tasks += 1
+        self.kinds[kind] = self.kinds.get(kind, 0) + 1
         name = f"{self.name}/{kind}.{self.kinds[kind]}"
         if len(name) > LONGEST_NAME:
             name = hashlib.sha256(name.encode()).hexdigest()
@@ -85,25 +82,25 @@ class NumbersInOrder:
     def __init__(self, history: Mapping[int, Recorded]) -> None:
         self._history = history
         self._recorded = {row.key: abs(row.step) for row in history.values() if row.key is not None}
-        self._highest = max(map(abs, history), default=0)
-        self._only_the_body_called = not self._recorded
+        self.highest = max(map(abs, history), default=0)
+        self.only_the_body_called = not self._recorded
 
     def of(self, branch: Branch, call: int) -> StepNumber:
         """Return the call's recorded number, or the number that it would take now."""
-        if self._only_the_body_called and not branch.name:
+        if self.only_the_body_called and not branch.name:
             return StepNumber(call)
         key = branch.key_of(call)
         number = (
             self._recorded.get(key) or self._of_the_body(branch, call) or self._before_its_timer(branch, call)
         )
-        found = StepNumber(number or self._highest + 1)
+        found = StepNumber(number or self.highest + 1)
         found.key = key
         return found
 
     def take(self, branch: Branch, call: int) -> StepNumber:
         number = self.of(branch, call)
-        self._only_the_body_called = self._only_the_body_called and not branch.name
-        self._highest = max(self._highest, number)
+        self.only_the_body_called = self.only_the_body_called and not branch.name
+        self.highest = max(self.highest, number)
         return number
 
     def _of_the_body(self, branch: Branch, call: int) -> int | None:
@@ -142,13 +139,12 @@ class Numbering:
         self.body = Branch()
         self.last = 0
         self.branches = {"": self.body}
-        history = history or {}
-        is_old = any(abs(step) >= FIRST for step in history)
-        self._numbers = OldNumbers() if is_old else NumbersInOrder(history)
-        in_any_order = any(row.key is not None for row in history.values())
+        self.has_tasks = False
+        in_order = NumbersInOrder(history or {})
+        self._numbers = OldNumbers() if in_order.highest >= FIRST else in_order
         # maps step numbers to the order in which they were taken, once a branch has made a call
-        self._order: dict[int, int] | None = {} if in_any_order else None
-        self._noted: list[StepNumber] | None = None
+        self._order: dict[int, int] | None = None if in_order.only_the_body_called else {}
+        self.noted: list[StepNumber] | None = None  # collects the numbers of the call that is beginning
 
     @property
     def branch(self) -> Branch:
@@ -170,6 +166,7 @@ class Numbering:
         """The branch of a task that `starter` starts now."""
         branch = starter.started(kind, in_order=in_order)
         self.branches[branch.name] = branch
+        self.has_tasks = True
         return branch
 
     def keyed(self, key: str) -> Branch:
@@ -188,8 +185,8 @@ class Numbering:
         branch.calls += 1
         number = self._numbers.take(branch, branch.calls)
         self.last = number
-        if self._noted is not None:
-            self._noted.append(number)
+        if self.noted is not None:
+            self.noted.append(number)
         if self._order is None and branch is not self.body:
             self._order = {taken: taken for taken in range(1, self.body.calls + 1)}
         if self._order is not None:
@@ -197,16 +194,6 @@ class Numbering:
                 raise TooManyBranches(self.workflow_id, number)
             self._order[number] = len(self._order) + 1
         return number
-
-    @contextmanager
-    def noting(self) -> Iterator[list[StepNumber]]:
-        """Collect the numbers that are taken within the block."""
-        noted: list[StepNumber] = []
-        self._noted = noted
-        try:
-            yield noted
-        finally:
-            self._noted = None
 
     def left_behind(self) -> Recorded | None:
         """Return a checkpoint of a branch that this execution has skipped, or None."""

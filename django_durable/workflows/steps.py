@@ -5,6 +5,7 @@ An error is a result too: it is recorded, raised here now, and raised again at e
 
 from __future__ import annotations
 
+from functools import partial
 from hashlib import sha256
 from typing import Any
 
@@ -12,7 +13,7 @@ from django_durable.database.outages import is_outage
 from django_durable.exceptions import NotSerializable, PayloadTooLarge
 from django_durable.payloads import serializer
 from django_durable.registry import StepDeclaration
-from django_durable.runs.step_record import Checkpoint, StepNumber
+from django_durable.runs.step_record import Checkpoint, Receipt, StepNumber
 from django_durable.workflows.atomic_steps import AtomicStep
 from django_durable.workflows.calls_that_write import refuse_open_transaction
 from django_durable.workflows.context import WorkflowContext
@@ -38,11 +39,9 @@ def call_step(
     context: WorkflowContext, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> Any:
     """Return the step's recorded result, or run the step and record its result."""
+    instead = f"{getattr(step.function, '__name__', 'its')}.acall()"
     return perform(
-        step.title,
-        lambda: _begin(context, step, args, kwargs),
-        is_async=step.is_async,
-        instead=f"{getattr(step.function, '__name__', 'its')}.acall()",
+        step.title, partial(_begin, context, step, args, kwargs), is_async=step.is_async, instead=instead
     )
 
 
@@ -75,35 +74,43 @@ def _run(context: WorkflowContext, number: int, step: StepDeclaration, body: Bod
     attempts = Attempts(step, context.run.id, number)
     if -number in context.history:
         yield from remembered(context, attempts)
-    committed = False
     if step.atomic:
         ended, committed = yield from AtomicStep(context, attempts, body).run()
+        if committed:
+            return ended.value
     else:
-        ended = yield from _attempt_through_outages(context, attempts, body)
-    if committed:
-        return ended.value
+        value, error = yield from try_once(attempts, body)
+        ended = (
+            attempts.succeeded(value)
+            if error is None
+            else (yield from _retry(context, attempts, body, error))
+        )
     context.refuse_given_up(number)
-    return (yield from _record(context, number, step, ended))
+    result, receipt = _record(context, number, step, ended)
+    if receipt is not None:
+        yield Commit(receipt)
+    return result
 
 
-def _attempt_through_outages(context: WorkflowContext, attempts: Attempts, body: Body) -> Operation:
+def _retry(context: WorkflowContext, attempts: Attempts, body: Body, error: BaseException) -> Operation:
+    """Try a failed step again until it has an outcome. An outage costs no attempt."""
     lost = LostConnections(attempts.step.title, context.run.id, context.using)
     while True:
-        value, error = yield from try_once(attempts, body)
-        if (
-            error is not None
-            and is_outage(error, context.using)
-            and (yield from rest_if_lost(context, lost, error))
-        ):
-            continue
-        ended = attempts.ended((value, error))
-        if isinstance(ended, StepOutcome):
-            return ended
-        yield from rest(context, attempts, ended)
+        if not (is_outage(error, context.using) and (yield from rest_if_lost(context, lost, error))):
+            ended = attempts.failed(error)
+            if isinstance(ended, StepOutcome):
+                return ended
+            yield from rest(context, attempts, ended)
+        value, failure = yield from try_once(attempts, body)
+        if failure is None:
+            return attempts.succeeded(value)
+        error = failure
 
 
-def _record(context: WorkflowContext, number: int, step: StepDeclaration, ended: StepOutcome) -> Operation:
-    """Record the step's outcome, and return it as a replay would."""
+def _record(
+    context: WorkflowContext, number: int, step: StepDeclaration, ended: StepOutcome
+) -> tuple[Any, Receipt | None]:
+    """Record the step's outcome. Returns it as a replay would, and the receipt that an async body awaits."""
     run, failure = context.run, ended.error
     output = error = None
     try:
@@ -114,22 +121,8 @@ def _record(context: WorkflowContext, number: int, step: StepDeclaration, ended:
     if failure is not None:
         error = serializer.encode_error(failure)
     receipt = context.hand_over(
-        Checkpoint(
-            run.id,
-            run.token,
-            number,
-            step.name,
-            output,
-            error,
-            run.serialization,
-            attempts=ended.attempts,
-            seconds=ended.seconds,
-        )
+        Checkpoint.of(run, number, step.name, output, error, attempts=ended.attempts, seconds=ended.seconds)
     )
     if failure is not None and error is not None:
-        result = raised(failure, error, number)
-    else:
-        result = as_replayed(ended.value, output or "", run.serialization)
-    if receipt is not None:
-        yield Commit(receipt)
-    return result
+        return raised(failure, error, number), receipt
+    return as_replayed(ended.value, output or "", run.serialization), receipt

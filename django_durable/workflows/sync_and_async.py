@@ -6,10 +6,11 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable, Coroutine
 from concurrent.futures import Future, wait
-from contextlib import nullcontext, suppress
+from contextlib import nullcontext
 from contextvars import ContextVar
+from dataclasses import dataclass
 from functools import partial, wraps
-from typing import Any, NamedTuple, ParamSpec, TypeVar
+from typing import Any, ParamSpec, TypeVar
 
 from asgiref.sync import async_to_sync, markcoroutinefunction, sync_to_async
 from django.core.exceptions import SynchronousOnlyOperation
@@ -19,11 +20,9 @@ from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePass
 from django_durable.payloads import serializer
 from django_durable.workflows.async_tasks import AsyncCall, give_up, give_up_again, refuse_to_record
 from django_durable.workflows.blocking_calls import committed, on_thread
-from django_durable.workflows.branches import Branches
 from django_durable.workflows.context import WorkflowContext, current, surrounding
 from django_durable.workflows.replay import (
     LAST,
-    LEAVING,
     Commit,
     DurableCall,
     EndOfHistory,
@@ -35,6 +34,7 @@ from django_durable.workflows.replay import (
     Try,
     replayed,
 )
+from django_durable.workflows.suspend_branches import suspend_or_linger, suspend_soon
 from django_durable.workflows.threads_of_bodies import refuse_threads_of_bodies
 
 P = ParamSpec("P")
@@ -42,15 +42,12 @@ R = TypeVar("R")
 
 LOST = (Superseded, Suspended, DeadlinePassed)
 LOOK = 0.5  # seconds between checks whether a run that waits for an async step is lost
-LOOKS_TAKE = 0.002  # seconds that one poll of a waiting branch takes
-LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
-TURNS = 3  # loop iterations before suspending, in which a branch may make another call
-TURNS_AFTER = 24  # loop iterations before suspending, in which branches may react to a result
 
 _as_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
 
 
-class _Finished(NamedTuple):
+@dataclass(slots=True)
+class _Finished:
     value: Any
 
     def result(self, context: WorkflowContext | None) -> Any:
@@ -75,13 +72,7 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     if context is not None and context.is_async:
         if not wants_coroutine:
             raise AwaitNeeded(call, instead or f"a{call}")
-        with context.numbering.noting() as numbers:
-            try:
-                asked = begin()
-            except EndOfHistory as end:
-                asked = _raising(end)
-        place = context.deliveries.place_of(numbers)
-        return _adrive(context, asked, AsyncCall(call, numbers[0], place) if numbers else None)
+        return _begin_async(context, call, begin)
     if wants_coroutine and (not is_async or (context is not None and is_on_loop())):
         return _adrive_freely(begin, context)
     try:
@@ -92,6 +83,18 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
         raise AwaitNeeded(call, instead or f"a{call}") from None
 
 
+def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], DurableCall]) -> Awaitable[Any]:
+    numbers = context.numbering.noted = []
+    try:
+        asked = begin()
+    except EndOfHistory as end:
+        asked = _raising(end)
+    finally:
+        context.numbering.noted = None
+    place = context.deliveries.place_of(numbers) if context.history else LAST
+    return _adrive(context, asked, AsyncCall(call, numbers[0], place) if numbers else None)
+
+
 def is_plain_call() -> bool:
     """Whether the caller is sync code outside any run, so that the call can be made directly."""
     refuse_threads_of_bodies()
@@ -99,9 +102,10 @@ def is_plain_call() -> bool:
 
 
 def is_on_loop() -> bool:
-    with suppress(RuntimeError):
+    try:
         return asyncio.get_running_loop() is not None
-    return False
+    except RuntimeError:
+        return False
 
 
 def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any, Any, R]]:
@@ -180,7 +184,7 @@ async def _adrive(context: WorkflowContext | None, asked: DurableCall, call: Asy
             finished = await _adrive_or_give_up(context, asked, call)
     except EndOfHistory:
         while context is not None:  # until the other branches reach the end of their history
-            await _leave_or_linger(context, Wait())
+            await suspend_or_linger(context, Wait())
         raise
     except LOST as loss:
         _note(loss, context)
@@ -189,7 +193,7 @@ async def _adrive(context: WorkflowContext | None, asked: DurableCall, call: Asy
         if context is not None:
             context.branches.running -= 1
             if context.branches.waits:
-                _leave_soon(context, TURNS_AFTER)
+                suspend_soon(context)
     return finished.result(context)
 
 
@@ -201,7 +205,8 @@ async def _adrive_or_give_up(context: WorkflowContext, asked: DurableCall, call:
                 await give_up_again(context, call)
             place = LAST
         finished = await _adrive_on(context, asked, lambda: refuse_to_record(context, call))
-        await context.deliveries.turn(place)
+        if context.history or context.numbering.has_tasks:  # or there is no order to keep
+            await context.deliveries.turn(place)
         return finished
     except asyncio.CancelledError as cancel:
         await give_up(context, call, cancel)
@@ -244,53 +249,19 @@ async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowCont
 
 
 async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable[[], None]) -> Any:
-    match turn:
-        case Pause(seconds):
-            await asyncio.sleep(seconds)
-        case Wait():
-            if context is None:  # only bodies yield Wait, so this is a sync body
-                raise AsyncBodyNeeded
-            await _leave_or_linger(context, turn)
-        case Try(body):
-            return await body
-        case Commit(receipt):
-            await committed(receipt, on_cancel)
-            if context is not None:
-                context.await_commit(receipt)  # raises if the write was refused
-
-
-async def _leave_or_linger(context: WorkflowContext, wait: Wait) -> None:
-    """Suspend the run if all its branches wait. Otherwise return after a pause, to poll again."""
-    await context.deliveries.turn(LEAVING)
-    branches = context.branches
-    branches.waits.append(wait)
-    try:
-        _leave_soon(context, TURNS)
-        await _linger(branches)
-    finally:
-        branches.waits.remove(wait)
-
-
-def _leave_soon(context: WorkflowContext, turns: int) -> None:
-    """Suspend the run if all its active calls are waiting after `turns` loop iterations."""
-    branches = context.branches
-    if turns:
-        asyncio.get_running_loop().call_soon(_leave_soon, context, turns - 1)
-    elif branches.waits and len(branches.waits) == branches.running and branches.left_for is None:
-        context.refuse_left_behind()
-        branches.left_for = branches.joined()
-        branches.leaves.set()
-
-
-async def _linger(branches: Branches) -> None:
-    """Sleep until the next poll; raises Suspended as soon as the run suspends."""
-    # long enough for every waiting branch to poll once, or they would never all wait at the same time
-    seconds = LINGER + LOOKS_TAKE * len(branches.waits)
-    with suppress(TimeoutError):
-        async with asyncio.timeout(seconds):  # makes no task, which would count as a branch
-            await branches.leaves.wait()
-    if branches.left_for is not None:
-        raise Suspended(branches.left_for)
+    if isinstance(turn, Try):
+        return await turn.body
+    if isinstance(turn, Commit):
+        await committed(turn.receipt, on_cancel)
+        if context is not None:
+            context.await_commit(turn.receipt)  # raises if the write was refused
+    elif isinstance(turn, Pause):
+        await asyncio.sleep(turn.seconds)
+    elif context is None:  # only bodies yield Wait, so this is a sync body
+        raise AsyncBodyNeeded
+    else:
+        await suspend_or_linger(context, turn)
+    return None
 
 
 def _note(loss: BaseException, context: WorkflowContext | None) -> None:

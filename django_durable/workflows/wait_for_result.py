@@ -157,8 +157,8 @@ def result_checkpoint(
         (None, run.serialization) if isinstance(found, Raised) else (found.output, found.serialization)
     )
     text = None if error is None else serializer.encode_error(error)
-    return Checkpoint(
-        run.id, run.token, number, RESULT, None if text else output, text, tag, child=workflow_id
+    return Checkpoint.of(
+        run, number, RESULT, None if text else output, text, serialization=tag, child=workflow_id
     )
 
 

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import gc
 import re
 import time
+import weakref
 from typing import Any
 
 import pytest
@@ -16,6 +18,7 @@ from django_durable.models import Limit, Queue
 from tests.mutants import in_sql
 from tests.planned import EXPECTED
 from tests.plans import BIG
+from tests.testapp.workflows import echo
 
 PLANNING = ("plan_cache_mode", "enable_seqscan", "jit")
 
@@ -88,6 +91,19 @@ class TestPlansAreKept:
             cursor.execute("SET TRANSACTION READ ONLY")
             limits_of("mail"), limits_of("mail")
         assert kept() == {"select_queue_limits_0": (1, 0)}
+
+    def test_for_good_where_a_caller_waits_for_each_enqueue(self, clock):
+        for _ in range(4):
+            echo.enqueue(1)
+            clock[0] += LIFETIME
+        assert sum(kept()["insert_run_0"]) == 3
+
+    def test_without_keeping_a_closed_connection_in_memory(self, clock):
+        limits_of("mail"), limits_of("mail")
+        closed = weakref.ref(connection.connection)
+        connection.close()
+        gc.collect()
+        assert closed() is None
 
     def test_over_a_rollback(self, clock):
         with transaction.atomic():
@@ -208,7 +224,11 @@ def tables_read(name: str) -> list[str]:
         cursor.execute(f"EXPLAIN {kept.use}", numbers)
         plan = "\n".join(line for (line,) in cursor.fetchall())
         cursor.execute(kept.drop)
-    return re.findall(rf"Seq Scan on (?:{'|'.join(BIG)})", plan)
+    tables = "|".join(BIG)
+    whole_key = rf"(?:using|Index Scan on) (?:{tables})_pkey\b.*$(?!\n +Index Cond)"
+    is_of_every_run = name.startswith("update_claimed") or name.endswith("without_waiting")
+    scans = re.findall(whole_key, plan, re.MULTILINE) if is_of_every_run else []
+    return scans + re.findall(rf"Seq Scan on (?:{tables})", plan)
 
 
 def test_no_name_of_a_plan_is_longer_than_the_server_tells_apart():

@@ -36,7 +36,7 @@ def files_to(statement: str, call: Any) -> list[str]:
 
 @pytest.mark.django_db
 def test_an_enqueue_reaches_its_insert_through_few_files_and_returns_to_none():
-    files = files_to("insert_runs", lambda: echo.enqueue(1))
+    files = files_to("insert_run", lambda: echo.enqueue(1))
     assert 2 < len(files) <= 8
     assert len(files) == len(set(files)), files
 

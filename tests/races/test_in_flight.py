@@ -24,6 +24,7 @@ from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.statuses import Status
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.result_writer import ResultWriter
+from django_durable.workflows.executions import Execution
 from django_durable.workflows.runner import Runner
 from tests.factories import ExecutorFactory
 from tests.faults import fault
@@ -53,7 +54,9 @@ class Slot:
 
     def _execute(self, run: Run) -> Outcome:
         try:
-            return Runner(self.recorder, "default").run(run, lambda _, held: self.told.append(held))
+            return Runner(self.recorder, "default").execute(
+                Execution(run, lambda _, held: self.told.append(held))
+            )
         finally:
             connections.close_all()
 

@@ -194,10 +194,10 @@ def test_a_schedule_whose_enqueue_raises_is_put_off_and_stops_no_other(report, m
     Schedule.objects.update(next_at=hour)
     insert = launcher._insert
 
-    def fail(params, *more, **kept):
+    def fail(statement, params, *more, **kept):
         if params["name"] == "shop.other":
             raise RuntimeError("the hook of a project")
-        return insert(params, *more, **kept)
+        return insert(statement, params, *more, **kept)
 
     monkeypatch.setattr(launcher, "_insert", fail)
     scheduler = Scheduler("default")

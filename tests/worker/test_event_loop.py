@@ -17,13 +17,13 @@ from django_durable import control, step, workflow
 from django_durable.claims.claim_runs import Claimer
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.models import WorkflowStatus
-from django_durable.runs.request_context import call_in_defaults
 from django_durable.statuses import Status
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.blocked_loop import ReportBlockedLoop
 from django_durable.worker.event_loop import AsyncRuns, EventLoop
 from django_durable.worker.lost_runs import StopLostRuns
 from django_durable.worker.result_writer import ResultWriter
+from django_durable.workflows.executions import Execution
 from django_durable.workflows.runner import Runner
 from tests.factories import ExecutorFactory
 
@@ -44,11 +44,11 @@ class Worker:
         self.outcomes = []
         self.loop = EventLoop("default", database_threads=2)
         self.runner = Runner(self.recorder, "default", self.loop.submit)
-        self.runs = AsyncRuns(self.runner, self.loop, self.note)
+        self.runs = AsyncRuns(self.runner, self.loop)
 
-    def note(self, run, outcome, held):
+    def note(self, execution, held):
         with self.ended:
-            self.outcomes.append((run.id, outcome, held))
+            self.outcomes.append((execution.run.id, execution.outcome, held))
             self.ended.notify_all()
 
     def claim(self, *handles):
@@ -61,7 +61,7 @@ class Worker:
         """Claim and begin these runs."""
         claimed = self.claim(*handles)
         for run in claimed:
-            self.runs.submit(run)
+            self.runs.submit(Execution(run, self.note))
         return claimed
 
     def run(self, *handles):
@@ -228,8 +228,10 @@ def test_a_run_that_was_cancelled_is_stopped_where_it_awaits(worker):
 
     watch = StopLostRuns(worker.runner.executions, "default")
     cancelled, goes_on = waits.enqueue(), waits.enqueue()
-    worker.start(cancelled, goes_on)
-    assert entered.wait(LONGEST)
+    for handle in (cancelled, goes_on):
+        entered.clear()
+        worker.start(handle)
+        assert entered.wait(LONGEST)
     watch.tick()
     control.cancel([cancelled.id])
     watch.tick()
@@ -241,15 +243,17 @@ def test_a_run_that_was_cancelled_is_stopped_where_it_awaits(worker):
 
 
 def test_no_question_is_asked_for_runs_that_have_just_begun(worker, django_assert_num_queries):
-    let_go = threading.Event()
+    begun, let_go = threading.Event(), threading.Event()
 
     @workflow
     async def waits():
+        begun.set()
         while not let_go.is_set():
             await asyncio.sleep(0.01)
 
     watch = StopLostRuns(worker.runner.executions, "default")
     worker.start(waits.enqueue(), waits.enqueue())
+    assert begun.wait(LONGEST)
     for questions in (0, 1):
         with django_assert_num_queries(questions):
             watch.tick()
@@ -293,7 +297,7 @@ def test_async_steps_of_a_blocking_body_run_on_the_same_loop(worker):
 
     handle = blocking.enqueue()
     (run,) = worker.claim(handle)
-    worker.runner.run(run, lambda outcome, held: worker.note(run, outcome, held))
+    worker.runner.execute(Execution(run, worker.note))
     worker.await_ends(1)
     assert handle.result() == [worker.loop.thread_id] * 2
 
@@ -315,7 +319,7 @@ def test_a_blocking_body_is_let_go_when_its_run_is_lost_during_an_async_step(wor
         waits()
 
     (run,) = worker.claim(blocking.enqueue())
-    slot = threading.Thread(target=call_in_defaults, args=(worker.runner.run, run))
+    slot = threading.Thread(target=worker.runner.run, args=(run,))
     slot.start()
     assert entered.wait(LONGEST)
     worker.runner.executions.stop([run.fence])

@@ -104,3 +104,15 @@ def test_a_full_loop_holds_back_only_queues_without_sync_runs(monkeypatch):
     watch.tick()
     assert watch.taken == ["default"]
     assert (watch.pool.room("default"), watch.pool.room("sync")) == (0, 4)
+
+
+def test_a_busy_loop_takes_larger_batches_only_while_its_runs_are_short(loop):
+    for ended, room in ((100, loop_load.LARGEST_BATCH), (0, 0)):
+        for _ in range(20):
+            loop.load.ended += ended
+            if loop.timers:
+                loop.passes(cpu=SAMPLE)
+            else:
+                loop.now += SAMPLE
+                loop.load.watch()
+        assert loop.load.room == room

@@ -20,6 +20,7 @@ from django_durable.worker.returned_runs import ReturnedRuns
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
 from django_durable.worker.when_to_poll import FOLLOW_UP, LISTENING_INTERVAL, SOON
+from django_durable.workflows.executions import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
 from tests.still_clock import StillClock
@@ -44,11 +45,13 @@ class Lease:
 class StillPool(Slots):
     """Slots that are taken and never run anything, until they are told that it ended."""
 
-    def submit(self, run: Run) -> bool:
+    def submit(self, run: Run, history=None) -> bool:
         if not self._is_open:
             return False
         self.counts.take(run)
-        self._owned[run.fence] = self._busy[run.fence] = run
+        execution = Execution(run)
+        self._owned[execution] = run
+        self._busy.add(execution)
         return True
 
     def end(self, run: Run) -> None:
@@ -60,8 +63,9 @@ class StillPool(Slots):
             claim_seq=None,
             completed_at=ClockTimestamp(),
         )
-        self._busy.pop(run.fence)
-        self._end(run.fence, "succeeded")
+        (execution,) = [each for each in self._busy if each.fence == run.fence]
+        self._busy.remove(execution)
+        self._end(execution, "succeeded")
 
     @property
     def taken(self) -> list[str]:

@@ -29,7 +29,7 @@ class Full(Watch):
     def __init__(self) -> None:
         ready(3 * SLOTS)
         super().__init__(slots=SLOTS)
-        self.recorder = self.pool._recorder
+        self.recorder = self.pool.runner.recorder
         self.write_and_claim = WriteAndClaim(self.recorder, self.poller, self.pool, self._wake)
         self.recorder.wake = self.poller.wake = self.write_and_claim.request_tick
         assert self.tick() == math.inf
@@ -38,10 +38,11 @@ class Full(Watch):
         return self.write_and_claim.tick()
 
     def end(self, count: int) -> None:
-        for run in list(self.pool._busy.values())[:count]:
-            del self.pool._busy[run.fence]
-            then = lambda held, fence=run.fence: self.pool._end(fence, "succeeded")  # noqa: E731
-            self.recorder.end(Ending(run.fence, Completed("1")), then)
+        for execution in list(self.pool._busy)[:count]:
+            self.pool._busy.remove(execution)
+            self.pool.ended += 1
+            then = lambda held, ended=execution: self.pool._end(ended, "succeeded")  # noqa: E731
+            self.recorder.end(Ending(execution.fence, Completed("1")), then)
 
 
 @pytest.fixture
@@ -82,32 +83,34 @@ def test_a_body_that_waits_for_its_checkpoint_cuts_it_too(full):
     assert full.wakes == 1
 
 
-def ahead(full: Full, monkeypatch) -> None:
+def ahead(full: Full, monkeypatch, clock) -> None:
     """Let runs end fast enough, twice in a row, for more to be claimed than there are slots."""
-    monkeypatch.setattr("django_durable.worker.write_and_claim.AHEAD", 100.0)
+    monkeypatch.setattr("django_durable.worker.write_and_claim.BATCH", 100.0)
     for _ in range(3):
         full.end(ENOUGH)
+        clock.now += 0.15
         full.tick()
 
 
-def test_where_runs_are_quick_more_are_claimed_than_there_are_slots(full, monkeypatch):
-    ahead(full, monkeypatch)
+def test_where_runs_are_quick_more_are_claimed_than_there_are_slots(full, monkeypatch, clock):
+    ahead(full, monkeypatch, clock)
     assert len(full.taken) > SLOTS
 
 
-def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, monkeypatch):
+def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, monkeypatch, clock):
     given_back = []
     submit = full.pool.submit
 
-    def wait_where_slots_are_taken(run: Run) -> bool:
-        if len(full.pool.busy) >= SLOTS:
-            full.pool._threads._line.append(run)
-        return submit(run)
+    def wait_where_slots_are_taken(run: Run, history) -> bool:
+        is_taken = submit(run)
+        if len(full.pool.busy) > SLOTS:
+            full.pool._threads._line.append(list(full.pool._owned)[-1])
+        return is_taken
 
     monkeypatch.setattr(full.pool, "submit", wait_where_slots_are_taken)
     monkeypatch.setattr(full.pool.returns, "hand_over", given_back.extend)
     monkeypatch.setattr("django_durable.worker.write_and_claim.STALLED", 30.0)
-    ahead(full, monkeypatch)
+    ahead(full, monkeypatch, clock)
     unbegun = full.pool.owned[SLOTS:]
     assert 0 < full.tick() <= 30.0
     assert not given_back
@@ -119,7 +122,7 @@ def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, monkeypatch):
 
 def test_where_the_line_has_ended_nothing_is_waited_for():
     watch = Watch(slots=SLOTS)
-    write_and_claim = WriteAndClaim(watch.pool._recorder, watch.poller, watch.pool, lambda: None)
+    write_and_claim = WriteAndClaim(watch.pool.runner.recorder, watch.poller, watch.pool, lambda: None)
     ready(SLOTS - 1)
     assert write_and_claim.tick() != GATHER
     ready(1)

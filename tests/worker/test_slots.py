@@ -150,7 +150,7 @@ def own() -> None:
 def test_however_a_body_ends_its_slot_is_free_and_takes_the_next(house, body):
     _, second = house.run(body, lambda: "fine")
     assert second == Status.SUCCESS
-    assert house.pool.counts.total == 0
+    assert house.pool.counts.in_queue("default") == 0
     assert house.pool.free_slots == 1
     assert len([thread for thread in threading.enumerate() if thread.name.startswith("durable-slot")]) == 1
 

@@ -53,6 +53,13 @@ def test_where_nothing_runs_for_long_no_question_is_asked(watch, django_assert_n
         ReportHeldSlots(watch.pool, "default").tick()
 
 
+def test_a_worker_that_has_not_registered_yet_reports_no_queue_as_unserved(caplog):
+    QueueFactory.create(name="its own")
+    ready(1, "its own")
+    ReportUnservedQueues("default", is_registered=lambda: False).tick()
+    assert not caplog.records
+
+
 def test_a_queue_with_work_that_no_worker_serves_is_named_until_one_does(caplog):
     for name in ("served", "unserved", "empty", "paused"):
         QueueFactory.create(name=name)

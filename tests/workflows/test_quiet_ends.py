@@ -12,7 +12,7 @@ from django_durable import arecv, asleep, retrieve, send, step, workflow
 from django_durable.statuses import Status
 from django_durable.testing import drain as drain_all
 from django_durable.testing import shift
-from django_durable.workflows import sync_and_async
+from django_durable.workflows import suspend_branches
 from django_durable.workflows.async_tasks import be_quiet_about_ends
 
 pytestmark = pytest.mark.django_db
@@ -77,7 +77,7 @@ def test_a_body_that_leaves_to_wait_leaves_no_complaint(complaints, way):
 
 
 def test_all_branches_leave_with_the_last_one_that_has_to_wait(monkeypatch):
-    monkeypatch.setattr(sync_and_async, "LINGER", 1000.0)  # of each that waits while another may go on
+    monkeypatch.setattr(suspend_branches, "LINGER", 1000.0)  # of each that waits while another may go on
 
     @workflow
     async def waits():

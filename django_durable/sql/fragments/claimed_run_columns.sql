@@ -1,7 +1,8 @@
--- The whole row as a claim hands it on, in the order of claimed_run.Run; instants in microseconds: few are looked at.
+-- The columns of claimed_run.Run, in its order. Times are microseconds, which are cheaper to read than datetimes.
 w.id, w.claim_token, w.name, w.queue, w.input, w.serialization, w.attempt, w.max_attempts, w.claims,
     w.partition_key, w.limit_key, (extract(epoch FROM w.created_at) * 1000000)::bigint,
     (extract(epoch FROM w.started_at) * 1000000)::bigint, (extract(epoch FROM w.deadline) * 1000000)::bigint,
     w.parent_id, w.headers, w.rank, w.seq,
-    EXISTS (SELECT FROM durable_step_output AS s WHERE s.workflow_id = w.id),
+    -- not EXISTS, for which a plan made while the table was small reads all of it
+    (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = w.id LIMIT 1) IS NOT NULL,
     w.executor_id

@@ -1,0 +1,11 @@
+-- Enqueue one run that has a new id and no deduplication id, and notify the workers.
+--   rides on   durable_workflow_status_pkey
+--   locks      the row it inserts; with a notice the notice queue, at commit
+--   returns    the id if it was inserted, the time in microseconds, and whether the queue exists
+WITH given AS (
+    SELECT
+        %(id)s::text AS id, %(input)s::text AS input, %(partition_key)s::text AS partition_key,
+        %(limit_key)s::text AS limit_key, NULL AS schedule, %(headers)s::jsonb AS headers,
+        coalesce(%(run_at)s::timestamptz, statement_timestamp() + %(delay)s::interval) AS due
+)
+{{insert_new_runs}}

@@ -1,0 +1,92 @@
+"""Runs fall asleep and wake in batches, and each gets its own history back."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+import pytest
+from django.core.management import call_command
+from django.db import OperationalError
+
+from django_durable import Status, asleep, sleep, step, workflow
+from django_durable.database import statements
+from django_durable.models import Queue, StepOutput
+from django_durable.testing import shift
+from django_durable.workflows.history import FEW_STEPS, SMALL
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db(transaction=True)
+called = []
+
+
+@step
+def same(value):
+    called.append(value)
+    return value
+
+
+def sleeps(values):
+    results = [same(value) for value in values]
+    sleep(3600)
+    return results
+
+
+async def asleeps(values):
+    results = [await same.acall(value) for value in values]
+    await asleep(3600)
+    return results
+
+
+def burst():
+    call_command("run_queues", "--burst", verbosity=0)
+
+
+def due(body, each):
+    """Runs that went to sleep on a worker, and whose time has come."""
+    Queue.objects.get_or_create(name="default")
+    runs = workflow(body).enqueue_many([((values,), {}) for values in each])
+    burst()
+    assert {run.status for run in runs} == {Status.WAITING}
+    assert StepOutput.objects.filter(name="durable.sleep").count() == len(runs)
+    shift(3601)
+    called.clear()
+    return runs
+
+
+@pytest.fixture
+def sent(monkeypatch):
+    names, fetch_all = Counter(), statements.fetch_all
+
+    def counting(asked, using):
+        names.update(name for name, _ in asked)
+        return fetch_all(asked, using)
+
+    monkeypatch.setattr(statements, "fetch_all", counting)
+    return names
+
+
+@pytest.mark.parametrize("body", [sleeps, asleeps])
+def test_only_runs_with_a_long_or_large_history_read_it_themselves(body, sent):
+    each = [[], [1], list(range(FEW_STEPS - 1)), list(range(FEW_STEPS + 3)), ["x" * SMALL]]
+    runs = due(body, each)
+    burst()
+    assert ([run.result(timeout=1) for run in runs], called) == (each, [])
+    assert (sent["select_steps_of_runs"], sent["select_steps"]) == (1, 2)
+
+
+def test_queued_runs_follow_the_last_of_many_that_woke():
+    each = [[number] for number in range(45)]
+    runs = [*due(sleeps, each), echo.enqueue("queued")]
+    burst()
+    assert ([run.result(timeout=1) for run in runs], called) == ([*each, "queued"], [])
+
+
+def test_runs_go_on_if_their_histories_cannot_be_read_together(monkeypatch, caplog):
+    def fail(ids, using):
+        raise OperationalError("gone")
+
+    runs = due(sleeps, [[1], [2]])
+    monkeypatch.setattr("django_durable.worker.slots.read_short_histories", fail)
+    burst()
+    assert ([run.result(timeout=1) for run in runs], called) == ([[1], [2]], [])
+    assert "2 runs each read their own history" in caplog.text
