@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -18,7 +19,7 @@ from django_durable.workflows.events import SET_EVENT
 from django_durable.workflows.messages import RECV
 from django_durable.workflows.streams import WRITE
 
-MOST = 20  # values shown of each kind
+MOST = 20  # events, streams and messages shown
 MOST_OF_STREAM = 5
 LONGEST = 2_000
 
@@ -39,16 +40,25 @@ class PublishedValues:
         self.run, self.using, self.with_payloads = run, using, with_payloads
 
     def published(self) -> list[PublishedValue]:
-        """Return the run's events and its last stream entries."""
+        """Return the run's events and the last entries of each stream."""
         events = [
             self._value(_("Event '%(key)s'") % {"key": row.key}, row.updated_at, row, SET_EVENT)
             for row in self._rows(Event, "value", "key")
         ]
         return events + [
             self._value(_("Stream '%(key)s'") % {"key": row.key}, row.written_at, row, WRITE)
-            for row in self._rows(StreamEntry, "value", "-key", "-position")[:MOST_OF_STREAM]
-            if not row.closes
+            for row in self._ends_of_streams()
         ]
+
+    def _ends_of_streams(self) -> Iterator[Any]:
+        """Jump from stream to stream in the primary key: a window function would read all their entries."""
+        wanted: dict[str, Any] = {"closes": False}
+        for _stream in range(MOST):
+            rows = list(self._rows(StreamEntry, "value", "-key", "-position", **wanted)[:MOST_OF_STREAM])
+            if not rows:
+                return
+            yield from (row for row in rows if row.key == rows[0].key)
+            wanted["key__lt"] = rows[0].key
 
     def unread(self) -> list[PublishedValue]:
         """Return unread messages, and the dropped arguments of later enqueues with the same id."""

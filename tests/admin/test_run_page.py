@@ -191,6 +191,17 @@ class TestWhatWasTold:
             ("Stream 'log'", '"line 1"'),
         ]
 
+    def test_each_stream_shows_its_own_last_five_values(self, admin_client):
+        run = WorkflowFactory(status=Status.PENDING)
+        for key, count in {"a": 6, "b": 2, "c": 7}.items():
+            entry = {"key": key, "step": 1, "written_at": ClockTimestamp()}
+            for position in range(count):
+                run.stream_entries.create(position=position, value=str(position), **entry)
+            run.stream_entries.create(position=count, closes=True, **entry)
+        published = [(value.what, value.text) for value in shown(admin_client, run)["published"]]
+        last = {"c": "65432", "b": "10", "a": "54321"}
+        assert published == [(f"Stream '{key}'", text) for key in last for text in last[key]]
+
     def test_a_message_that_nobody_has_received_is_shown_until_somebody_has(self, admin_client):
         run = WorkflowFactory(status=Status.WAITING, wait_topic="message approval")
         api.send(run.pk, {"ok": True}, "aproval")
