@@ -6,11 +6,13 @@ import pytest
 from django.contrib.auth.models import Permission, User
 from django.urls import reverse
 
+from django_durable import schedules, workflow
 from django_durable.admin.commands import COMMANDS
 from django_durable.database.statements import ClockTimestamp
-from django_durable.models import Queue, WorkflowStatus
+from django_durable.models import Executor, Limit, Queue, WorkflowStatus
+from django_durable.models.schedule import Schedule
 from django_durable.statuses import Status
-from tests.factories import QueueFactory, WorkflowFactory
+from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -91,3 +93,48 @@ def test_messages_and_new_runs_need_their_right(client, user, page, permission):
     )  # to run again one sees the payload
     assert changed == allowed
     assert (response.status_code == 403) == (not allowed and user != "nobody")
+
+
+def stored():
+    return [list(model.objects.values()) for model in (Executor, Limit, Schedule, WorkflowStatus)]
+
+
+def only_a_post_changes(client, address, form):
+    """Whether the form changes anything; sent by GET it must not."""
+    before = stored()
+    client.get(address, form)
+    assert stored() == before
+    client.post(address, form)
+    return stored() != before
+
+
+@pytest.mark.parametrize("user", USERS)
+@pytest.mark.parametrize("verb", ["add", "change", "delete"])
+def test_editing_a_limit_needs_its_right_and_a_post(client, user, verb):
+    LimitFactory(key="mail", max_running=1)
+    log_in(client, user, f"{verb}_limit")
+    address = reverse(f"admin:durable_limit_{verb}", args=[] if verb == "add" else ["mail"])
+    form = {"key": "new", "max_running": "7"}
+    assert only_a_post_changes(client, address, form) == (user in ("holder", "superuser"))
+
+
+@pytest.mark.parametrize("user", USERS)
+@pytest.mark.parametrize("action", ["pause", "resume", "run_now"])
+def test_an_action_on_a_schedule_needs_its_right_and_a_post(client, user, action):
+    @workflow(schedulable=True)
+    def report():
+        pass
+
+    schedules.set("hourly", report, every=3600)
+    if action == "resume":
+        schedules.pause("hourly")
+    log_in(client, user, "change_schedule")
+    address = reverse("admin:durable_schedule_changelist")
+    form = {"action": action, "_selected_action": "hourly"}
+    assert only_a_post_changes(client, address, form) == (user in ("holder", "superuser"))
+
+
+@pytest.mark.parametrize("verb", ["change", "delete"])
+def test_not_even_a_superuser_edits_a_worker(admin_client, verb):
+    address = reverse(f"admin:durable_executor_{verb}", args=[ExecutorFactory().pk])
+    assert admin_client.post(address, {"post": "yes"}).status_code == 403

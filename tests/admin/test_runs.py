@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from datetime import UTC, datetime, timedelta
 from urllib.parse import quote
 
@@ -280,10 +281,25 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
         of_run = ("change", "history", "again")
         urls = [reverse(f"admin:durable_workflowstatus_{name}", args=[run.pk]) for name in of_run]
         ask = reverse("admin:durable_workflowstatus_ask", args=["cancel"], query={"q": EVIL, "name": EVIL})
-        for url in [*urls, ask, LIST, f"{LIST}?queue={quote(EVIL)}", "/admin/durable/"]:
+        filtered = [f"{LIST}?{name}={quote(EVIL)}" for name in ("queue", "q")]
+        for url in [*urls, ask, LIST, *filtered, "/admin/durable/"]:
             refuse_markup(admin_client.get(url))
     chosen = [EVIL + Status.PENDING, EVIL + Status.ERROR]
     refuse_markup(admin_client.post(LIST, {"action": "cancel", "_selected_action": chosen}, follow=True))
+
+
+def test_no_event_stream_or_approval_is_markup(admin_client):
+    run = run_in(Status.WAITING, wait_topic=f"message approval {EVIL}")
+    calls = [{"id": EVIL, "tool": EVIL, "arguments": {EVIL: EVIL}}]
+    for key, value in ((EVIL, EVIL), ("approval", calls)):
+        run.events.create(key=key, value=json.dumps(value), updated_at=ClockTimestamp())
+    run.stream_entries.create(
+        key=EVIL, position=1, step=1, value=json.dumps(EVIL), written_at=ClockTimestamp()
+    )
+    shown = admin_client.get(page(run)).context["durable"]
+    assert (len(shown["published"]), len(shown["approvals"])) == (3, 1)
+    for url in (page(run), f"{LIST}?status=approval", "/admin/durable/"):
+        refuse_markup(admin_client.get(url))
 
 
 def test_no_name_of_anything_else_is_markup_on_any_page(admin_client):
