@@ -8,6 +8,7 @@ from django.contrib import admin
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME
 from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.admin.widgets import AdminTextInputWidget
+from django.contrib.contenttypes.models import ContentType
 from django.db import models
 from django.db.models.functions import Coalesce
 from django.http import HttpRequest, HttpResponse
@@ -106,3 +107,16 @@ def log(request: HttpRequest, rows: Any, text: str) -> None:
     """Add an entry by the requesting user to the admin history of each row."""
     user: Any = request.user.pk
     LogEntry.objects.log_actions(user, rows, CHANGE, f"{text[0].upper()}{text[1:].rstrip('.')}.")
+
+
+def log_once(request: HttpRequest, model: type[models.Model], title: str, text: str) -> None:
+    """Add one entry to the admin's log for a change of many rows."""
+    user: Any = request.user.pk
+    LogEntry.objects.create(
+        user_id=user,
+        content_type=ContentType.objects.get_for_model(model),
+        object_id="",  # with None, Django would link to a row called "None"
+        object_repr=title[:200],
+        action_flag=CHANGE,
+        change_message=text,
+    )

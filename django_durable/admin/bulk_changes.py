@@ -16,7 +16,14 @@ from django.utils.translation import gettext as _
 
 from django_durable import step, workflow
 from django_durable.admin.chosen_runs import ChosenRuns
-from django_durable.admin.commands import BATCH, COMMANDS, CommandInput, by_status, carry_out
+from django_durable.admin.commands import (
+    BATCH,
+    COMMANDS,
+    CommandInput,
+    by_status,
+    carry_out,
+    failures_in_words,
+)
 from django_durable.claims.able_workers import AbleWorkers
 from django_durable.database import routing, statements
 from django_durable.ids_and_keys import PRIORITIES
@@ -36,12 +43,13 @@ class BulkProgress:
     title: str
     changed: int
     left: Counter[str]
+    failed: int
     of: int
     is_over: bool
 
     @property
     def done(self) -> int:
-        return self.changed + self.left.total()
+        return self.changed + self.left.total() + self.failed
 
     @property
     def percent(self) -> int:
@@ -50,6 +58,10 @@ class BulkProgress:
     @property
     def left_in_words(self) -> str:
         return by_status(self.left)
+
+    @property
+    def failed_in_words(self) -> str:
+        return failures_in_words(self.failed)
 
 
 def start(command: str, chosen: ChosenRuns, order: CommandInput, count: int) -> Handle:
@@ -85,6 +97,7 @@ def change_batch(command: str, asked: list[Any], so_far: dict[str, Any]) -> dict
     return {
         "changed": so_far["changed"] + len(changed.ids),
         "left": dict(Counter(so_far["left"]) + changed.left),
+        "failed": so_far.get("failed", 0) + len(changed.failed),
         "after": [found[-1][1], found[-1][0]] if len(found) == BATCH else None,
     }
 
@@ -106,7 +119,8 @@ def progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
     found: dict[str, Any] = json.loads(last) if last else {"changed": 0, "left": {}}
     of = run.attributes.get("count", 0)
     title = run.attributes.get("change", "")
-    return BulkProgress(title, found["changed"], Counter(found["left"]), of, run.status in FINAL)
+    failed = found.get("failed", 0)  # steps that an older release recorded have no such count
+    return BulkProgress(title, found["changed"], Counter(found["left"]), failed, of, run.status in FINAL)
 
 
 def _queue(using: str) -> str:

@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy
 
 from django_durable.admin.approvals import waits_for_approval
 from django_durable.admin.display import WORDS
-from django_durable.admin.search import found_by
+from django_durable.admin.search import found_by, with_kind
 from django_durable.database import statements
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorType
@@ -60,8 +60,11 @@ class ChosenRuns:
         """Read the filters from URL parameters, and ignore empty ones.
 
         If no index serves them, a `since` filter is added, so that only the newest ended runs are scanned.
+        A search gets its kind, so that it cannot turn to other runs when those that it found have ended.
         """
         filters = {name: query[name] for name in FILTERS if query.get(name)}
+        if "q" in filters and statements.is_storable(filters["q"]):
+            filters["q"] = with_kind(filters["q"], using)
         since = _within_reach(filters, using)
         return cls(filters | {"since": since.isoformat()} if since else filters, at)
 
@@ -182,7 +185,7 @@ FILTERS = {
     "since": Filter(_since, _since_in_words),
     "q": Filter(
         lambda value, at, using: found_by(value, using).runs,
-        lambda value, using: found_by(value, using).words,
+        lambda value, using: found_by(value, using).words if statements.is_storable(value) else value,
     ),
 }
 FOUND_BY_INDEX = frozenset({"q", "schedule", "parent", "executor", "created", "ended", "since"})

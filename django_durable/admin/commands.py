@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import logging
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, NamedTuple
 
 from django.contrib import messages
@@ -13,11 +15,18 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from django_durable import control
 from django_durable.admin.display import WORDS
+from django_durable.database.error_codes import succeeds_later
+from django_durable.database.transactions import is_conflict, is_locked
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
+from django_durable.payloads.redaction import redacts
+from django_durable.runs.guarded_update import in_transaction
 from django_durable.statuses import TRANSITIONS, Status
 
 BATCH = 1000  # runs per statement, so that no lock is held for long
+MOST_TRACEBACKS = 3  # for each batch: one cause may fail all its runs
+
+logger = logging.getLogger("django_durable.admin")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -118,34 +127,63 @@ COMMANDS = {
 
 
 class CommandResult(NamedTuple):
-    """The ids of the runs that a command changed, and the unchanged runs counted by status."""
+    """The ids of the runs that a command changed or failed for, and the others counted by status."""
 
     ids: list[str]
     left: Counter[str]
+    failed: list[str]
 
 
 def carry_out(command: RunCommand, ids: Sequence[str], order: CommandInput, using: str) -> CommandResult:
     """Apply the command, in order, to the runs whose status allows it."""
     runs = WorkflowStatus.objects.using(using)
-    changed: list[str] = []
+    result = CommandResult([], Counter(), [])
     for start in range(0, len(ids), BATCH):
         batch = ids[start : start + BATCH]
         fit = set(runs.filter(pk__in=batch, status__in=command.sources).values_list("pk", flat=True))
-        changed += _changed(command, [each for each in batch if each in fit], order)
-    others = list(set(ids).difference(changed))
-    return CommandResult(changed, Counter(runs.filter(pk__in=others).values_list("status", flat=True)))
+        _apply(command, [each for each in batch if each in fit], order, using, result)
+    others = list(set(ids).difference(result.ids, result.failed))
+    result.left.update(runs.filter(pk__in=others).values_list("status", flat=True))
+    return result
+
+
+def _apply(
+    command: RunCommand, batch: list[str], order: CommandInput, using: str, result: CommandResult
+) -> None:
+    """Change a batch and add to `result`. After an error, try each half, to find the runs that cause it."""
+    parts = [batch] if batch else []
+    while parts:
+        part = parts.pop()
+        try:
+            result.ids.extend(in_transaction(partial(_changed, command, part, order), using))
+        except Exception as error:
+            if succeeds_later(error) or is_conflict(error) or is_locked(error):
+                raise  # no run is at fault, and a worker tries the whole step again
+            if half := len(part) // 2:
+                parts += [part[half:], part[:half]]
+                continue
+            result.failed.extend(part)
+            logger.error(
+                "%s failed for run %s: %s",
+                command.name,
+                part[0],
+                type(error).__name__,
+                exc_info=len(result.failed) <= MOST_TRACEBACKS and not redacts(),
+                extra={"event": "command_failed"},
+            )
 
 
 def _changed(command: RunCommand, batch: list[str], order: CommandInput) -> list[str]:
     try:
-        changed = set(command.act(batch, order)) if batch else set()
+        changed = set(command.act(batch, order))
     except (TransitionRefused, WorkflowNotFound):  # raised for a single run; larger batches skip such runs
         return []
     return batch if command.name == "fork" else [each for each in batch if each in changed]
 
 
-def told(command: RunCommand, changed: int, left: Counter[str]) -> Iterator[tuple[int, str]]:
-    """Yield the level and text of each result message; `left` counts the unchanged runs by status."""
+def told(command: RunCommand, result: CommandResult) -> Iterator[tuple[int, str]]:
+    """Yield the level and text of each result message."""
+    changed, left = len(result.ids), result.left
     if changed:
         text = ngettext(
             "%(count)s run %(done)s.",
@@ -161,6 +199,16 @@ def told(command: RunCommand, changed: int, left: Counter[str]) -> Iterator[tupl
             others,
         )
         yield messages.WARNING, text % {"count": f"{others:,}", "statuses": by_status(left)}
+    if result.failed:
+        yield messages.ERROR, failures_in_words(len(result.failed))
+
+
+def failures_in_words(count: int) -> str:
+    return ngettext(
+        "The command failed for %(count)s run. The log has the error.",
+        "The command failed for %(count)s runs. The log has the errors.",
+        count,
+    ) % {"count": f"{count:,}"}
 
 
 def by_status(counts: Counter[str]) -> str:

@@ -15,9 +15,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.admin import bulk_changes
-from django_durable.admin.base import log
+from django_durable.admin.base import log, log_once
 from django_durable.admin.chosen_runs import ChosenRuns, instant
-from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand
+from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, told
 from django_durable.admin.links import Links
 from django_durable.admin.rights import require
 from django_durable.database import statements
@@ -88,16 +88,23 @@ class ConfirmPage:
         ids = list(
             bulk_changes.ordered(self.chosen.rows(self.using)).values_list("pk", flat=True)[: AT_ONCE + 1]
         )
-        if len(ids) <= AT_ONCE:
-            self.admin.give(self.request, self.command, ids, from_step)
-            return redirect(self.links.runs(**self.chosen.filters))
         order = CommandInput(by=str(self.request.user), from_step=from_step)
+        title = f"{self.command.label}: {self.chosen.in_words(self.using)}"
+        if len(ids) <= AT_ONCE:
+            self._do_at_once(ids, order, title)
+            return redirect(self.links.runs(**self.chosen.filters))
         count = self._counted().total()
         handle = bulk_changes.start(self.command.name, self.chosen, order, count)
         run = WorkflowStatus.objects.using(self.using).get(pk=handle.id)
-        text = f"{self.command.label}: {self.chosen.in_words(self.using)}."
-        log(self.request, [run], text)
+        log(self.request, [run], title)
         return redirect(self.links.run(handle.id))
+
+    def _do_at_once(self, ids: list[str], order: CommandInput, title: str) -> None:
+        result = carry_out(self.command, ids, order, self.using)
+        if result.ids:
+            log_once(self.request, WorkflowStatus, title, f"{title}: {', '.join(result.ids)}")
+        for level, text in told(self.command, result):
+            self.admin.message_user(self.request, text, level)
 
     def _counted(self) -> Counter[str]:
         rows = self.chosen.rows(self.using).order_by()

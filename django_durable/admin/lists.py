@@ -80,6 +80,7 @@ class BoundedList(ChangeList):
         rows: QuerySet[Any] = super().get_queryset(request, *args, **kwargs)
         chosen = ChosenRuns.of(request.GET, now(), rows.db)
         self.since = instant(chosen.filters.get("since", ""))
+        self.shown_search = chosen.filters.get("q", "")
         return chosen.of_these(rows)
 
     @property

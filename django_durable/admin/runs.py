@@ -66,9 +66,7 @@ def _action(command: RunCommand) -> Any:
     @admin.action(description=_("%(command)s selected runs") % {"command": command.label})
     def act(model_admin: Any, request: HttpRequest, runs: QuerySet[Any]) -> HttpResponse | None:
         if request.POST.get("select_across") == "1":
-            links = Links(model_admin.admin_site.name)
-            address = links.to("workflowstatus", command.name, page="ask")
-            return redirect(with_query(address, request.GET.urlencode()))
+            return redirect(model_admin.question_url(request, command, request.POST.get("shown_search")))
         ids = list(runs.order_by("created_at", "pk").values_list("pk", flat=True))
         model_admin.give(request, command, ids)
         return None
@@ -160,14 +158,23 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
         """Add links to the commands that can be applied to all listed runs."""
-        links = Links(self.admin_site.name)
-        filters = request.GET.urlencode()
-        offered = [
-            (command.label, with_query(links.to("workflowstatus", command.name, page="ask"), filters))
-            for command in COMMANDS.values()
-            if may(request, command.permission) and command.fits_list(request.GET.get("status"))
-        ]
-        return super().changelist_view(request, {**(extra_context or {}), "durable_commands": offered})
+        response = super().changelist_view(request, extra_context)
+        context = getattr(response, "context_data", None) or {}
+        if "cl" in context:
+            context["durable_commands"] = [
+                (command.label, self.question_url(request, command, context["cl"].shown_search))
+                for command in COMMANDS.values()
+                if may(request, command.permission) and command.fits_list(request.GET.get("status"))
+            ]
+        return response
+
+    def question_url(self, request: HttpRequest, command: RunCommand, search: str | None) -> str:
+        """Return the URL of the confirmation page for this list; `search` has the kind that it showed."""
+        filters = request.GET.copy()
+        if search:
+            filters["q"] = search
+        address = Links(self.admin_site.name).to("workflowstatus", command.name, page="ask")
+        return with_query(address, filters.urlencode())
 
     def complete_rows(self, request: HttpRequest, runs: list[Any]) -> None:
         ListRows(request, Links(self.admin_site.name), self.using).complete(runs)
@@ -184,7 +191,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         changed = carry_out(command, ids, order, self.using)
         runs = WorkflowStatus.objects.using(self.using).only("id", "name").filter(pk__in=changed.ids)
         log(request, runs, str(command.done))
-        for level, text in told(command, len(changed.ids), changed.left):
+        for level, text in told(command, changed):
             self.message_user(request, text, level)
 
     @admin.display(description=_("run"))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from django.db.models import Q
@@ -14,7 +13,8 @@ from django_durable.models import Queue, WorkflowStatus
 
 LAST_LETTER = "\u9fa5"  # sorts behind whatever may follow in an id, in every usual collation
 MOST_QUEUES = 1000  # queues in which a deduplication id is searched
-KINDS = ("id", "key", "partition", "limit")
+GUESSED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
+KINDS = (*GUESSED, "attribute")
 
 
 class SearchResult(NamedTuple):
@@ -24,32 +24,47 @@ class SearchResult(NamedTuple):
     runs: Q
 
 
-def found_by(term: str, using: str) -> SearchResult:
-    """Use the first kind of search that matches. `key=value` is an attribute; `partition:x` sets the kind."""
+def with_kind(term: str, using: str) -> str:
+    """Return the term as `kind:text`, which keeps its meaning whatever happens to the runs later.
+
+    Unless the term names its kind, this is the first one that matches now. `id:` is a whole id or a prefix.
+    """
+    term = term.strip()
+    named, colon, rest = term.partition(":")
+    if colon and named in KINDS:
+        return term
+    if colon and named == "id":
+        return _first_match(rest, ("exact",), using) or f"prefix:{rest}"
+    if term.find("=") > 0:
+        return _first_match(term, ("exact",), using) or f"attribute:{term}"
+    return _first_match(term, GUESSED, using) or f"exact:{term}"
+
+
+def _first_match(text: str, kinds: tuple[str, ...], using: str) -> str | None:
     runs = WorkflowStatus.objects.using(using)
-    name, equals, value = term.partition("=")
-    if equals and name.strip() and not runs.filter(pk=term).exists():
-        return _attribute(name.strip(), value.strip())
-    kind, colon, rest = term.partition(":")
-    if colon and kind in KINDS:
-        return next(found for found in _kinds(rest.strip(), using) if found[0] == kind)[1]
-    for _kind, found in _kinds(term, using):
-        if runs.filter(found.runs).order_by().exists():
-            return found
-    return SearchResult(_("id '%(term)s'") % {"term": term}, Q(pk=term))
+    terms = (f"{kind}:{text}" for kind in kinds)
+    return next((term for term in terms if runs.filter(found_by(term, using).runs).exists()), None)
 
 
-def _kinds(term: str, using: str) -> Iterator[tuple[str, SearchResult]]:
-    words = {"term": term}
-    yield "id", SearchResult(_("id '%(term)s'") % words, Q(pk=term))
-    yield "id", SearchResult(_("an id that begins with '%(term)s'") % words, _begins(term))
-    queues = list(Queue.objects.using(using).values_list("name", flat=True)[:MOST_QUEUES])
-    yield (
-        "key",
-        SearchResult(_("deduplication id '%(term)s'") % words, Q(queue__in=queues, deduplication_id=term)),
-    )
-    yield "partition", SearchResult(_("partition key '%(term)s'") % words, Q(partition_key=term))
-    yield "limit", SearchResult(_("limit key '%(term)s'") % words, Q(limit_key=term))
+def found_by(term: str, using: str) -> SearchResult:
+    """Build the filter for a search term, and describe it."""
+    kind, text = map(str.strip, with_kind(term, using).split(":", 1))
+    words = {"term": text}
+    match kind:
+        case "prefix" if text:  # an empty prefix would match every run
+            return SearchResult(_("an id that begins with '%(term)s'") % words, _begins(text))
+        case "key":
+            queues = list(Queue.objects.using(using).values_list("name", flat=True)[:MOST_QUEUES])
+            runs = Q(queue__in=queues, deduplication_id=text)
+            return SearchResult(_("deduplication id '%(term)s'") % words, runs)
+        case "partition":
+            return SearchResult(_("partition key '%(term)s'") % words, Q(partition_key=text))
+        case "limit":
+            return SearchResult(_("limit key '%(term)s'") % words, Q(limit_key=text))
+        case "attribute":
+            path, _equals, value = text.partition("=")
+            return _attribute(path.strip(), value.strip())
+    return SearchResult(_("id '%(term)s'") % words, Q(pk=text))
 
 
 def _begins(term: str) -> Q:

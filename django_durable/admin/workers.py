@@ -21,6 +21,12 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.statuses import Status
 
+COLUMNS = ("process", "state", "running", "serves", "app_version", "up_for", "heartbeat")
+READ_ONLY = _(
+    "A worker reports these values itself. To change them, restart run_queues with other options. "
+    "To hold back work, pause a queue."
+)
+
 
 class ServesFilter(admin.SimpleListFilter):
     """Filters workers by a queue that they serve."""
@@ -44,8 +50,8 @@ class ServesFilter(admin.SimpleListFilter):
 
 @admin.register(Executor)
 class ExecutorAdmin(ReadOnlyAdmin):
-    list_display = ["process", "state", "running", "serves", "app_version", "up_for", "heartbeat"]
-    fields = ["id", "process", "state", "running", "serves", "app_version", "up_for", "heartbeat"]
+    list_display = COLUMNS
+    fieldsets = [(None, {"fields": ["id", *COLUMNS], "description": READ_ONLY})]
     ordering = ["-started_at", "id"]
     list_filter = [ServesFilter]
     show_facets = admin.ShowFacets.NEVER

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
+import psycopg
 import pytest
 from django.contrib.admin.models import LogEntry
+from django.db import OperationalError, connection
 from django.urls import reverse
 
+from django_durable import control
 from django_durable.admin import bulk_changes, confirm_page
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
@@ -26,6 +30,10 @@ def ask(client, command, **filters):
 
 def failed(count, **columns):
     return WorkflowFactory.create_batch(count, status=Status.ERROR, **columns)
+
+
+def queued(**columns):
+    return WorkflowFactory(status=Status.ENQUEUED, **columns)
 
 
 def statuses(**filters):
@@ -106,3 +114,112 @@ def test_the_run_goes_where_a_worker_takes_it(db):
 @pytest.mark.parametrize("address", ["ask/nonsense/", "ask/delete/"])
 def test_a_command_that_there_is_not_is_not_found(admin_client, address):
     assert admin_client.get(f"{LIST}{address}?status=ERROR").status_code == 404
+
+
+class TestASearchKeepsItsKind:
+    @pytest.fixture(autouse=True)
+    def _runs(self):
+        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        queued(id="shown", queue="mail", deduplication_id="customer-7")
+        queued(id="other", queue="mail", partition_key="customer-7")
+
+    def test_from_the_question_to_the_answer(self, admin_client):
+        address = ask(admin_client, "cancel", q="customer-7").context["address"]
+        control.cancel("shown")
+        admin_client.post(address)
+        assert statuses(pk="other") == [Status.ENQUEUED]
+
+    def test_from_a_button_of_the_list_to_the_question(self, admin_client):
+        buttons = dict(admin_client.get(LIST, {"q": "customer-7"}).context["durable_commands"])
+        control.cancel("shown")
+        assert admin_client.get(buttons["Cancel"]).context["words"] == "deduplication id 'customer-7'"
+
+    def test_from_selecting_all_rows_to_the_question(self, admin_client):
+        address = f"{LIST}?q=customer-7"
+        hidden = re.findall(r'type="hidden" name="(\w+)" value="(.*?)"', admin_client.get(address).text)
+        control.cancel("shown")
+        form = {**dict(hidden), "action": "cancel", "_selected_action": "shown", "select_across": "1"}
+        question = admin_client.post(address, form, follow=True)
+        assert question.context["words"] == "deduplication id 'customer-7'"
+
+    @pytest.mark.usefixtures("_few_at_once")
+    def test_from_batch_to_batch(self, admin_client, drain):
+        for queue in "abc":
+            QueueFactory(name=queue, paused_at=ClockTimestamp())
+            queued(queue=queue, deduplication_id="customer-7")
+        WorkflowStatus.objects.filter(pk="other").update(created_at=ClockTimestamp())
+        admin_client.post(ask(admin_client, "cancel", q="customer-7").context["address"])
+        drain()
+        assert WorkflowStatus.objects.filter(status=Status.CANCELLED).count() == 4
+        assert statuses(pk="other") == [Status.ENQUEUED]
+
+    @pytest.mark.parametrize("term", ["shown", "id:shown"])
+    def test_a_whole_id_does_not_become_a_prefix(self, admin_client, term):
+        queued(id="shown-2")
+        address = ask(admin_client, "cancel", q=term).context["address"]
+        WorkflowStatus.objects.filter(pk="shown").delete()
+        admin_client.post(address)
+        assert statuses() == [Status.ENQUEUED]
+
+
+def test_a_command_on_a_short_list_writes_one_log_entry(admin_client):
+    runs = failed(3, queue="mail")
+    admin_client.post(ask(admin_client, "retry", queue="mail").context["address"])
+    entry = LogEntry.objects.get()
+    assert (entry.object_repr, entry.get_admin_url()) == ("Retry: queue 'mail'", None)
+    assert all(run.pk in entry.get_change_message() for run in runs)
+    assert "Retry: queue" in admin_client.get("/admin/").text
+
+
+class TestAnErrorForOneRun:
+    @pytest.fixture(autouse=True)
+    def _runs(self):
+        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        with connection.cursor() as cursor:
+            table = WorkflowStatus._meta.db_table
+            cursor.execute(f"ALTER TABLE {table} ADD CHECK (id <> 'b' OR status <> 'CANCELLED')")
+        for name in "abcde":
+            queued(id=name, queue="mail")
+
+    def cancel(self, client):
+        return client.post(ask(client, "cancel", queue="mail").context["address"], follow=True)
+
+    def test_stops_no_other_in_the_request(self, admin_client, caplog):
+        told = [str(message) for message in self.cancel(admin_client).context["messages"]]
+        assert told == ["4 runs cancelled.", "The command failed for 1 run. The log has the error."]
+        assert "cancel failed for run b" in caplog.text
+
+    @pytest.mark.usefixtures("_few_at_once")
+    def test_is_counted_by_the_background_run(self, admin_client, drain):
+        address = self.cancel(admin_client).request["PATH_INFO"]
+        drain()
+        assert statuses(name=bulk_changes.NAME) == [Status.SUCCESS]
+        assert statuses(pk__in=list("acde")) == [Status.CANCELLED]
+        page = admin_client.get(address)
+        progress = page.context["durable"]["progress"]
+        assert (progress.changed, progress.failed, progress.done) == (4, 1, 5)
+        assert "The command failed for 1 run." in page.text
+
+
+@pytest.mark.usefixtures("_few_at_once")
+def test_a_deadlock_is_tried_again_and_counts_no_run_as_failed(admin_client, drain, monkeypatch):
+    QueueFactory(name="mail", paused_at=ClockTimestamp())
+    failed(3, queue="mail")
+    retry, deadlocks = control.retry, [psycopg.errors.DeadlockDetected() for _ in range(2)]
+
+    def deadlock_at_first(ids):
+        if deadlocks:
+            raise OperationalError from deadlocks.pop()
+        return retry(ids)
+
+    monkeypatch.setattr(control, "retry", deadlock_at_first)
+    admin_client.post(ask(admin_client, "retry", queue="mail").context["address"])
+    drain()
+    assert statuses(queue="mail") == [Status.ENQUEUED]
+
+
+@pytest.mark.parametrize("term", ["a\0b", " ", "id:", "prefix:", "attribute:"])
+def test_an_empty_or_unstorable_search_changes_no_run(admin_client, term):
+    queued()
+    admin_client.post(ask(admin_client, "cancel", q=term).context["address"])
+    assert statuses() == [Status.ENQUEUED]

@@ -12,3 +12,8 @@ def test_the_admin_and_the_command_name_the_queues_that_a_worker_leaves_out(admi
     assert "all but mail" in admin_client.get("/admin/durable/executor/").text
     call_command("durable_status")
     assert "all but mail" in capsys.readouterr().out
+
+
+def test_the_page_of_a_worker_says_how_to_change_it(admin_client):
+    worker = ExecutorFactory.create()
+    assert "restart run_queues" in admin_client.get(f"/admin/durable/executor/{worker.pk}/change/").text
