@@ -18,9 +18,10 @@ from datetime import timedelta
 from pathlib import Path
 from uuid import UUID, uuid4
 
-from django.db import transaction
+from django.db import Error, transaction
 
 from django_durable.conf import HEARTBEATS_PER_LEASE
+from django_durable.database.error_codes import succeeds_later
 from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.maintenance.crashed_workers import forget
 from django_durable.models import AppVersion, Executor
@@ -28,10 +29,9 @@ from django_durable.signals import executor_lost
 from django_durable.worker.background_loop import Job
 
 MARGIN = 0.1  # the last fraction of the lease, which this process does not rely on
-LOST = (
-    "executor %s was taken for lost and its workflows were given to others; it goes on as %s. "
-    "Was the process stopped, or starved, for longer than DURABLE['LEASE']?"
-)
+LOST = "executor %s was taken for lost and its workflows were given to others; it goes on as %s. %s"
+STALLED = "Was the process stopped, or starved, for longer than DURABLE['LEASE']?"
+OUTAGE = "The database was unavailable when this process tried to renew its lease."
 LAPSED = "the lease was not renewed in time: nothing is claimed, and others may take over what runs here"
 
 logger = logging.getLogger("django_durable.worker")
@@ -44,6 +44,7 @@ class Lease:
         self.registration = registration
         self.executor: UUID | None = None
         self._log = log
+        self._met_outage = False  # since the last renewal
         self.trusted_until = 0.0
 
     @property
@@ -53,7 +54,7 @@ class Lease:
     def keep(self) -> UUID:
         """Renew the lease. Register a new executor if there is none, or if others took it for lost."""
         began, former = time.monotonic(), self.executor
-        if former is not None and self.registration.renew(former):
+        if former is not None and self._renew(former):
             executor = former
         else:
             self.trusted_until = 0.0
@@ -62,10 +63,20 @@ class Lease:
             self.executor = executor
             if former is not None:
                 extra = {"event": "executor_lost", "executor": str(former), "successor": str(executor)}
-                self._log.error(LOST, former, executor, extra=extra)
+                self._log.error(LOST, former, executor, OUTAGE if self._met_outage else STALLED, extra=extra)
                 executor_lost.send_robust(Executor, executor=former, successor=executor)
         self.trusted_until = began + self.registration.lease * (1 - MARGIN)
+        self._met_outage = False
         return executor
+
+    def _renew(self, executor: UUID) -> bool:
+        # only an attempt in time counts: a process that was stopped may wake to a dead connection too
+        is_in_time = self.is_trusted
+        try:
+            return self.registration.renew(executor)
+        except Error as error:
+            self._met_outage |= is_in_time and succeeds_later(error)
+            raise
 
     def end(self) -> None:
         """Remove the executor. If it still owns runs, end its lease so that others recover them at once."""

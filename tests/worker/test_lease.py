@@ -5,7 +5,9 @@ from __future__ import annotations
 import logging
 from datetime import timedelta
 
+import psycopg
 import pytest
+from django.db import OperationalError, connection
 
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import ClockTimestamp
@@ -117,6 +119,42 @@ def test_taken_for_lost_it_goes_on_as_another_and_says_so_once(heartbeat, caplog
     assert heartbeat.executor == Executor.objects.get().id != former
     assert heard == [(former, heartbeat.executor)]
     assert [record.event for record in caplog.records] == ["executor_lost"]
+
+
+def miss_a_renewal(heartbeat):
+    def refuse(*_):
+        raise OperationalError from psycopg.OperationalError("connection refused")
+
+    with connection.execute_wrapper(refuse), pytest.raises(OperationalError):
+        heartbeat.tick()
+
+
+def told_when_lost(heartbeat, caplog):
+    Executor.objects.all().delete()
+    heartbeat.tick()
+    return next(record.message for record in caplog.records if record.event == "executor_lost")
+
+
+@pytest.mark.django_db(transaction=True)
+class TestWhyItWasLost:
+    def test_a_lease_lost_in_an_outage_is_blamed_on_the_database(self, heartbeat, caplog):
+        heartbeat.tick()
+        miss_a_renewal(heartbeat)
+        told = told_when_lost(heartbeat, caplog)
+        assert "database was unavailable" in told
+        assert "starved" not in told
+
+    def test_an_outage_that_the_lease_survived_is_not_blamed(self, heartbeat, caplog):
+        heartbeat.tick()
+        miss_a_renewal(heartbeat)
+        heartbeat.tick()
+        assert "starved" in told_when_lost(heartbeat, caplog)
+
+    def test_a_connection_found_dead_after_the_lease_ended_is_not_blamed(self, caplog):
+        heartbeat = Heartbeat(registration(lease=1e-9))
+        heartbeat.tick()
+        miss_a_renewal(heartbeat)
+        assert "starved" in told_when_lost(heartbeat, caplog)
 
 
 def test_it_leaves_nothing_behind_when_it_owns_nothing(heartbeat):
