@@ -8,13 +8,14 @@ import os
 import subprocess
 import sys
 from argparse import ArgumentParser
+from contextlib import ExitStack
 from io import StringIO
 from pathlib import Path
 
 import pytest
 from django.core.management import CommandError, call_command
 
-from django_durable import logs
+from django_durable import logs, step, workflow
 from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Overtaken, Parked
 from django_durable.instrumentation import Span, report
 from django_durable.payloads.recorded_exceptions import describe
@@ -283,6 +284,27 @@ def test_what_maintenance_did_is_one_line(lines, span, words):
     stream = lines()
     report(span)
     assert words in stream.getvalue()
+
+
+@pytest.mark.parametrize(("style", "named"), [(None, " order-7]"), ("json", '"workflow_id": "order-7"')])
+def test_a_steps_own_log_line_is_shown_with_the_id_of_its_run(drain, monkeypatch, style, named):
+    @step
+    def pack():
+        logging.getLogger("warehouse").info("packed the tea")
+
+    @workflow
+    def fulfil():
+        pack()
+
+    fulfil.using(id="order-7").enqueue()
+    stream = StringIO()
+    with monkeypatch.context() as patch, ExitStack() as stack:
+        for logger in (logs.package, logs.everything):  # as under Django's defaults
+            patch.setattr(logger, "handlers", [])
+        stack.callback(logs.configure(None, style, stream))
+        drain()
+    (line,) = [line for line in stream.getvalue().splitlines() if "packed the tea" in line]
+    assert named in line
 
 
 def test_a_project_that_logs_is_left_to_it(lines):

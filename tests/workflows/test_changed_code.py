@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import pytest
+from django.contrib.auth.models import User
 from django.db import IntegrityError, transaction
 
-from django_durable import step, workflow
+from django_durable import recv, send, step, workflow
 from django_durable.exceptions import UnexpectedStep
 from django_durable.statuses import Status
 from tests.factories import StepFactory, WorkflowFactory
@@ -39,6 +40,22 @@ def test_another_step_than_the_recorded_one_ends_the_run_with_both_names(die_onc
         run.result()
     told = str(raised.value)
     assert all(part in told for part in ("'w'", "number 1", repr(one.name), repr(other.name)))
+
+
+def test_a_model_argument_that_changed_before_a_replay_is_named_as_a_likely_cause(drain):
+    @workflow
+    def body(user):
+        if user.is_active:
+            one()
+        recv()
+
+    run = body.enqueue(User.objects.create(username="ada"))
+    drain()
+    User.objects.update(is_active=False)
+    send(run.id, "go on")
+    drain()
+    with pytest.raises(UnexpectedStep, match="a model instance among its arguments reads anew"):
+        run.result()
 
 
 def test_it_is_terminal_whatever_attempts_are_left(die_once):
