@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Callable, Iterator
 
+from django.db import Error
 from django.db.models import Count
 from prometheus_client import REGISTRY, CollectorRegistry, Counter, Histogram, start_http_server
 from prometheus_client.core import GaugeMetricFamily, Metric
@@ -19,6 +21,8 @@ from django_durable.models.schedule import Schedule
 MOST_LIMITS = 1000  # one key per customer would create too many time series
 SECONDS = (0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300, 1800, 3600)
 
+logger = logging.getLogger("django_durable.metrics")
+
 
 class Fleet(Collector):
     """Collects metrics from the database at each scrape. They are global, so register it in one process."""
@@ -26,14 +30,30 @@ class Fleet(Collector):
     def collect(self) -> Iterator[Metric]:
         """Yield the metrics; with several databases, each sample has the label `database`."""
         families: dict[str, Metric] = {}
-        for using in routing.visible():
+        for using, metrics in self._by_database().items():
             label = {"database": using} if routing.has_several() else {}
-            for metric in self._of_database(using):
+            for metric in metrics:
                 family = families.setdefault(
                     metric.name, Metric(metric.name, metric.documentation, metric.type)
                 )
                 family.samples += [each._replace(labels=each.labels | label) for each in metric.samples]
         yield from families.values()
+
+    def _by_database(self) -> dict[str, list[Metric]]:
+        """Read each database, and mark those that do not answer. If none does, the scrape fails."""
+        found: dict[str, list[Metric]] = {}
+        errors = []
+        for using in routing.visible():
+            try:
+                found[using] = [*self._of_database(using), _database_up(1)]
+            except Error as error:
+                extra = {"event": "scrape_failed", "database": using}
+                logger.warning("database %r cannot be asked for metrics: %s", using, error, extra=extra)
+                found[using] = [_database_up(0)]
+                errors.append(error)
+        if len(errors) == len(found):
+            raise errors[0]
+        return found
 
     def _of_database(self, using: str) -> Iterator[Metric]:
         waiting = _gauge("queue_waiting_runs", f"Runs in line, {MOST_COUNTED} at most.")
@@ -74,6 +94,10 @@ def _of_limits(using: str) -> Iterator[Metric]:
             running.add_metric([key], runs.get(key, 0))
             limit.add_metric([key], most)
     yield from (running, limit)
+
+
+def _database_up(value: int) -> Metric:
+    return GaugeMetricFamily("durable_database_up", "1 if the database answered this scrape.", value)
 
 
 def _gauge(name: str, documentation: str, label: str = "queue") -> GaugeMetricFamily:

@@ -9,6 +9,7 @@ from threading import Barrier
 import pytest
 from django.core.checks import run_checks
 from django.core.management import CommandError, call_command
+from django.db import OperationalError, connections
 from django.utils import timezone
 
 from django_durable import control, health, schedule, schedules, step, workflow
@@ -155,6 +156,25 @@ def test_metrics_cover_each_database(rf):
     text = MetricsView.as_view(token="t")(rf.get("/", headers={"Authorization": "Bearer t"})).text
     assert 'durable_queue_waiting_runs{database="second",queue="bulk"} 1.0' in text
     assert text.count("# TYPE durable_workers ") == 1
+
+
+@pytest.mark.parametrize(("down", "up"), [BOTH, BOTH[::-1]])
+def test_a_scrape_fails_only_if_every_database_is_down(rf, down, up):
+    pytest.importorskip("prometheus_client", reason="needs the package prometheus-client")
+    view, request = MetricsView.as_view(token="t"), rf.get("/", headers={"Authorization": "Bearer t"})
+
+    def refuse(*_):
+        raise OperationalError("connection refused")
+
+    with connections[down].execute_wrapper(refuse):
+        lines = view(request).text.splitlines()
+        with connections[up].execute_wrapper(refuse), pytest.raises(OperationalError):
+            view(request)
+    assert f'durable_workers{{database="{up}"}} 0.0' in lines
+    assert f'durable_database_up{{database="{up}"}} 1.0' in lines
+    assert [line for line in lines if f'database="{down}"' in line] == [
+        f'durable_database_up{{database="{down}"}} 0.0'
+    ]
 
 
 class NoTables:
