@@ -11,6 +11,7 @@ from tests.conformance.sources import CACHE, Replacement, rewrite, source_of
 
 REWRITTEN = CACHE / "rewritten"
 DJANGO_TASKS_DB = "0.13.0"
+DJANGO_HAS_TASKS = django.VERSION >= (6, 0)
 
 OURS = "tests.conformance.backends"
 IN_DATABASE: Replacement = (r"\bSimpleTestCase\b", "TestCase")  # which may ask it
@@ -52,7 +53,7 @@ DATABASE: dict[str, tuple[Replacement, ...]] = {
 def write_suites() -> list[Path]:
     """Fetch and rewrite the tests; returns the modules to run."""
     suites = [*_write(source_of("django-tasks-db", DJANGO_TASKS_DB) / "tests", "tasks_db", DATABASE)]
-    if django.VERSION >= (6, 0):
+    if DJANGO_HAS_TASKS:
         suites += _write(source_of("Django", django.__version__) / "tests" / "tasks", "tasks", DJANGO)
     return suites
 
