@@ -166,7 +166,7 @@ def why_waiting(workflow_id: str | Handle) -> tuple[Reason, ...]:
 
 
 def why_queue_waits(queue: str) -> tuple[Reason, ...]:
-    """Return the reasons why the first run in line of a queue does not start; empty if none is in line."""
+    """Return the reasons why the first run of a queue does not start; empty if none is queued."""
     name = check_identifier("queue name", queue)
     using = Queue.objects.for_queue(name).db
     found: tuple[Reason, ...] = _read("why_queue_waits()", partial(reasons.why_queue_waits, name), using)

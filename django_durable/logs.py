@@ -204,7 +204,7 @@ def _unknown(span: Span) -> LogLine:
 
 def _recovery(span: Span) -> LogLine:
     lost, returned, parked = len(span.facts["executors"]), span.facts["returned"], span.facts["parked"]
-    message = f"workers lost: {lost}; their workflows: {returned} back in line, {parked} parked"
+    message = f"workers lost: {lost}; their workflows: {returned} queued again, {parked} parked"
     return LogLine(logging.WARNING, message, _safe(span.facts))
 
 

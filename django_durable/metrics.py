@@ -56,7 +56,7 @@ class Fleet(Collector):
         return found
 
     def _of_database(self, using: str) -> Iterator[Metric]:
-        waiting = _gauge("queue_waiting_runs", f"Runs in line, {MOST_COUNTED} at most.")
+        waiting = _gauge("queue_waiting_runs", f"Queued runs, {MOST_COUNTED} at most.")
         running = _gauge("queue_running_runs", f"Runs that workers run, {MOST_COUNTED} at most.")
         oldest = _gauge("queue_oldest_seconds", "How long the run waits that has waited longest.")
         paused = _gauge("queue_paused", "1 while the queue is paused.")
@@ -129,7 +129,7 @@ class Process:
         )
         self._recovered = Counter(
             "durable_recovered_runs",
-            "Runs of lost workers that this process put back in line.",
+            "Runs of lost workers that this process queued again.",
             registry=registry,
         )
 

@@ -10,7 +10,7 @@ import os
 import re
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -41,46 +41,47 @@ def main() -> None:
 
     django.setup()
     call_command("migrate", verbosity=0)
-    json.dump({state: explain_all(state) for state in STATES}, sys.stdout)
+    json.dump({state: explain_all(places) for state, places in states()}, sys.stdout)
 
 
-def explain_all(state: str) -> dict[str, dict[str, Any]]:
-    with prepared(state) as places:
-        return {
-            f"{name}{how}": explain(name, wanted, places, is_general=bool(how))
-            for name, wanted in EXPECTED.items()
-            for how in HOW
-        }
+def explain_all(places: dict[str, Any]) -> dict[str, dict[str, Any]]:
+    return {
+        f"{name}{how}": explain(name, wanted, places, is_general=bool(how))
+        for name, wanted in EXPECTED.items()
+        for how in HOW
+    }
 
 
-@contextmanager
-def prepared(state: str) -> Iterator[dict[str, Any]]:
-    """Load the tables; gives what stands for the places from which a tail or a cursor reads."""
+def states() -> Iterator[tuple[str, dict[str, Any]]]:
+    """Take the tables from one state to the next. Yields each, with the places from which cursors read."""
     from django.db import connection
 
     from tests.benchmarks.pinned import hold_snapshot
 
-    pin = connection.copy()
-    with connection.cursor() as cursor:
+    with closing(connection.copy()) as pin, connection.cursor() as cursor:
         load(cursor)
-        if state != STATES[0]:
-            hold_snapshot(pin)
-            cursor.execute(CLAIM_ALL)
-            cursor.execute(PRUNE_ALL if state == PRUNED else SETTLE_ALL)
+        places = arrive(cursor)
+        cursor.execute("VACUUM ANALYZE")
+        yield STATES[0], places
+        for state, changes in ((PINNED, f"{CLAIM_ALL}; {SETTLE_ALL}"), (PRUNED, PRUNE_ALL)):
+            cursor.execute("DELETE FROM durable_workflow_status WHERE id LIKE 'live%'")
+            if state == PINNED:
+                cursor.execute("VACUUM durable_workflow_status")
+                hold_snapshot(pin)
+            cursor.execute(changes)
             cursor.execute("VACUUM ANALYZE durable_workflow_status")
-        cursor.execute(PLACES)
-        places = dict(zip(("cursor", "oldest", "xmax"), cursor.fetchone(), strict=True))
-        cursor.execute(ARRIVE)
-        if state == STATES[0]:
-            cursor.execute("VACUUM ANALYZE durable_workflow_status")
-    try:
-        yield places
-    finally:
-        pin.close()
+            yield state, arrive(cursor)
+
+
+def arrive(cursor: Any) -> dict[str, Any]:
+    cursor.execute(PLACES)
+    places = dict(zip(("cursor", "oldest", "xmax"), cursor.fetchone(), strict=True))
+    cursor.execute(ARRIVE)
+    return places
 
 
 def load(cursor: Any) -> None:
-    from django_durable.models import Limit, Queue, StepOutput
+    from django_durable.models import Limit, Queue
     from tests.benchmarks.data_sets import LOAD_READY, LOAD_RUNNING
 
     cursor.execute("ALTER SYSTEM SET autovacuum = off")
@@ -92,16 +93,8 @@ def load(cursor: Any) -> None:
     cursor.execute(ready + " ORDER BY hashint4(i)")
     cursor.execute(LOAD_RUNNING.format(queue=QUEUE, column="limit_key"), [[f"k{n}" for n in range(400)]])
     cursor.execute(LOAD_OTHERS)
-    cursor.execute("TRUNCATE durable_rate_start")  # its rows age
-    cursor.execute(LOAD_STARTS)
-    if StepOutput.objects.exists():  # the other tables are the same in every state
-        cursor.execute(
-            "VACUUM ANALYZE durable_queue, durable_limit, durable_workflow_status, durable_rate_start"
-        )
-        return
-    for text in LOAD_WHAT_HANGS:
+    for text in (*LOAD_WHAT_HANGS, LOAD_STARTS):
         cursor.execute(text)
-    cursor.execute("VACUUM ANALYZE")
 
 
 def explain(name: str, wanted: Wanted, places: dict[str, Any], *, is_general: bool) -> dict[str, Any]:
@@ -163,10 +156,11 @@ WHERE status = 'ENQUEUED'
 """
 SETTLE_ALL = """
 UPDATE durable_workflow_status
-SET status = 'SUCCESS', completed_at = now(), claim_seq = NULL, claim_token = NULL, executor_id = NULL
+SET status = 'SUCCESS', completed_at = now() - interval '30 minutes', -- old runs are the ones that get pruned
+    claim_seq = NULL, claim_token = NULL, executor_id = NULL
 WHERE status = 'PENDING'
 """
-PRUNE_ALL = "DELETE FROM durable_workflow_status WHERE status = 'PENDING'"
+PRUNE_ALL = "DELETE FROM durable_workflow_status WHERE started_at IS NOT NULL"
 ARRIVE = """
 INSERT INTO durable_workflow_status (
     id, name, status, queue, priority, seq, line, group_line, enqueued_xid, limit_key,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from typing import Any
 
 from xdist.scheduler import LoadScopeScheduling
 
@@ -12,18 +13,27 @@ LONG = {  # files whose single tests take longest: none of them is begun while t
     "test_claim_limits.py",
     "test_count_from_oldest.py",
     "test_cursors.py",
-    "test_engine_kill_matrix.py",
+    "test_kill_matrix.py",
     "test_example_project.py",
     "test_unreachable.py",
 }
 
 
 class Shares(LoadScopeScheduling):  # type: ignore[misc]  # xdist ships no types
-    """Each test goes to who is free; what asks one server for its plans stays together."""
+    """Gives each test to a free process. Tests that share a loaded server or a browser stay together."""
 
     def _split_scope(self, nodeid: str) -> str:
         asked = PLANS.search(nodeid)
-        return asked[1] if asked else nodeid
+        if asked:
+            return asked[1]
+        return "browser" if "browser" in nodeid.partition("::")[0] else nodeid
+
+    def mark_test_complete(self, node: Any, item_index: int, duration: float = 0) -> None:
+        """Forget what is done, which xdist would count again after each of thousands of tests."""
+        super().mark_test_complete(node, item_index, duration)
+        work = self.assigned_work[node]
+        for scope in [scope for scope, tests in work.items() if all(tests.values())]:
+            del work[scope]
 
 
 def is_short(path: Path) -> bool:

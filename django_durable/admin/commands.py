@@ -76,7 +76,7 @@ COMMANDS = {
             name="retry",
             permission="retry_workflow",
             label=gettext_lazy("Retry"),
-            done=gettext_lazy("put back in line"),
+            done=gettext_lazy("queued again"),
             does=gettext_lazy(
                 "Each goes on from the step that failed; steps that succeeded are not repeated."
             ),
@@ -88,7 +88,7 @@ COMMANDS = {
             permission="resume_workflow",
             label=gettext_lazy("Resume"),
             done=gettext_lazy("resumed"),
-            does=gettext_lazy("Each goes to the end of its line, and on from where it was."),
+            does=gettext_lazy("Each goes to the end of its queue, and continues where it was."),
             sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},  # a queued run would lose its place
             act=lambda ids, order: control.resume(ids),
         ),
@@ -97,7 +97,7 @@ COMMANDS = {
             permission="resume_workflow",
             label=gettext_lazy("Start now"),
             done=gettext_lazy("started now"),
-            does=gettext_lazy("Each is put in line at once, whatever it was to wait for."),
+            does=gettext_lazy("Each is queued at once, whatever it was to wait for."),
             sources=frozenset({Status.DELAYED}),
             act=lambda ids, order: control.set_delay(ids, delay=0),
         ),

@@ -173,7 +173,7 @@ class QueueAdmin(DurableAdmin):
 
     @admin.display(description=gettext_lazy("order"))
     def order(self, queue: Queue) -> str:
-        return _("in turns") if queue.fair else _("in line")
+        return _("in turns") if queue.fair else _("in order")
 
     @admin.display(description=gettext_lazy("owner"))
     def owner(self, queue: Queue) -> str:

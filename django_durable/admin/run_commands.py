@@ -134,7 +134,7 @@ class RunCommands:
         self._log(_("Ran again with other arguments as %(id)s.") % {"id": new.id})
         self.run = WorkflowStatus.objects.using(new.using).get(pk=new.id)
         self._log(_("Started from the page of another run, with other arguments."))
-        self.admin.message_user(self.request, _("A new run is in line."), messages.SUCCESS)
+        self.admin.message_user(self.request, _("A new run is queued."), messages.SUCCESS)
         with routing.DatabaseScope(new.using, pinned=True):  # the queue may have moved
             return redirect(self.links.run(new.id))
 

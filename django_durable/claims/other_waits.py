@@ -26,7 +26,7 @@ def later(run: Any) -> Reason:
         todo = _("start a worker that has the code, or cancel the run.")
         return Reason(cause=Cause.NO_CODE, text=text, todo=todo, until=run.delay_until)
     if run.delay_until <= run.clock:
-        text = _("Its time has come: a worker puts it in line.")
+        text = _("Its time has come: a worker queues it.")
         return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
     if run.attempt:
         text = _("It failed %(attempt)s of %(most)s times, and is tried again.")

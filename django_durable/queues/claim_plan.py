@@ -199,7 +199,7 @@ class Planner:
 
     @property
     def stopped_by(self) -> StoppedBy:
-        """Every limit the plan ran into, as far as the line was read."""
+        """Every limit the plan ran into, as far as the queue was read."""
         ranking = self._ranked()
         reading = self._reading
         unread = [group for group, place in (reading.unread or {}).items() if place != END]

@@ -1,7 +1,7 @@
-"""The statements of the package, one file each, in the room of those who send them.
+"""The statements of the package, one file each, in a folder named after the code that sends them.
 
 `{{name}}` in a statement stands for the fragment of that name in fragments/. A statement's name is unique
-over all rooms, so it is loaded by its name alone.
+over all folders, so it is loaded by its name alone.
 """
 
 from __future__ import annotations

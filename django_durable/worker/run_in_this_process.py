@@ -65,7 +65,7 @@ def _refuse_limits(options: Options, using: str) -> None:
     """Raise InvalidOption if bypassing the queue would also bypass a limit or a pause."""
     if _holds_back(options.queue or DEFAULT_QUEUE, using):
         raise InvalidOption(
-            f"start() passes by the line of queue {options.queue or DEFAULT_QUEUE!r}, which is limited, "
+            f"start() bypasses queue {options.queue or DEFAULT_QUEUE!r}, which is limited, "
             "paused or not there; enqueue it, or name a queue without limits"
         )
     if _is_limited(options.limit_key, using):

@@ -25,7 +25,7 @@ ALL_HELD = (
     "every slot is held by a workflow that has ended elsewhere, so this worker does nothing: restart it. "
     "Its heartbeat file is not touched any more"
 )
-UNSERVED = "queue %r has workflows in line and no worker serves it: start one, or see --queue and --exclude"
+UNSERVED = "queue %r has queued workflows and no worker serves it: start one, or see --queue and --exclude"
 
 logger = logging.getLogger("django_durable.worker")
 

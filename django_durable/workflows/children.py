@@ -41,9 +41,7 @@ def call(name: str, options: Options, call: Call, *, is_async: bool, function: s
     `function` is the workflow's Python name, for error messages.
     """
     if current() is None:
-        instead = (
-            f"use {function}.enqueue() to put a run in line, or {function}.call() to run it here, unrecorded"
-        )
+        instead = f"use {function}.enqueue() to queue a run, or {function}.call() to run it here, unrecorded"
         raise OutsideWorkflow(f"{function}() starts a child and waits for it, so it", instead=instead)
     begin_call = partial(_begin_call, name, options, call)
     return perform(f"{name}()", begin_call, is_async=is_async, instead=f"{function}.acall()")

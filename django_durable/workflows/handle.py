@@ -183,11 +183,11 @@ class Handle:
         return answer
 
     def resume(self, *, queue: str | None = None) -> None:
-        """Put a cancelled or parked run back in line; its recorded steps stay recorded."""
+        """Put a cancelled or parked run back in its queue; its recorded steps stay recorded."""
         return self._do("resume", lambda ids: resume_retry_rewind.resume(ids, queue=queue, using=self.using))
 
     def retry(self) -> None:
-        """Put a failed run back in line, to go on from the step that failed."""
+        """Put a failed run back in its queue, to go on from the step that failed."""
         return self._do("retry", lambda ids: resume_retry_rewind.retry(ids, using=self.using))
 
     def steps(self) -> list[RecordedStep]:

@@ -19,7 +19,7 @@ from shop.models import Order
 
 @require_POST
 def ask(request: HttpRequest, pk: int) -> HttpResponse:
-    """Put the question in line for the support's agent."""
+    """Enqueue the question for the support's agent."""
     order, form = get_object_or_404(Order, pk=pk), QuestionForm(request.POST)
     if not form.is_valid():
         return redirect(order)

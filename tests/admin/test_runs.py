@@ -246,7 +246,7 @@ def test_a_row_of_any_content_is_shown_on_every_page_and_none_grows_large(admin_
         response = admin_client.get(url)
         assert response.status_code == 200
         assert len(response.content) < 1_000_000
-    assert act(admin_client, "retry", run) == ["1 run put back in line."]
+    assert act(admin_client, "retry", run) == ["1 run queued again."]
 
 
 EVIL = """<img src=x onerror=alert(1)>"'</script><script>alert(1)</script>{{7*7}}"""

@@ -1,4 +1,4 @@
-"""The claim as one statement that ranks the whole line: what the windows are measured against."""
+"""The claim as one statement that ranks the whole queue: what the windows are measured against."""
 
 from __future__ import annotations
 

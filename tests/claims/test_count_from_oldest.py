@@ -26,7 +26,7 @@ from django_durable.claims.count_from_oldest import FROM_NOTHING, ClaimNumbers, 
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.queues.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
-from tests.claims.test_cursors import ALWAYS, History, differences
+from tests.claims.test_cursors import ALWAYS, History, closing_peers, differences
 from tests.mutants import Mutant, in_sql
 from tests.testapp.workflows import echo
 
@@ -93,6 +93,7 @@ class Counted(History):
                     self.differences.append(f"no count sees {number} of {queue}, {key}")
 
 
+@closing_peers()
 def missed(seeds: range) -> list[str]:
     for seed in seeds:
         history = Counted(seed)

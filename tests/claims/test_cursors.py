@@ -35,6 +35,17 @@ pytestmark = pytest.mark.django_db(transaction=True)
 ALWAYS = {"CURSORS": "always", "FULL_DISCOVERY_INTERVAL": 3600}
 KEYS = [None, "a", "b", "c"]
 
+idle_peers: list[psycopg.Connection[Any]] = []  # a new connection costs more than all that a peer does
+
+
+@contextmanager
+def closing_peers() -> Iterator[None]:
+    try:
+        yield
+    finally:
+        while idle_peers:
+            idle_peers.pop().close()
+
 
 class History:
     """One queue, some claimers with positions of their own, and peers with transactions that stay open."""
@@ -69,7 +80,7 @@ class History:
     def dismiss_peers(self) -> None:
         for peer, _ in self.peers:
             peer.rollback()
-            peer.close()
+            idle_peers.append(peer)
         self.peers.clear()
 
     def enqueue(self) -> None:
@@ -97,7 +108,7 @@ class History:
         if self.peers:
             peer, _ = self.peers.pop(self.dice.randrange(len(self.peers)))
             self.dice.choice([peer.commit, peer.rollback])()
-            peer.close()
+            idle_peers.append(peer)
 
     def requeue(self) -> None:
         for run in self._running(2):
@@ -196,6 +207,8 @@ class History:
         }
 
     def _peer(self) -> psycopg.Connection[Any]:
+        if idle_peers:
+            return idle_peers.pop()
         return psycopg.connect(connection.connection.info.dsn, cursor_factory=psycopg.ClientCursor)
 
     def _execute(self, statement: str, params: dict[str, Any]) -> None:
@@ -275,6 +288,7 @@ def raising_hook() -> Iterator[None]:
         transition.disconnect(refuse)
 
 
+@closing_peers()
 def differences(seeds: range, length: int = 40, kind: type[History] = History) -> list[str]:
     found = []
     for seed in seeds:

@@ -15,6 +15,7 @@ from django_durable import sql
 from django_durable.database import statements
 from django_durable.database.prepared_statements import LIFETIME, SETTINGS, Prepared, plans
 from django_durable.models import Limit, Queue
+from tests.benchmarks.data_sets import LOAD_READY
 from tests.mutants import in_sql
 from tests.planned import EXPECTED
 from tests.plans import BIG
@@ -214,6 +215,13 @@ def test_a_plan_that_was_made_while_there_was_nothing_reads_no_table_from_end_to
     run(f"VACUUM ANALYZE {', '.join(BIG)}")
     read = {name: tables_read(name) for name in EXPECTED}
     assert {name: tables for name, tables in read.items() if tables} == {}
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_claim_planned_for_a_backlog_without_steps_does_not_read_all_steps():
+    run(LOAD_READY.format(n=10_000, queue="default", key="NULL", partition="NULL", priority="0"))
+    run("VACUUM ANALYZE durable_workflow_status, durable_step_output")
+    assert tables_read("update_claimed_from_front") == []
 
 
 def tables_read(name: str) -> list[str]:

@@ -30,6 +30,7 @@ PAGES_AT_TOP = (
     "monitoring",
     "quickstart",
     "schedules",
+    "workers",
 )
 PAGES = [*(f"{name}.md" for name in PAGES_AT_TOP), *GUIDES]
 
@@ -38,6 +39,7 @@ PAGES = [*(f"{name}.md" for name in PAGES_AT_TOP), *GUIDES]
 @pytest.mark.parametrize("page", PAGES)
 def test_the_blocks_of_a_page_run(page, settings, monkeypatch):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    monkeypatch.setattr("django.setup", lambda **options: None)  # it would configure logging anew
     if page == "agents.md":
         pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
     text = (DOCS / page).read_text()

@@ -24,7 +24,7 @@ def test_a_kill_at_any_moment_loses_and_doubles_nothing(start, moment):
     before, recorded = hits(), set(StepOutput.objects.values_list("workflow_id", "name", "step"))
     assert statuses().get(Status.SUCCESS, 0) < RUNS
 
-    start("--slots=4")
+    start("--slots=4", DURABLE_QUICK_TRACES="1")
     until(are_all(Status.SUCCESS))
 
     names = {1: "one", 3: "three", 4: "four", 6: "six"}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import time
 from importlib import import_module
 
@@ -19,7 +20,10 @@ GLANCE = 0.01
 @step(max_attempts=5, interval=0.05, retry_on=OperationalError)
 def trace(place: str) -> str:
     """An effect beside the transactions. Its own connection may be cut: a failure like any other."""
-    Probe.note(str(workflow_id()), place)
+    if "DURABLE_QUICK_TRACES" in os.environ:  # on the slot's connection, as hundreds of new ones take seconds
+        Probe.objects.create(run_id=str(workflow_id()), step=place, pid=os.getpid(), ev="hit")
+    else:
+        Probe.note(str(workflow_id()), place)
     return place
 
 

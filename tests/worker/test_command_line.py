@@ -270,7 +270,7 @@ def test_a_fact_whose_name_the_log_uses_itself_is_told_under_another(lines):
     [
         (
             Span("recovery", {"executors": ["e"], "returned": 2, "parked": 1}),
-            "workers lost: 1; their workflows: 2 back in line, 1 parked",
+            "workers lost: 1; their workflows: 2 queued again, 1 parked",
         ),
         (Span("deadlines", {"timed_out": 1, "expired": 2}), "1 workflows passed their deadline, 2 expired"),
         (Span("prune", {"runs": {"SUCCESS": 3}, "starts": 0}), "pruned 3 workflows"),

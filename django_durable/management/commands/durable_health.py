@@ -24,7 +24,7 @@ class Command(BaseCommand):
             type=length,
             default=timedelta(minutes=15),
             metavar="TIME",
-            help="how long a run may stand in line (15m)",
+            help="how long a run may be queued (15m)",
         )
         parser.add_argument(
             "--app-version", metavar="NAME", help="all workers have to be of this one, as after a deploy"

@@ -25,7 +25,7 @@ class Command(DurableCommand):
 
     def add_arguments(self, parser: CommandParser) -> None:
         verbs = parser.add_subparsers(dest="verb", required=True, metavar="list | set | clear")
-        of_list = verbs.add_parser("list", help="every limit, what is in use of it, and what waits in line")
+        of_list = verbs.add_parser("list", help="every limit, what is in use of it, and what waits for it")
         of_list.add_argument("keys", nargs="*", metavar="KEY", help="only these")
         of_list.add_argument("--format", choices=["text", "json"], default="text")
         of_set = verbs.add_parser(

@@ -27,7 +27,7 @@ MOST = 10_000  # failures that are counted
 MOST_FAILURES = 10
 MOST_WORKERS = 20  # only the newest are shown
 CLEAR = "\x1b[H\x1b[2J"
-QUEUES = ("queue", "in line", "oldest", "running", "limit", "workers")
+QUEUES = ("queue", "queued", "oldest", "running", "limit", "workers")
 WORKERS = ("worker", "running", "since", "release", "queues")
 FAILURES = ("failed in the last hour", "error", "times", "last", "id")
 

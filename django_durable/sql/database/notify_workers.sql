@@ -1,4 +1,4 @@
--- Tell listening workers that something was put in line; the notice carries no data.
+-- Tell listening workers that a run was enqueued; the notice carries no data.
 --   rides on   nothing
 --   locks      the notice queue, at commit
 --   returns    nothing of use

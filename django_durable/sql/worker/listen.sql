@@ -1,4 +1,4 @@
--- Hear when something is put in line.
+-- Listen for notices of new runs.
 --   rides on   nothing
 --   locks      the notice queue, briefly
 --   returns    nothing

@@ -2,7 +2,7 @@
 --   rides on   durable_due, durable_deadline, durable_expiry, the first entry of each; durable_wake_into_line;
 --              durable_schedule_due
 --   locks      nothing
---   returns    the next delayed row, deadline, expiry, wake of a row that goes back in line, and schedule; null: there is none
+--   returns    the next delayed row, deadline, expiry, wake of a row that goes queued again, and schedule; null: there is none
 SELECT
     (SELECT extract(epoch FROM min(w.delay_until) - statement_timestamp())::float8
      FROM durable_workflow_status AS w

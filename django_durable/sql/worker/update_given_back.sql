@@ -1,4 +1,4 @@
--- Give claimed runs back, each guarded by its own token: in line at their place.
+-- Give claimed runs back, each guarded by its own token; they keep their place in the queue.
 -- Where nothing is recorded yet it is as if the claim had not been, and the time by which to start still holds.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED in id order

@@ -31,7 +31,7 @@ def admin() -> str:
 
 
 def leftovers() -> int:
-    """How many workflows an interrupted demo left in line."""
+    """How many workflows an interrupted demo left queued."""
     count: int = WorkflowStatus.objects.exclude(status__in=ENDED).count()
     return count
 

@@ -20,7 +20,7 @@ class Done:
 
 
 class Work:
-    """The orders and the import that this demo put in line."""
+    """The orders and the import that this demo enqueued."""
 
     def __init__(self, orders: Sequence[Order], catalogue_import: CatalogueImport) -> None:
         self.orders = orders

@@ -94,7 +94,7 @@ def test_7_retry_all_that_failed_in_the_outage(hands):
         failed(name=f"shop.work{number}")
     hands.open().click("link", "Retry all…")
     hands.click("button", "Retry: 3 runs")
-    hands.sees("3 runs put back in line.")
+    hands.sees("3 runs queued again.")
     assert hands.clicks <= 2
     assert count(Status.ENQUEUED) == 3
 
@@ -104,7 +104,7 @@ def test_8_retry_only_those_with_this_error(hands):
     failed(name="shop.pay", kind=ValueError)
     hands.open().click("link", "Retry ValueError of shop.pay")
     hands.click("button", "Retry: 1 run")
-    hands.sees("1 run put back in line.")
+    hands.sees("1 run queued again.")
     assert hands.clicks <= 3
     assert count(Status.ERROR) == 1
 
@@ -146,7 +146,7 @@ def test_12_mend_the_arguments_and_run_again(hands):
     hands.click("link", "Run again…")
     hands.page.get_by_role("textbox", name="Arguments").fill('{"args": [2]}')
     hands.click("button", "Run", exact=True)
-    hands.sees("A new run is in line.")
+    hands.sees("A new run is queued.")
     assert hands.clicks <= 4
     assert '"args":[2]' in WorkflowStatus.objects.get(status=Status.ENQUEUED).input.replace(" ", "")
 
@@ -172,7 +172,7 @@ def test_14_go_through_failures_one_by_one_and_stay_in_the_list(hands):
     for run in runs:
         before = hands.clicks
         hands.click("button", f"Retry {run.pk}")
-        hands.sees("1 run put back in line.")
+        hands.sees("1 run queued again.")
         assert hands.page.url == listed
         assert hands.clicks - before <= 2
     assert count(Status.ENQUEUED) == 3
@@ -208,4 +208,4 @@ def test_the_keyboard_reaches_every_command_and_why_one_is_disabled(hands):
     hands.page.keyboard.press("Tab")
     assert hands.page.get_by_role("tooltip").filter(visible=True).inner_text().startswith("This is for")
     hands.page.get_by_role("button", name="Retry").press("Enter")
-    hands.sees("1 run put back in line.")
+    hands.sees("1 run queued again.")

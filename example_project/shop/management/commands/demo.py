@@ -40,7 +40,7 @@ class Command(BaseCommand):
             with reader_may_leave():
                 is_proven = show.play(script, self.stdout)
         except KeyboardInterrupt:
-            self.stderr.write("\nStopped. What was in line stays there: the next worker goes on with it.")
+            self.stderr.write("\nStopped. What was queued stays there: the next worker goes on with it.")
             sys.exit(130)
         except OperationalError as away:
             raise CommandError(f"the database cannot be reached; is DATABASE_URL right? {away}") from away
