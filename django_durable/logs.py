@@ -15,7 +15,7 @@ from functools import cache
 from types import TracebackType
 from typing import Any, NamedTuple, TextIO
 
-from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Parked, Waiting
+from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Overtaken, Parked, Waiting
 from django_durable.exceptions import WorkflowFailed
 from django_durable.exceptions.traceback_notes import leave_out_package, line_of, show_traceback
 from django_durable.instrumentation import Span, subscribe
@@ -126,6 +126,8 @@ def _workflow(span: Span) -> LogLine:
         more = _reason(outcome.error, outcome.cause, facts["workflow"])
     elif isinstance(outcome, Deferred) and outcome.failures:
         more += f": {_reason(outcome.error or '', outcome.cause, facts['workflow'])}"
+    elif outcome is None and span.error is not None:
+        error = (type(span.error), span.error, span.error.__traceback__)
     run = {"workflow_id": facts["id"], "workflow": facts["workflow"], "queue": facts["queue"]}
     what = f"{facts['workflow']} {facts['id']} {word}{': ' if more else ''}{more}"
     return LogLine(level, f"{what}, {span.seconds * 1000:.0f} ms", {**run, "outcome": word}, error)
@@ -153,8 +155,10 @@ def _outcome(outcome: object) -> tuple[int, str, str]:
             return logging.WARNING, "to be retried", f"due in {seconds:.1f} s"
         case Waiting():
             return logging.INFO, "waits in the table", ""
-    why = "it was cancelled or taken over while it ran here, so this outcome is not written"
-    return logging.INFO, "superseded", why
+        case Overtaken():
+            why = "it was cancelled or taken over while it ran here, so this outcome is not written"
+            return logging.INFO, "superseded", why
+    return logging.ERROR, "broke off", "it is tried again"
 
 
 def _step_failed(span: Span) -> LogLine:

@@ -70,7 +70,3 @@ IN_PLACE: dict[str, frozenset[Status]] = {
 def sources(verb: str) -> list[str]:
     """The statuses `verb` may start from, as a sorted list for a SQL parameter."""
     return sorted(IN_PLACE[verb] if verb in IN_PLACE else TRANSITIONS[verb][0])
-
-
-def allows(verb: str, status: str) -> bool:
-    return status in sources(verb)

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from django_durable import sql
-from django_durable.statuses import ACTIVE, BEGUN, FINAL, LABELS, PARKED, TRANSITIONS, Status, allows, sources
+from django_durable.statuses import ACTIVE, BEGUN, FINAL, LABELS, PARKED, TRANSITIONS, Status, sources
 
 COMPARED = re.compile(r"status (?:=|<>) '(\w*)'")
 STATEMENTS = Path(str(sql.__file__)).parent
@@ -28,7 +28,7 @@ def test_what_ended_comes_back_only_by_an_order_from_outside():
 
 
 def test_a_success_is_never_taken_back_but_by_a_rewind():
-    assert [verb for verb in TRANSITIONS if allows(verb, Status.SUCCESS)] == ["rewind"]
+    assert [verb for verb in TRANSITIONS if Status.SUCCESS in sources(verb)] == ["rewind"]
 
 
 def test_what_an_execution_writes_starts_from_running():
@@ -39,7 +39,7 @@ def test_what_an_execution_writes_starts_from_running():
 @pytest.mark.parametrize("verb", TRANSITIONS)
 @pytest.mark.parametrize("status", Status)
 def test_allows_and_sources_agree(verb, status):
-    assert allows(verb, status) == (status in sources(verb)) == (status in TRANSITIONS[verb][0])
+    assert (status in sources(verb)) == (status in TRANSITIONS[verb][0])
 
 
 def test_sources_are_the_same_parameter_each_time():
@@ -47,8 +47,8 @@ def test_sources_are_the_same_parameter_each_time():
 
 
 def test_no_status_is_allowed_that_is_none():
-    assert not allows("cancel", "NONSENSE")
-    assert not allows("cancel", "")
+    assert "NONSENSE" not in sources("cancel")
+    assert "" not in sources("cancel")
 
 
 def test_statements_name_no_status_that_the_table_lacks():

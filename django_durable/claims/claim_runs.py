@@ -221,15 +221,15 @@ class Claimer:
         Returns None if the queue may need a plan; use `claim` then.
         """
         known = self.memory.limits.get(queue)
-        is_plain = known is not None and known.is_plain and queue not in self.memory.keyed
+        is_limited = queue in self.memory.keyed or (known is not None and not known.is_plain)
         waits = self.memory.woken is None or self.contention.waits(queue)
-        if not is_plain or waits or not commits_by_itself(self.using):
+        if is_limited or waits or not commits_by_itself(self.using):
             return None
         mine = self.identity.new_claim()
         if self.memory.may_have_woken(queue):
             return of_woken(queue, slots, mine, self.memory)
         if not self.cursors.engages(queue):
-            return from_front(queue, slots, mine)
+            return None if known is None else from_front(queue, slots, mine)
         cursors = self.cursors.current_cursors(queue)
         if cursors is None:
             return None

@@ -67,14 +67,14 @@ def from_front(queue: str, slots: int, mine: Mapping[str, Any]) -> PlainClaim:
 
 
 def of_woken(queue: str, slots: int, mine: Mapping[str, Any], hints: QueueHints) -> PlainClaim:
-    """Prepare a claim of woken runs, to be sent with other writes."""
+    """Prepare a claim of woken runs, to be sent with other writes; it takes none if any limit exists."""
 
     def take(answers: Sequence[Rows]) -> list[Run]:
         if 0 < len(answers[0]) < slots:
             hints.forget_woken(queue)
         return [Run(*row) for row in answers[0]]
 
-    asked = ("update_claimed_woken", {"queue": queue, "slots": slots, **mine})
+    asked = ("update_claimed_woken", {"queue": queue, "ahead": True, "slots": slots, **mine})
     return PlainClaim(queue, slots, [asked], take, only_woken=True)
 
 

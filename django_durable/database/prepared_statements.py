@@ -76,6 +76,7 @@ class Plans:
         self._made: dict[str, str] = {}  # the SQL of each prepared statement
         self._left: list[str] = []  # pending DEALLOCATEs of unusable plans
         self._settings: tuple[str, ...] = ()  # the SQL that executes the SETTINGS
+        self._has_time_limits = True
         self._generation = 0
         self._is_direct: bool | None = None if may_keep else False
 
@@ -89,7 +90,8 @@ class Plans:
         texts = tuple(self._text(name, now) for name in names)
         if self._made.keys().isdisjoint(names):
             return unplanned(names)
-        return StatementTexts(texts, self._settings, uses_plans=True)
+        needs_none = names == ("insert_run",) and not self._has_time_limits  # it has only one possible plan
+        return StatementTexts(texts, () if needs_none else self._settings, uses_plans=True)
 
     def begin_anew(self, error: Error) -> bool:
         """Forget all plans after one was lost. Returns whether to resend: no transaction is open."""
@@ -139,6 +141,7 @@ class Plans:
 
     def _ask_who_serves(self) -> bool:
         row = self._raw.execute(sql.load("select_server_process")).fetchone()
+        self._has_time_limits = row is None or row[1]
         return row is not None and bool(row[0] == self._raw.info.backend_pid)
 
 

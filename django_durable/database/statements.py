@@ -182,7 +182,7 @@ def compose(names: tuple[str, ...], texts: StatementTexts, *, is_transaction: bo
 
     Planner settings are restored at the end, unless the query is a whole transaction (`is_transaction`).
     """
-    if names == ("insert_run",):  # it needs no settings: it has one possible plan, and waits for no row
+    if not texts.settings:
         return Batch(texts.statements[0], (0,))
     plan_in_general, plan_as_before, forbid_sorts, allow_sorts = texts.settings
     parts = [plan_in_general]

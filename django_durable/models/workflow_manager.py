@@ -33,7 +33,7 @@ class WorkflowManager(models.Manager.from_queryset(WorkflowQuerySet)):  # type: 
 
     def claim_woken(self, queue: str, slots: int, mine: Mapping[str, Any]) -> list[Run]:
         """Claim waiting runs that are due; only this worker's own limits apply to them."""
-        return self._runs("update_claimed_woken", {"queue": queue, "slots": slots, **mine})
+        return self._runs("update_claimed_woken", {"queue": queue, "ahead": False, "slots": slots, **mine})
 
     def mark_claimed(self, params: Mapping[str, Any]) -> list[Run]:
         """Claim the planned runs that no other transaction has locked, and return them."""

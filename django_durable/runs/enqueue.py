@@ -108,12 +108,10 @@ def put(
     _warn_of_other_transaction(using)
     params = _params(name, options, parent, headers)
     workflow_id = options.id or uuid7()
-    if options.id is None and options.deduplication_id is None:
-        statement, params = "insert_run", {**params, "id": workflow_id, "input": given}
-    else:
-        statement, params = "insert_runs", _columns([workflow_id], [given]) | params
     for _ in range(INSERT_TRIES):
-        inserted = _insert(statement, params, using, makes_queue=makes_queue)
+        inserted = _insert(
+            "insert_run", {**params, "id": workflow_id, "input": given}, using, makes_queue=makes_queue
+        )
         if inserted:
             return EnqueueResult(workflow_id, from_microseconds(inserted[workflow_id]))
         existing = duplicates.find_existing(name, workflow_id, options, params["queue"], using, given=given)

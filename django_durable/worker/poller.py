@@ -110,7 +110,7 @@ class Poller:
         if not self.may_begin():
             return SOON
         self._is_short_of_slots = True  # set before the check, so that no wake-up is lost
-        if not self._has_room:
+        if not (self._has_room or self.slots.unbegun):  # runs claimed ahead must not hide other queues
             return math.inf
         wanted = self._wanted_full_poll
         is_full_poll = wanted > self.last_full_poll.number and self.served_queues.is_read

@@ -11,7 +11,6 @@
 
 from __future__ import annotations
 
-import gc
 import math
 import time
 from functools import partial
@@ -85,7 +84,6 @@ class WorkerThreads:
         self._is_closing = False
 
     def start(self) -> None:
-        gc.freeze()  # runs trigger many collections, which need not scan the loaded modules
         self._opens_at = time.monotonic() + WAIT_FOR_MAINTENANCE
         for thread in self.job_threads.values():
             thread.start()

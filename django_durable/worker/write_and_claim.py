@@ -23,6 +23,7 @@ BATCH = 0.06  # seconds of work that one claim takes ahead
 LARGEST_BATCH = 400
 BATCHES_AHEAD = 3  # one runs while the next is claimed, and their sizes vary
 STALLED = 0.1  # seconds without a finished run, after which runs claimed ahead are released
+LONGEST_AHEAD = 0.5  # and seconds after the last such claim, in case the runs have only become slow
 
 
 class WriteAndClaim(Job):
@@ -95,11 +96,12 @@ class WriteAndClaim(Job):
         return max(0, min(batch, BATCHES_AHEAD * batch - self.slots.unbegun))
 
     def _give_back_stalled(self) -> float:
-        """Release runs claimed ahead if the slots have stalled. Returns the seconds to the next check."""
+        """Release runs claimed ahead if the slots have slowed. Returns the seconds to the next check."""
         if self._ahead_since == math.inf or not self.slots.unbegun:
             self._ahead_since = math.inf
             return math.inf
-        left = max(self._throughput.last_end, self._ahead_since) + STALLED - time.monotonic()
+        stalled_at = max(self._throughput.last_end, self._ahead_since) + STALLED
+        left = min(stalled_at, self._ahead_since + LONGEST_AHEAD) - time.monotonic()
         if left <= 0:
             self.slots.give_back_unbegun()
         return max(left, 0.0)

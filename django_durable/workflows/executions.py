@@ -11,6 +11,7 @@ from django_durable.claimed_run import Fence, Outcome, Overtaken, Run
 from django_durable.exceptions import Superseded
 from django_durable.instrumentation import Span, report
 from django_durable.runs.step_record import Recorded
+from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import WorkflowContext
 
 
@@ -28,6 +29,7 @@ class Execution:
         self.run = run
         self.fence = run.fence
         self.history = history if run.has_history else {}  # None: it has yet to be read
+        self.due = due_of(run)
         self.is_stopped = False
         self.span = Span("workflow", {"workflow": run.name, "id": run.id, "queue": run.queue})
         self._on_written = on_written
@@ -64,7 +66,13 @@ class Execution:
         try:
             self._on_written(self, held)
         finally:
-            report(self.span)
+            if self.span.error is None:
+                report(self.span)
+
+    def crashed(self, error: BaseException, seconds: float) -> None:
+        """Report that the execution ended without an outcome."""
+        self.span.error, self.span.seconds = error, seconds
+        report(self.span)
 
     def _cancel(self) -> None:
         """Cancel the body's task. Call this only on its loop."""

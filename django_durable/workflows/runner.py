@@ -31,7 +31,6 @@ from django_durable.payloads import serializer
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.runs.step_record import Ending, Recorded, Recorder
 from django_durable.workflows.blocking_calls import in_thread
-from django_durable.workflows.call_body import due_of
 from django_durable.workflows.calls_that_write import depth
 from django_durable.workflows.context import EventLoop, WorkflowContext
 from django_durable.workflows.execute_once import aexecute_once, execute_once
@@ -58,6 +57,7 @@ LONGEST_DEFERRAL = 600.0
 NOT_NOW = (UnknownPatch, UnknownWorkflow, UnknownSerialization, Refused)
 
 logger = logging.getLogger("django_durable.outcomes")
+worker_logger = logging.getLogger("django_durable.worker")
 
 
 class Runner:
@@ -86,6 +86,9 @@ class Runner:
             outcome = _parked(run) or self._call(execution, workflows.get(run.name))
         except NOT_NOW as reason:
             outcome = self._put_off(run, reason)
+        except BaseException as error:
+            execution.crashed(error, time.monotonic() - began)
+            raise
         finally:
             self.executions.discard(execution)
             execution.span.seconds = time.monotonic() - began
@@ -99,6 +102,9 @@ class Runner:
             outcome = _parked(run) or await self._acall(execution, workflows.get(run.name))
         except NOT_NOW as reason:
             outcome = self._put_off(run, reason)
+        except BaseException as error:
+            execution.crashed(error, time.monotonic() - began)
+            raise
         finally:
             self.executions.discard(execution)
             execution.span.seconds = time.monotonic() - began
@@ -108,8 +114,7 @@ class Runner:
         """Log an execution that crashed without an outcome, and defer its run."""
         run = execution.run
         extra = {"event": "slot_error", "workflow_id": run.id, "workflow": run.name}
-        logger.critical("workflow %r broke its slot: %r", run.id, error, exc_info=error, extra=extra)
-        execution.span.error = error
+        worker_logger.critical("workflow %r broke its slot: %r", run.id, error, exc_info=error, extra=extra)
         self._end(execution, Deferred(SET_ASIDE, keeps_place=True))
 
     def _call(self, execution: Execution, declaration: WorkflowDeclaration) -> Outcome:
@@ -121,13 +126,10 @@ class Runner:
         note_connection(self.using)
         if declaration.is_async:
             return async_to_sync(self._acall)(execution, declaration)
-        history, due = (
-            _history(run, self.using) if execution.history is None else execution.history,
-            due_of(run),
-        )
+        history = _history(run, self.using) if execution.history is None else execution.history
         context = None
         while not execution.is_stopped:
-            context = self._context(run, history, due, context)
+            context = self._context(execution, history, context)
             context.event_loop = self._event_loop
             if self.recorder.blocks:  # else this is a worker's thread, which begins outside of transactions
                 context.atomic_depth = depth(self.using)
@@ -140,11 +142,11 @@ class Runner:
     async def _acall(self, execution: Execution, declaration: WorkflowDeclaration) -> Outcome:
         """Call an async body until it has an outcome. Database work runs on a thread."""
         run = execution.run
-        due, read = due_of(run), partial(_history_and_topics, run, self.using)
+        read = partial(_history_and_topics, run, self.using)
         history, topics = await in_thread(partial(read, execution.history)) if run.has_history else ({}, None)
         context = None
         while not execution.is_stopped:
-            context = self._context(run, history, due, context)
+            context = self._context(execution, history, context)
             context.is_async, context.topics = True, topics
             outcome = await aexecute_once(context, declaration, execution)
             if outcome is not None:
@@ -153,9 +155,9 @@ class Runner:
         return Overtaken()
 
     def _context(
-        self, run: Run, history: dict[int, Recorded], due: float | None, last: WorkflowContext | None
+        self, execution: Execution, history: dict[int, Recorded], last: WorkflowContext | None
     ) -> WorkflowContext:
-        context = WorkflowContext(run, history, self.recorder, self.using, call_step, due)
+        context = WorkflowContext(execution.run, history, self.recorder, self.using, call_step, execution.due)
         if last is not None:
             context.lost_connections = last.lost_connections
         return context

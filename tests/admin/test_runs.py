@@ -20,7 +20,7 @@ from django_durable.models.step import StepOutput
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.recorded_exceptions import describe
 from django_durable.runs import duplicates
-from django_durable.statuses import LABELS, PARKED, Status, allows
+from django_durable.statuses import LABELS, PARKED, Status, sources
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
@@ -330,7 +330,7 @@ class TestVerbs:
         run = run_in(status)
         told = act(admin_client, verb, run)
         now = WorkflowStatus.objects.get().status
-        if allows(verb, status) and not (verb == "resume" and status == Status.ENQUEUED):
+        if status in sources(verb) and not (verb == "resume" and status == Status.ENQUEUED):
             assert now == (Status.CANCELLED if verb == "cancel" else Status.ENQUEUED)
             assert told[0].startswith("1 run ")
             assert LogEntry.objects.get().object_id == run.pk

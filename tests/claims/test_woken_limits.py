@@ -137,7 +137,10 @@ def test_what_a_worker_runs_is_counted_only_where_a_limit_asks(worker, execute, 
     put("run")
     params = {"queue": "woken", "slots": 5, **WorkerIdentity.of(worker.executor, "default").new_claim()}
     with connection.cursor() as cursor:
-        cursor.execute("EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) " + sql.load("update_claimed_woken"), params)
+        cursor.execute(
+            "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) " + sql.load("update_claimed_woken"),
+            {**params, "ahead": False},
+        )
         plan = "\n".join(line for (line,) in cursor.fetchall())
     of_own = plan.partition("CTE own")[2].partition("CTE worker")[0]
     assert ("never executed" not in of_own) is counts, plan

@@ -6,10 +6,12 @@ import gc
 import re
 import time
 import weakref
+from contextlib import closing
 from typing import Any
 
 import pytest
 from django.db import DatabaseError, connection, transaction
+from django.test.utils import CaptureQueriesContext
 
 from django_durable import sql
 from django_durable.database import statements
@@ -98,6 +100,14 @@ class TestPlansAreKept:
             echo.enqueue(1)
             clock[0] += LIFETIME
         assert sum(kept()["insert_run_0"]) == 3
+
+    @pytest.mark.parametrize("limit", ["lock_timeout", "statement_timeout"])
+    def test_and_an_enqueue_still_raises_the_short_time_limits_of_its_session(self, clock, limit):
+        run(f"SET {limit} = '5s'")
+        with closing(connection), CaptureQueriesContext(connection) as sent:
+            for _ in range(3):
+                echo.enqueue(1)
+        assert "set_plans_general" in sent[-1]["sql"]
 
     def test_without_keeping_a_closed_connection_in_memory(self, clock):
         limits_of("mail"), limits_of("mail")

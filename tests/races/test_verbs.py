@@ -9,7 +9,7 @@ import pytest
 from django_durable import control
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import IN_PLACE, TRANSITIONS, Status, allows
+from django_durable.statuses import IN_PLACE, TRANSITIONS, Status, sources
 from tests.factories import StepFactory, WorkflowFactory
 from tests.race import GLANCE, LONGEST, _waits
 
@@ -42,7 +42,7 @@ def after(verb, status):
 
 
 def may(verb, status):
-    return status != GONE and allows(verb, status)
+    return status != GONE and status in sources(verb)
 
 
 def found(run):

@@ -30,7 +30,7 @@ from django_durable.exceptions import (
 )
 from django_durable.maintenance.deadlines import Deadlines
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.statuses import ACTIVE, FINAL, Status, allows
+from django_durable.statuses import ACTIVE, FINAL, Status, sources
 from django_durable.testing import shift
 from django_durable.workflows import context
 from tests.factories import WorkflowFactory
@@ -157,7 +157,7 @@ def test_each_verb_does_what_its_table_allows_and_refuses_the_rest(verb, status)
         "annotate": lambda: control.set_attributes([run.id], {"a": 1}),
         "rewind": lambda: control.rewind([run.id], to_step=1),
     }[verb]
-    if allows(verb, status):
+    if status in sources(verb):
         assert act() == [run.id]
     else:
         with pytest.raises(TransitionRefused):

@@ -10,7 +10,7 @@ from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs import resume_retry_rewind
 from django_durable.runs.ownership import free_places
-from django_durable.statuses import ACTIVE, FINAL, PARKED, TRANSITIONS, Status, allows
+from django_durable.statuses import ACTIVE, FINAL, PARKED, TRANSITIONS, Status, sources
 from django_durable.workflows.handle import Handle
 from tests.factories import StepFactory, WorkflowFactory
 
@@ -32,7 +32,7 @@ def columns_of(workflow_id):
 def test_a_handle_does_what_the_table_allows_and_refuses_the_rest(verb, status):
     run = one(status)
     before = columns_of(run.id)
-    if allows(verb, status):
+    if status in sources(verb):
         getattr(Handle(run.id), verb)()
         assert columns_of(run.id)["status"] == TRANSITIONS[verb][1]
     else:
@@ -47,11 +47,11 @@ def test_in_bulk_those_that_allow_it_are_changed_and_told_and_the_others_stay(ve
     runs = {status: one(status) for status in Status}
     before = {status: columns_of(run.id) for status, run in runs.items()}
     changed = getattr(control, verb)([*(run.id for run in runs.values()), "nobody"])
-    assert set(changed) == {run.id for status, run in runs.items() if allows(verb, status)}
+    assert set(changed) == {run.id for status, run in runs.items() if status in sources(verb)}
     for status, run in runs.items():
-        expected = TRANSITIONS[verb][1] if allows(verb, status) else status
+        expected = TRANSITIONS[verb][1] if status in sources(verb) else status
         assert columns_of(run.id)["status"] == expected
-        assert (columns_of(run.id) == before[status]) == (not allows(verb, status))
+        assert (columns_of(run.id) == before[status]) == (status not in sources(verb))
 
 
 @pytest.mark.parametrize("verb", VERBS)

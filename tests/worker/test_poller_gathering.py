@@ -7,10 +7,10 @@ import math
 import pytest
 
 from django_durable.claimed_run import Completed, Run
-from django_durable.models import WorkflowStatus
+from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.statuses import Status
-from django_durable.worker.write_and_claim import ENOUGH, GATHER, WriteAndClaim
+from django_durable.worker.write_and_claim import ENOUGH, GATHER, LONGEST_AHEAD, STALLED, WriteAndClaim
 from tests.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready
 
@@ -38,7 +38,7 @@ class Full(Watch):
         return self.write_and_claim.tick()
 
     def end(self, count: int) -> None:
-        for execution in list(self.pool._busy)[:count]:
+        for execution in [each for each in self.pool._owned if each in self.pool._busy][:count]:
             self.pool._busy.remove(execution)
             self.pool.ended += 1
             then = lambda held, ended=execution: self.pool._end(ended, "succeeded")  # noqa: E731
@@ -97,7 +97,9 @@ def test_where_runs_are_quick_more_are_claimed_than_there_are_slots(full, monkey
     assert len(full.taken) > SLOTS
 
 
-def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, monkeypatch, clock):
+@pytest.fixture
+def given_back(full, monkeypatch, clock):
+    """Runs are claimed ahead and wait for a slot; those that are given back come here."""
     given_back = []
     submit = full.pool.submit
 
@@ -109,15 +111,35 @@ def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, monkeypatch, cloc
 
     monkeypatch.setattr(full.pool, "submit", wait_where_slots_are_taken)
     monkeypatch.setattr(full.pool.returns, "hand_over", given_back.extend)
-    monkeypatch.setattr("django_durable.worker.write_and_claim.STALLED", 30.0)
     ahead(full, monkeypatch, clock)
+    assert full.pool.unbegun
+    return given_back
+
+
+def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, given_back, clock):
     unbegun = full.pool.owned[SLOTS:]
-    assert 0 < full.tick() <= 30.0
+    assert 0 < full.tick() < 2 * STALLED
     assert not given_back
-    monkeypatch.setattr("django_durable.worker.write_and_claim.STALLED", 0.0)
+    clock.now += 2 * STALLED
     full.tick()
     assert given_back == unbegun
     assert len(full.taken) == SLOTS
+
+
+def test_it_also_goes_back_if_runs_end_but_slowly(full, given_back, clock, monkeypatch):
+    monkeypatch.setattr("django_durable.worker.write_and_claim.STALLED", 30.0)
+    clock.now += 2 * LONGEST_AHEAD
+    full.tick()
+    assert given_back
+
+
+def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_back):
+    Queue.objects.set("other")
+    ready(1, "other")
+    full.poller.served_queues.tick()
+    full.poller.notice()
+    full.tick()
+    assert full.poller.plain_claim(SLOTS).queue == "other"
 
 
 def test_where_the_line_has_ended_nothing_is_waited_for():

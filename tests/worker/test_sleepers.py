@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections import Counter
+from uuid import uuid4
 
 import pytest
 from django.core.management import call_command
 from django.db import OperationalError
 
 from django_durable import Status, asleep, sleep, step, workflow
+from django_durable.claims.claim_runs import Claimer
 from django_durable.database import statements
-from django_durable.models import Queue, StepOutput
+from django_durable.models import Limit, Queue, StepOutput
+from django_durable.runs.group_commit import record_and_settle
 from django_durable.testing import shift
 from django_durable.workflows.history import FEW_STEPS, SMALL
 from tests.testapp.workflows import echo
@@ -79,6 +82,23 @@ def test_queued_runs_follow_the_last_of_many_that_woke():
     runs = [*due(sleeps, each), echo.enqueue("queued")]
     burst()
     assert ([run.result(timeout=1) for run in runs], called) == ([*each, "queued"], [])
+
+
+@pytest.mark.parametrize(
+    ("limit", "taken"),
+    [
+        (lambda: None, 1),
+        (lambda: Limit.objects.set("key", max_running=1), 0),
+        (lambda: Queue.objects.set("default", concurrency=5), 0),
+    ],
+)
+def test_woken_runs_are_claimed_ahead_only_where_no_limit_keeps_their_place(limit, taken):
+    due(sleeps, [[1]])
+    claimer = Claimer(uuid4(), "default")
+    claimer.queues_with_work(["default"])
+    claim = claimer.plain_claim("default", 5)
+    limit()
+    assert len(record_and_settle([], [], "default", claim).claimed) == taken
 
 
 def test_runs_go_on_if_their_histories_cannot_be_read_together(monkeypatch, caplog):

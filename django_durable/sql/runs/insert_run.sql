@@ -1,5 +1,5 @@
--- Enqueue one run that has a new id and no deduplication id, and notify the workers.
---   rides on   durable_workflow_status_pkey
+-- Enqueue one run and notify the workers. An id or deduplication id that is taken adds nothing.
+--   rides on   durable_workflow_status_pkey and durable_deduplication, to find conflicts
 --   locks      the row it inserts; with a notice the notice queue, at commit
 --   returns    the id if it was inserted, the time in microseconds, and whether the queue exists
 WITH given AS (
