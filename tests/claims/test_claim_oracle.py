@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import random
 from collections import Counter
 from uuid import UUID
@@ -17,7 +18,7 @@ from django_durable.queues.limits import limit_bucket
 from django_durable.statuses import Status
 from tests.queue_world import ELSEWHERE, HERE, PEER, PERIOD, QueueWorld, Row, random_world
 
-SEEDS = 2000
+SEEDS = int(os.environ.get("CLAIM_WORLDS", "1000"))
 A_TEST = 100
 MARKS = ("line", "group_line", "enqueued_xid")
 

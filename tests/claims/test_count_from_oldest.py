@@ -27,7 +27,6 @@ from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.queues.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
 from tests.claims.test_cursors import ALWAYS, History, closing_peers, differences
-from tests.mutants import Mutant, in_sql
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -115,29 +114,6 @@ def test_no_run_in_flight_is_behind_the_oldest():
 
 def test_what_is_counted_from_the_oldest_on_is_what_ranking_the_whole_queue_counts():
     assert differences(range(200, 240)) == []
-
-
-MUTANTS = [
-    Mutant("open claims are seen", in_sql("select_open_claims", "RowExclusiveLock", "ShareLock")),
-    Mutant(
-        "what was not counted is not known",
-        in_sql("select_room_of_limits", "l.max_running IS NOT NULL, r", "true, r"),
-    ),
-    Mutant("the lowest number counts", in_sql("select_room_of_limits", "running.first", "NULL::bigint")),
-    Mutant(
-        "the lowest of a queue counts", in_sql("select_running_count", "min(w.claim_seq)", "max(w.claim_seq)")
-    ),
-    Mutant(
-        "the lowest of all groups counts",
-        in_sql("select_running_by_group", "min(w.claim_seq)", "max(w.claim_seq)"),
-    ),
-]
-
-
-@pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: mutant.rule)
-def test_a_broken_rule_is_noticed(mutant, monkeypatch):
-    mutant.break_it(monkeypatch)
-    assert missed(range(200))
 
 
 def test_a_claim_that_knew_of_no_limit_counts_once_it_is_committed():

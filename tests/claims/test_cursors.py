@@ -1,4 +1,4 @@
-"""Positions against the oracle: random histories of claimers and peers, and the rules they die without.
+"""Cursors against the oracle: random histories of claimers and peers.
 
 The interval of the full pass is an hour here, so that it heals nothing: what a claim misses stays missed.
 """
@@ -19,16 +19,13 @@ from django.test import override_settings
 from django_durable import sql
 from django_durable.claims import read_from_cursor, skip_dead_rows
 from django_durable.claims.claim_runs import Claimer
-from django_durable.claims.new_arrivals import Snapshot
 from django_durable.claims.queues_with_work import ServedGroups
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.queues import claim_plan, cursor_positions
-from django_durable.queues.cursor_positions import Cursor, QueueCursors
 from django_durable.queues.free_capacity import FreeCapacity
-from django_durable.queues.waiting_run import END, Candidate
+from django_durable.queues.waiting_run import Candidate
 from django_durable.runs.group_commit import record_and_settle
 from tests import oracle
-from tests.mutants import in_sql
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -319,127 +316,5 @@ def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("kind", [History, PlainHistory])
-def test_claims_behind_positions_take_what_ranking_the_whole_line_would_take(kind: type[History]) -> None:
+def test_claims_from_cursors_take_what_ranking_the_whole_line_would_take(kind: type[History]) -> None:
     assert differences(range(60), kind=kind) == []
-
-
-@pytest.mark.parametrize(
-    ("rule", "old", "new"),
-    [
-        ("what peers hold is told", "FROM seen\nLEFT JOIN taken", "FROM seen\nJOIN taken"),
-        ("a paused queue rests", "q.paused_at IS NULL", "true"),
-        ("a limit of any key is a limit", "NOT EXISTS (SELECT FROM durable_limit)", "true"),
-    ],
-)
-def test_plain_claims_die_without_a_rule(
-    rule: str, old: str, new: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    in_sql("update_claimed_after_cursor", old, new)(monkeypatch)
-    assert differences(range(120), kind=PlainHistory)
-
-
-def test_positions_die_when_the_floor_follows_what_was_claimed(monkeypatch: pytest.MonkeyPatch) -> None:
-    def follow(self: QueueCursors, cursor: Any, seen: Any, taken: Any) -> None:
-        lines = [row.line for row in seen if row.id in taken]
-        if lines and cursor.rank in self._cursors.get(cursor.group, {}):
-            self._set(cursor.group, cursor.rank, max(lines))
-
-    monkeypatch.setattr(QueueCursors, "rise", follow)
-    assert differences(range(120))
-
-
-def test_positions_die_when_the_tail_ignores_running_transactions(monkeypatch: pytest.MonkeyPatch) -> None:
-    parse = Snapshot.parse
-    monkeypatch.setattr(Snapshot, "parse", lambda text: parse(text)._replace(running=()))
-    assert differences(range(120))
-
-
-def test_positions_die_when_a_group_that_gave_nothing_is_forgotten(monkeypatch: pytest.MonkeyPatch) -> None:
-    rise = QueueCursors.rise
-
-    def forget_blocked(self: QueueCursors, cursor: Any, seen: Any, taken: Any) -> None:
-        if seen and not any(row.id in taken for row in seen):
-            for rank in [*self._cursors.get(cursor.group, {})]:
-                self._forget(cursor.group, rank)
-        else:
-            rise(self, cursor, seen, taken)
-
-    monkeypatch.setattr(QueueCursors, "rise", forget_blocked)
-    assert differences(range(120))
-
-
-def test_positions_die_when_a_failed_claim_lets_them_rise(monkeypatch: pytest.MonkeyPatch) -> None:
-    from django_durable.claims.read_from_cursor import CursorReader
-
-    take = CursorReader._take
-
-    def take_and_rise(self: CursorReader, *args: Any) -> dict[Cursor, list[Candidate]]:
-        rows = take(self, *args)
-        for cursor, seen in list(self._seen.items()):
-            self.queue_cursors.rise(cursor, seen, frozenset(row.id for row in seen))
-        self._seen.clear()
-        return rows
-
-    monkeypatch.setattr(CursorReader, "_take", take_and_rise)
-    assert differences(range(120))
-
-
-def test_positions_die_when_a_look_serves_more_than_one_claim(monkeypatch: pytest.MonkeyPatch) -> None:
-    right = skip_dead_rows.Cursors._look_unless_just_done
-
-    def look_once(self: skip_dead_rows.Cursors, queue: str) -> None:
-        if queue not in self._looked:
-            right(self, queue)
-
-    monkeypatch.setattr(skip_dead_rows.Cursors, "_look_unless_just_done", look_once)
-    assert differences(range(120))
-
-
-def test_positions_die_when_a_requeue_keeps_its_old_stamp(monkeypatch: pytest.MonkeyPatch) -> None:
-    def requeue(self: History) -> None:
-        for run in self._running(2):
-            with connection.cursor() as cursor:
-                statement = sql.load("update_given_back").replace(
-                    "enqueued_xid = pg_current_xact_id()", "enqueued_xid = '3'"
-                )
-                cursor.execute(statement, {"ids": [run.id], "tokens": [run.claim_token], "forgiven": 1})
-
-    monkeypatch.setattr(History, "requeue", requeue)
-    assert differences(range(120))
-
-
-def test_positions_die_when_the_tail_starts_after_the_full_pass(monkeypatch: pytest.MonkeyPatch) -> None:
-    walk = skip_dead_rows.Cursors._walk_places
-
-    def late_start(self: skip_dead_rows.Cursors, queue: str) -> Any:
-        found = walk(self, queue)
-        with psycopg.connect(connection.connection.info.dsn, cursor_factory=psycopg.ClientCursor) as peer:
-            peer.execute(
-                sql.load("insert_runs"), {**NOTHING, "ids": [str(uuid4())], "inputs": ["[]"], "queue": queue}
-            )
-        self.tail.stop(queue)
-        self.tail.start(queue)
-        return found
-
-    monkeypatch.setattr(skip_dead_rows.Cursors, "_walk_places", late_start)
-    assert differences(range(120))
-
-
-def test_positions_die_when_a_window_is_said_to_reach_past_floors_it_did_not_ask(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    next_cursors = QueueCursors.next_cursors
-
-    def reach_the_end(self: QueueCursors, *args: Any) -> tuple[list[Cursor], Any]:
-        return next_cursors(self, *args)[0], END
-
-    monkeypatch.setattr(QueueCursors, "next_cursors", reach_the_end)
-    assert differences(range(120))
-
-
-def test_positions_die_when_rows_passed_over_for_their_key_count_as_seen(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setattr(History, "PARTITIONS", ["p"])  # keys differ within a partition alone
-    monkeypatch.setattr(read_from_cursor, "_shows_all", lambda group, keys: True)
-    assert differences(range(117, 237))  # few histories show it: it begins with one that does

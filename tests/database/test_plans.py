@@ -53,13 +53,12 @@ def plans_of(server: str) -> dict[str, dict[str, dict[str, Any]]]:
 
 
 @pytest.mark.parametrize("state", STATES)
-@pytest.mark.parametrize("how", HOW)
 @pytest.mark.parametrize("statement", EXPECTED)
-def test_a_statement_rides_on_the_indexes_of_its_header(plans, state, how, statement):
-    facts = plans[state][statement + how]
-    assert facts["indexes"] or EXPECTED[statement].inserts, facts["plan"]
-    assert set(facts["indexes"]) <= promised(statement), facts["plan"]
-    assert not re.search(rf"Seq Scan on (?:{'|'.join(BIG)})", facts["plan"]), facts["plan"]
+def test_a_statement_rides_on_the_indexes_of_its_header(plans, state, statement):
+    for facts in (plans[state][statement + how] for how in HOW):
+        assert facts["indexes"] or EXPECTED[statement].inserts, facts["plan"]
+        assert set(facts["indexes"]) <= promised(statement), facts["plan"]
+        assert not re.search(rf"Seq Scan on (?:{'|'.join(BIG)})", facts["plan"]), facts["plan"]
 
 
 def promised(statement: str) -> set[str]:
@@ -75,7 +74,6 @@ def test_every_statement_on_a_big_table_is_explained():
     assert on_big_tables == EXPECTED.keys() | NOT_EXPLAINED.keys()
 
 
-@pytest.mark.parametrize("how", HOW)
 @pytest.mark.parametrize(
     ("statement", "state"),
     [
@@ -85,14 +83,13 @@ def test_every_statement_on_a_big_table_is_explained():
         if not wanted.walks_graves or state == FRESH
     ],
 )
-def test_a_statement_touches_few_buffers(plans, state, how, statement):
-    facts = plans[state][statement + how]
-    assert facts["buffers"] <= EXPECTED[statement].buffers, facts["plan"]
+def test_a_statement_touches_few_buffers(plans, state, statement):
+    for facts in (plans[state][statement + how] for how in HOW):
+        assert facts["buffers"] <= EXPECTED[statement].buffers, facts["plan"]
 
 
 @pytest.mark.parametrize("state", STATES)
-@pytest.mark.parametrize("how", HOW)
 @pytest.mark.parametrize("statement", [name for name, wanted in EXPECTED.items() if not wanted.sorts])
-def test_a_statement_sorts_nothing(plans, state, how, statement):
-    plan = plans[state][statement + how]["plan"]
-    assert not re.search(r"\bSort\b", NEVER_RUN.sub("", plan)), plan
+def test_a_statement_sorts_nothing(plans, state, statement):
+    for plan in (plans[state][statement + how]["plan"] for how in HOW):
+        assert not re.search(r"\bSort\b", NEVER_RUN.sub("", plan)), plan

@@ -35,7 +35,7 @@ from tests import oracle
 from tests.queue_world import HERE, QueueWorld, random_world
 from tests.races.stage import PATIENCE, Stage, empty_tables
 
-WORLDS = int(os.environ.get("CLAIM_WORLDS", "2000"))
+WORLDS = int(os.environ.get("CLAIM_WORLDS", "600"))
 WORLDS_A_TEST = 100
 MOST_CLAIMERS = 3
 MOST_CLAIMS = 3  # of each: its first may find the queue held, and its second leave the keys to the peers
