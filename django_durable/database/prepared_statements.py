@@ -76,6 +76,7 @@ class Plans:
         self._made: dict[str, str] = {}  # the SQL of each prepared statement
         self._left: list[str] = []  # pending DEALLOCATEs of unusable plans
         self._settings: tuple[str, ...] = ()  # the SQL that executes the SETTINGS
+        self.keeps_settings = self.has_settings = False  # see `statements.setting_once`
         self._has_time_limits = True
         self._generation = 0
         self._is_direct: bool | None = None if may_keep else False

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import nullcontext
-from functools import lru_cache
+from contextlib import contextmanager, nullcontext
+from functools import lru_cache, partial
 from typing import Any, NamedTuple
 
 from django.db import Error, connections, models, transaction
@@ -82,23 +82,36 @@ def change(name: str, params: Mapping[str, Any], using: str) -> int:
         return int(cursor.rowcount)
 
 
+@contextmanager
+def setting_once(using: str) -> Iterator[None]:
+    """Send the planner settings only once, in a transaction that runs no query of the project."""
+    known = plans(connections[using])
+    known.keeps_settings = True
+    try:
+        yield
+    finally:
+        known.keeps_settings = known.has_settings = False
+
+
 def _send(asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper) -> tuple[int, ...]:
     """Send statements as one query, prepared if possible. Returns the indexes of their result sets."""
     known = plans(connection)
     names = tuple(name for name, _ in asked)
     params = parameters([params for _, params in asked])
-    is_transaction = connection.get_autocommit()
+    is_open = not connection.get_autocommit()
+    joined = partial(compose, names, sets=not known.has_settings, keeps=known.keeps_settings, is_open=is_open)
+    known.has_settings = known.keeps_settings
     uses_plans = True
     try:
         with connection.wrap_database_errors:
             texts = known.texts(names)
         uses_plans = texts.uses_plans
-        sending = compose(names, texts, is_transaction=is_transaction)
+        sending = joined(texts)
         cursor.execute(sending.text, params)
     except Error as error:
         if not (uses_plans and says_lost(error)) or not known.begin_anew(error):
             raise
-        sending = compose(names, unplanned(names), is_transaction=is_transaction)
+        sending = joined(unplanned(names))
         cursor.execute(sending.text, params)
     return sending.answers
 
@@ -177,15 +190,17 @@ class Batch(NamedTuple):
 
 
 @lru_cache(maxsize=512)
-def compose(names: tuple[str, ...], texts: StatementTexts, *, is_transaction: bool) -> Batch:
+def compose(
+    names: tuple[str, ...], texts: StatementTexts, *, sets: bool, keeps: bool, is_open: bool
+) -> Batch:
     """Join statements into one query, with placeholders renamed to match `parameters`.
 
-    Planner settings are restored at the end, unless the query is a whole transaction (`is_transaction`).
+    It `sets` the planner settings first. In an open transaction it restores them, unless it `keeps` them.
     """
     if not texts.settings:
         return Batch(texts.statements[0], (0,))
     plan_in_general, plan_as_before, forbid_sorts, allow_sorts = texts.settings
-    parts = [plan_in_general]
+    parts = [plan_in_general] * sets
     answers = []
     is_forbidden = False
     for place, (name, text) in enumerate(zip(names, texts.statements, strict=True)):
@@ -194,8 +209,8 @@ def compose(names: tuple[str, ...], texts: StatementTexts, *, is_transaction: bo
             is_forbidden = not is_forbidden
         answers.append(len(parts))
         parts.append(text if len(names) == 1 else _PARAMETER.sub(f"%({place}_", text))
-    if not is_transaction:
-        parts += [*[allow_sorts] * is_forbidden, plan_as_before]
+    if is_open:
+        parts += [allow_sorts] * is_forbidden + ([] if keeps else [plan_as_before])
     return Batch(";\n".join(parts), tuple(answers))
 
 

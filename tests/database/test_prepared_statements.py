@@ -8,12 +8,14 @@ import time
 import weakref
 from contextlib import closing
 from typing import Any
+from uuid import uuid4
 
 import pytest
 from django.db import DatabaseError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import sql
+from django_durable.claims.claim_runs import Claimer
 from django_durable.database import statements
 from django_durable.database.prepared_statements import LIFETIME, SETTINGS, Prepared, plans
 from django_durable.models import Limit, Queue
@@ -21,6 +23,7 @@ from tests.benchmarks.data_sets import LOAD_READY
 from tests.mutants import in_sql
 from tests.planned import EXPECTED
 from tests.plans import BIG
+from tests.sent import texts
 from tests.testapp.workflows import echo
 
 PLANNING = ("plan_cache_mode", "enable_seqscan", "jit")
@@ -108,6 +111,16 @@ class TestPlansAreKept:
             for _ in range(3):
                 echo.enqueue(1)
         assert "set_plans_general" in sent[-1]["sql"]
+
+    def test_and_a_claim_sets_the_planner_once_and_leaves_nothing_behind(self, clock):
+        Queue.objects.set("default", concurrency=5)
+        echo.enqueue(1)
+        claimer, before = Claimer(uuid4(), "default"), planning()
+        with CaptureQueriesContext(connection) as sent:
+            assert claimer.claim("default", 1).runs
+            limits_of("mail")
+        assert sum("force_generic_plan" in text for text in texts(sent)) == 2 < len(sent) - 2
+        assert planning() == before
 
     def test_without_keeping_a_closed_connection_in_memory(self, clock):
         limits_of("mail"), limits_of("mail")

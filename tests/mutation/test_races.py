@@ -8,7 +8,7 @@ from contextlib import ExitStack
 import pytest
 from django.db import DatabaseError, connection
 
-from django_durable.claims import claim_runs as attempt_module
+from django_durable.claims import claim_transaction as attempt_module
 from django_durable.claims.count_running import UsageCounter
 from tests.mutants import Mutant, in_python, in_sql
 from tests.queue_world import HERE, QueueWorld

@@ -23,8 +23,8 @@ from uuid import UUID
 import pytest
 from django.db import connection, connections, transaction
 
-from django_durable.claims import claim_runs as attempt_module
 from django_durable.claims import claim_runs as claimer_module
+from django_durable.claims import claim_transaction as attempt_module
 from django_durable.claims import count_running, read_from_front
 from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.claims.limited_queue import WindowedClaim

@@ -1,0 +1,161 @@
+"""Claims runs from one queue in one transaction: woken runs first, then queued ones.
+
+A claim takes its locks late and waits for none, so it cannot deadlock with another claim (a *peer*) or with a
+user who edits limits. It always locks in this order:
+
+* the queue's row, if it has a limit over all workers; if a peer holds it, the claim ends and is retried soon
+* the limit rows of the planned keys; a key that a peer holds is left to the next claim
+* the planned rows; a row that another transaction holds keeps its place and is left to that transaction
+
+What a lock protects is counted in a later statement, at READ COMMITTED, so the count sees every claim that
+held the lock before. A queue without limits or fairness needs no plan (see `unlimited_queue`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import nullcontext
+from dataclasses import dataclass, replace
+
+from django.db import transaction
+
+from django_durable.claimed_run import Run
+from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.count_from_oldest import OldestInFlight
+from django_durable.claims.count_running import UsageCounter, counted_from
+from django_durable.claims.limited_queue import ClaimResult, FirstRead, QueueReader, WindowedClaim, open_queue
+from django_durable.claims.queues_with_work import QueueHints, ServedGroups
+from django_durable.claims.rate_limits import uncount_starts
+from django_durable.claims.read_from_cursor import CursorReader
+from django_durable.claims.read_from_front import FrontReader
+from django_durable.claims.unlimited_queue import (
+    commits_by_itself,
+    take_behind,
+    take_head,
+)
+from django_durable.database import statements
+from django_durable.database.transactions import read_committed
+from django_durable.models import WorkflowStatus
+from django_durable.models.transition_signal import announce_claims
+from django_durable.queues.limits import QueueLimits
+from django_durable.queues.waiting_run import group_of
+
+REFUSED_FOR = "5 seconds"
+
+
+@dataclass(slots=True, kw_only=True)
+class ClaimTransaction:
+    """One attempt to claim runs from a queue.
+
+    Without `cursor_reader` it reads from the front of the queue. Without `patience` it waits for no peers.
+    """
+
+    queue: str
+    identity: WorkerIdentity
+    memory: QueueHints
+    cursor_reader: CursorReader | None
+    oldest: OldestInFlight
+    patience: float | None
+
+    def take(self, slots: int) -> ClaimResult:
+        """Claim up to `slots` runs, and commit before returning."""
+        using = self.memory.using
+        is_own = commits_by_itself(using)
+        is_alone = is_own and not self.memory.may_have_woken(self.queue)
+        runs = self._take_unplanned(slots) if is_alone else []
+        if runs:
+            return ClaimResult(runs)
+        with read_committed(using), transaction.atomic(using=using, durable=True):
+            with statements.setting_once(using) if is_own else nullcontext():
+                claims = self._take_woken_first(slots, tries_unplanned=not is_alone)
+            refused = announce_claims(claims.runs, using)
+            if refused:
+                self._put_off(refused)
+                claims = replace(claims, runs=[run for run in claims.runs if run not in refused])
+        return claims
+
+    def _put_off(self, refused: Sequence[Run]) -> None:
+        """Undo the claim of refused runs and delay them, or every claim would take them again."""
+        uncount_starts([run.fence for run in refused], self.memory.using)
+        for run in refused:
+            params = {"id": run.id, "token": run.token, "delay": REFUSED_FOR, "keeps_place": True}
+            counts = {"failures": 0, "forgiven": 1, "error": None}
+            statements.fetch("update_retry_later", params | counts, self.memory.using)
+
+    def _take_woken_first(self, slots: int, *, tries_unplanned: bool) -> ClaimResult:
+        """Claim woken runs before queued ones: they have started and still count toward the limits."""
+        if not self.memory.may_have_woken(self.queue):
+            return self._take(slots, tries_unplanned=tries_unplanned)
+        runs = WorkflowStatus.objects.db_manager(self.memory.using)
+        woken = runs.claim_woken(self.queue, slots, self.identity.new_claim())
+        if len(woken) == slots:
+            return ClaimResult(woken)
+        if woken:
+            self.patience = None  # a claim that holds locks must not wait for peers
+            self.memory.forget_woken(self.queue)
+        claims = self._take(slots - len(woken), tries_unplanned=True)
+        leaves_woken = self.memory.woken is not None and not woken
+        return replace(claims, runs=[*woken, *claims.runs], leaves_woken=leaves_woken)
+
+    def _take(self, slots: int, *, tries_unplanned: bool) -> ClaimResult:
+        known = self.memory.of(self.queue)
+        if known is None:
+            return ClaimResult([])
+        runs = self._take_unplanned(slots) if tries_unplanned else []
+        return ClaimResult(runs) if runs else self._take_in_windows(slots, known)
+
+    def _take_unplanned(self, slots: int) -> list[Run]:
+        """Claim in one statement; return no runs if the queue is empty or may need a plan."""
+        known = self.memory.limits.get(self.queue)
+        if known is None or not known.is_plain or self.queue in self.memory.keyed:
+            return []
+        mine = self.identity.new_claim()
+        if self.cursor_reader is not None:
+            return take_behind(self.cursor_reader, slots, mine)
+        return take_head(self.queue, slots, mine, self.memory.using)
+
+    def _take_in_windows(self, slots: int, known: QueueLimits) -> ClaimResult:
+        reader = self.cursor_reader or FrontReader(self.queue, self.identity.ready, self.memory.using)
+        first = [] if known.paused else reader.asks_first(slots)
+        opening = self._open(known, first)
+        limits = opening.limits
+        if limits is None:  # the queue is locked or deleted; the next claim reads it again to find out
+            self.memory.limits.pop(self.queue, None)
+            return ClaimResult([], peer_at_work=known.has_fleet_budget, met_peers=known.has_fleet_budget)
+        self.memory.limits[self.queue] = limits
+        if limits.paused:
+            return ClaimResult([])
+        if not limits.opens_like(known):
+            return self._take_in_windows(slots, limits)
+        if first:
+            reader.take_first(opening.first)
+        return self._plan(reader, self._counter(limits, slots, opening))
+
+    def _open(self, known: QueueLimits, first: Sequence[statements.Statement]) -> FirstRead:
+        counted = counted_from(self.queue, self.identity.executor, self.oldest)
+        return open_queue(self.queue, known, counted, first, self.memory.using, patience=self.patience)
+
+    def _counter(self, limits: QueueLimits, slots: int, opening: FirstRead) -> UsageCounter:
+        return UsageCounter(
+            self.queue,
+            limits,
+            slots,
+            executor=self.identity.executor,
+            using=self.memory.using,
+            oldest=self.oldest,
+            in_flight=opening.in_flight,
+            elsewhere=self.memory.elsewhere,
+        )
+
+    def _plan(self, reader: QueueReader, counter: UsageCounter) -> ClaimResult:
+        yields = self.queue not in self.memory.yielded
+        served = (
+            self.memory.served.setdefault(self.queue, ServedGroups())
+            if counter.limits.fair
+            else ServedGroups()
+        )
+        claims = WindowedClaim(reader, counter, self.identity, yields=yields, served=served.groups).take()
+        served.note(group_of(run.partition_key, run.limit_key) for run in claims.runs)
+        in_vain = claims.peer_at_work and not claims.runs
+        self.memory.note_claim(self.queue, yields=in_vain, keyed=bool(counter.usage.keys))
+        return claims
