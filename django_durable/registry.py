@@ -116,6 +116,7 @@ class StepDeclaration:
     isolated: bool = False
     max_memory: int | None = None
     title: str = field(init=False)  # how messages refer to the step
+    async_call: str = field(init=False)  # and to its call from an async body
     is_async: bool = field(init=False)
     wants_idempotency_key: bool = field(init=False)
 
@@ -126,6 +127,7 @@ class StepDeclaration:
         wants_key = key is not None and key.kind is not inspect.Parameter.POSITIONAL_ONLY
         object.__setattr__(self, "wants_idempotency_key", wants_key)
         object.__setattr__(self, "title", f"step {self.name!r}")
+        object.__setattr__(self, "async_call", f"{getattr(self.function, '__name__', 'its')}.acall()")
         object.__setattr__(self, "is_async", inspect.iscoroutinefunction(self.function))
         object.__setattr__(self, "timeout", _seconds(f"the timeout of step {self.name!r}", self.timeout))
         if self.atomic and self.is_async:

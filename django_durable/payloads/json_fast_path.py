@@ -36,21 +36,26 @@ WRITTEN, ESCAPED = f'"{MARK}"', f"\\u{ord(MARK):04x}"  # another program may wri
 ENCODER = json.JSONEncoder(
     ensure_ascii=False, check_circular=False, allow_nan=False, separators=(",", ":"), default=tagged_leaf
 )
+DECODER = json.JSONDecoder(object_hook=from_object)
+PLAIN_DECODER = json.JSONDecoder()
 
 
 def to_json(value: Any) -> str:
     """Serialize a value as JSON text; raise NotSerializable with an empty `where` on failure."""
     if value is None:  # the most frequent result
         return "null"
+    if type(value) is int and value.bit_length() < 64:  # the next one: a primary key or a count
+        return str(value)
     text = _encode_plain(value) if is_plain(value) else None
     return text if text is not None else storable(_encode_tree(value))
 
 
 def from_json(text: str) -> Any:
     """Deserialize JSON text; raise PayloadUnreadable on failure."""
-    hook = None if is_plain_text(text) else from_object
+    if text == "null":
+        return None
     try:
-        return json.loads(text, object_hook=hook)
+        return (PLAIN_DECODER if is_plain_text(text) else DECODER).decode(text)
     except PayloadUnreadable:
         raise
     except RecursionError as error:

@@ -7,7 +7,7 @@ the caller's connection; a worker's `ResultWriter` batches the writes of many sl
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, NamedTuple, Protocol
+from typing import NamedTuple, Protocol
 from uuid import UUID
 
 from django_durable.claimed_run import Fence, Outcome, Run
@@ -55,11 +55,21 @@ class Checkpoint(NamedTuple):
 
     @classmethod
     def of(
-        cls, run: Run, step: int, name: str, output: str | None = None, error: str | None = None, **more: Any
+        cls,
+        run: Run,
+        step: int,
+        name: str,
+        output: str | None = None,
+        error: str | None = None,
+        *,
+        serialization: str = "",
+        child: str | None = None,
+        attempts: int = 1,
+        seconds: float = 0.0,
     ) -> Checkpoint:
         """Build a checkpoint of this run. Every durable call does it here."""
-        more.setdefault("serialization", run.serialization)
-        return cls(run.id, run.token, step, name, output, error, **more)
+        tag = serialization or run.serialization
+        return cls(run.id, run.token, step, name, output, error, tag, child, attempts, seconds)
 
     @property
     def fence(self) -> Fence:

@@ -8,13 +8,12 @@ from django_durable.exceptions import BegunAnew
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
 from django_durable.workflows.context import required
-from django_durable.workflows.sleep import begin
 
 
 def begin_anew(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
     """Restart the run with these arguments; raises TypeError or NotSerializable for invalid ones."""
     context = required("continue_as_new()")
-    begin(context, "continue_as_new()")
+    context.refuse_open_transaction("continue_as_new()")
     declaration = workflows.get(context.run.name)
     declaration.check_call(args, kwargs)
     if context.broken_by is None:

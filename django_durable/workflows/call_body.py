@@ -21,6 +21,7 @@ from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.request_context import restored
 from django_durable.workflows.async_tasks import counted_apart
 from django_durable.workflows.context import WorkflowContext, running_workflow
+from django_durable.workflows.skipped_calls import refuse_to_end
 from django_durable.workflows.threads_of_bodies import watch
 from django_durable.workflows.writes_of_bodies import watch_connections
 
@@ -54,7 +55,7 @@ def call_body(
         if meant is error:
             raise
         raise meant from None
-    context.refuse_to_end()
+    refuse_to_end(context)
     if context.broken_by is not None:
         raise context.broken_by
     return value
@@ -75,7 +76,7 @@ async def acall_body(
         if meant is error:
             raise
         raise meant from None
-    context.refuse_to_end()
+    refuse_to_end(context)
     if context.broken_by is not None:
         raise context.broken_by
     return value

@@ -15,7 +15,6 @@ from django_durable.database.transactions import Conflicts, read_committed
 from django_durable.exceptions import (
     Cancel,
     ControlFlow,
-    InsideTransaction,
     TransitionRefused,
     WorkflowNotFound,
 )
@@ -57,8 +56,7 @@ def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Ope
 
 def _recorded(context: WorkflowContext, name: str, act: Callable[[int], Any]) -> Operation:
     """Replay the checkpoint of the next step number, or call `act` if there is none."""
-    if not context.is_async:
-        refuse_open_transaction(context, name)
+    context.refuse_open_transaction(name)
     number = context.take_number()
     recorded = context.find(number, name)
     return at_once(lambda: act(number) if recorded is None else replayed(recorded))
@@ -134,12 +132,6 @@ def _found(context: WorkflowContext, number: int) -> Any:
 def depth(using: str) -> int:
     """How many atomic blocks are open on this thread's connection."""
     return len(connections[using].atomic_blocks)
-
-
-def refuse_open_transaction(context: WorkflowContext, call: str) -> None:
-    """Raise InsideTransaction in the body's own transaction: a checkpoint would outlive its rollback."""
-    if depth(context.using) > context.atomic_depth:
-        raise InsideTransaction(call)
 
 
 def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = lambda value: value) -> Any:

@@ -14,8 +14,7 @@ from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.ownership import guarded
-from django_durable.workflows.replay import Operation, Raised, at_once, converted
-from django_durable.workflows.sleep import begin
+from django_durable.workflows.replay import DurableCall, Operation, Raised, at_once, converted
 from django_durable.workflows.sync_and_async import is_plain_call, perform
 from django_durable.workflows.wait_for_result import await_result
 
@@ -47,11 +46,11 @@ def call(name: str, options: Options, call: Call, *, is_async: bool, function: s
     return perform(f"{name}()", begin_call, is_async=is_async, instead=f"{function}.acall()")
 
 
-def _begin(name: str, options: Options, call: Call) -> Operation:
+def _begin(name: str, options: Options, call: Call) -> DurableCall:
     context = current()
     if context is None:
         return at_once(lambda: _enqueue(name, options, call))
-    return converted(_start(context, name, options, call), Handle)
+    return context.on_loop_if_recorded(converted(_start(context, name, options, call), Handle))
 
 
 def _enqueue(name: str, options: Options, call: Call) -> Handle:
@@ -75,11 +74,12 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
     return converted(effect(context, ENQUEUE_MANY, do), lambda ids: list(map(Handle, ids)))
 
 
-def _begin_call(name: str, options: Options, call: Call) -> Operation:
+def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context = required(name)
-    begin(context, f"{name}()")
+    context.refuse_open_transaction(f"{name}()")
     start = _start(context, name, options, call)
-    return _wait_for(context, start, context.take_number())
+    started, ended = context.numbering.last, context.take_number()
+    return context.on_loop_if_recorded(_wait_for(context, start, ended), started, ended)
 
 
 def _wait_for(context: WorkflowContext, start: Operation, number: int) -> Operation:

@@ -15,14 +15,16 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
+from django.db import connections
+from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.functional import cached_property
 
 from django_durable.claimed_run import Fence, Run
 from django_durable.exceptions import (
     AnotherThread,
-    CallLeftBehind,
     DeadlinePassed,
     GivenUp,
+    InsideTransaction,
     InsideWorkflow,
     OutsideWorkflow,
     UnexpectedStep,
@@ -32,9 +34,10 @@ from django_durable.runs.step_record import Checkpoint, Receipt, Recorded, Recor
 from django_durable.runs.steps_to_repeat import FailureOrigin, SeenFailures
 from django_durable.workflows.branches import Branches
 from django_durable.workflows.lost_connections import LostConnections
-from django_durable.workflows.replay import ResultOrder, SideBySide
+from django_durable.workflows.replay import NonBlocking, Operation, Raised, ResultOrder, is_light
 from django_durable.workflows.step_context import step_here
 from django_durable.workflows.step_numbers import LAST, Numbering
+from django_durable.workflows.tasks_of_sync_bodies import SideBySide
 
 EventLoop = Callable[[Awaitable[Any]], Future[Any]]  # submits an awaitable to a loop
 StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]
@@ -46,11 +49,6 @@ REFUSED_FOR = 0.1  # seconds that each further call takes
 GOES_ON = (
     "the body of workflow %s %s goes on although it was ended (%s): it catches BaseException, "
     "and keeps its slot until it returns or the process ends"
-)
-
-FEWER_CALLS = (
-    "the body of workflow %s %s ended without a call of %r, which its history holds as number %d: was the "
-    "code changed while it was under way?"
 )
 
 logger = logging.getLogger("django_durable.bodies")
@@ -115,6 +113,10 @@ class WorkflowContext:
     def side_by_side(self) -> SideBySide:
         return SideBySide()
 
+    @cached_property
+    def _connection(self) -> BaseDatabaseWrapper:
+        return connections[self.using]
+
     @property
     def fence(self) -> Fence:
         return self.run.fence
@@ -123,12 +125,19 @@ class WorkflowContext:
     def is_due(self) -> bool:
         return self.due is not None and time.monotonic() >= self.due
 
+    def refuse_open_transaction(self, call: str) -> None:
+        """Raise InsideTransaction in the body's own transaction: a checkpoint would outlive its rollback."""
+        is_own_thread = not self.is_async and threading.get_ident() in self.threads
+        if is_own_thread and len(self._connection.atomic_blocks) > self.atomic_depth:
+            raise InsideTransaction(call)
+
     def take_number(self) -> StepNumber:
         """Wait until the last checkpoint is committed, and return the next step number."""
         if threading.get_ident() not in self.threads:
             raise AnotherThread(self.run.id)
-        self.land()
-        if self.broken_by is None and self.is_due:
+        if self.in_flight is not None:
+            self.land()
+        if self.due is not None and self.broken_by is None and self.is_due:
             self.broken_by = DeadlinePassed(self.run.id)
         if self.broken_by is not None:
             self._slow_down()
@@ -157,32 +166,11 @@ class WorkflowContext:
             raise self.broken_by
         return recorded
 
-    def refuse_left_behind(self) -> None:
-        """Mark the run as diverged if the body skipped a recorded call of a task or key.
-
-        After a task was cancelled this is not checked: it may have got further the first time.
-        """
-        if self.broken_by is not None or self.branches.was_one_cancelled:
-            return
-        row = self.numbering.left_behind()
-        if row is not None:
-            self.broken_by = CallLeftBehind(self.run.id, row.step, row.name, row.key or "")
-
-    def refuse_to_end(self) -> None:
-        """Check at the end of the body for recorded calls that it skipped, which means the code changed."""
-        if not self.history:
-            return
-        self.refuse_left_behind()
-        if self.broken_by is not None or self.branches.was_one_cancelled:
-            return
-        left = [
-            row for row in self.history.values() if row.step > 0 and not self.numbering.has_taken(row.step)
-        ]
-        marks = [row for row in left if row.name.startswith(PATCH)]
-        if marks:
-            self.broken_by = UnknownPatch(self.run.id, marks[0].step, marks[0].name, "ends before that")
-        elif left and not self.is_rehearsal:
-            logger.warning(FEWER_CALLS, self.run.name, self.run.id, left[0].name, left[0].step)
+    def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:
+        """Spare a call the change of threads if it only replays these numbers, by default the last taken."""
+        rows = [self.history.get(number) for number in numbers or [self.numbering.last]]
+        is_replay = all(row is not None and row.error is None and is_light(row) for row in rows)
+        return NonBlocking(operation) if is_replay else operation
 
     def record(self, checkpoint: Checkpoint) -> None:
         """Hand a checkpoint to the recorder. In an async body, also wait for its commit."""
@@ -215,6 +203,13 @@ class WorkflowContext:
         except BaseException as error:
             self.broken_by = self.broken_by or error
             raise
+
+    def unwrap(self, result: Any) -> Any:
+        """Return the value of a durable call, or raise its error."""
+        if isinstance(result, Raised):
+            self.note_failure(*result)
+            raise result.error
+        return result
 
     def note_failure(self, error: BaseException, steps: tuple[int, ...]) -> None:
         self.failures.note(error, self.numbering.ordinals(steps), self.calls)

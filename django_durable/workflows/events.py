@@ -18,8 +18,8 @@ from django_durable.workflows.calls_that_write import WriteResult, effect, keep,
 from django_durable.workflows.context import WorkflowContext, current, required, surrounding
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import fenced
-from django_durable.workflows.replay import Operation, Pause, at_once, replayed
-from django_durable.workflows.sleep import NOTHING, begin, growing_pauses, look_until, seconds_of, timer
+from django_durable.workflows.replay import DurableCall, Operation, Pause, at_once, replayed
+from django_durable.workflows.sleep import NOTHING, growing_pauses, look_until, seconds_of, timer
 from django_durable.workflows.wait_for_result import settled
 
 SET_EVENT = "durable.set_event"
@@ -27,16 +27,18 @@ GET_EVENT = "durable.get_event"
 GET_EVENT_TIMER = "durable.get_event.timer"
 
 
-def set_event(key: str, value: Any) -> Operation:
+def set_event(key: str, value: Any) -> DurableCall:
     check_identifier("event key", key)
     context = current()
     if context is None:
         return at_once(lambda: set_from_step(key, value))
     row = _row(context, key, value)
-    return effect(context, SET_EVENT, lambda number: _set(row, number, context.using))
+    return context.on_loop_if_recorded(
+        effect(context, SET_EVENT, lambda number: _set(row, number, context.using))
+    )
 
 
-def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> Operation:
+def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> DurableCall:
     """Wait for an event's value; None on timeout. Outside a body it waits only if given a timeout."""
     check_identifier("workflow id", run.id)
     check_identifier("event key", key)
@@ -44,9 +46,9 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> O
     context = current()
     if context is None:
         return _read_outside(run, key, seconds)
-    begin(context, "get_event()")
+    context.refuse_open_transaction("get_event()")
     numbers = context.take_number(), context.take_number()
-    return _get(context, numbers, (run.id, key), seconds)
+    return context.on_loop_if_recorded(_get(context, numbers, (run.id, key), seconds), numbers[0])
 
 
 def _get(

@@ -28,7 +28,7 @@ from django_durable.workflows.context import WorkflowContext, current
 from django_durable.workflows.handle import Handle, addresses_of, id_of
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.replay import Operation, Pause, Raised, converted, replayed
-from django_durable.workflows.sleep import NOTHING, begin, growing_pauses, look_until
+from django_durable.workflows.sleep import NOTHING, growing_pauses, look_until
 from django_durable.workflows.wait_for_result import (
     RESULT,
     EndedRun,
@@ -49,7 +49,7 @@ def gather(runs: Sequence[str | Handle], *, return_exceptions: bool) -> Operatio
     context, ids = current(), _ids("gather()", runs)
     if context is None:
         return _gather_outside(addresses_of(runs), return_exceptions)
-    begin(context, "gather()")
+    context.refuse_open_transaction("gather()")
     refuse_own(context, ids, "gather()")
     numbers = [context.take_number() for _ in ids]
     return _gather(context, numbers, ids, return_exceptions)
@@ -117,7 +117,7 @@ def wait_first(runs: Sequence[str | Handle]) -> Operation:
         raise InvalidOption("wait_first() needs one or more workflows, each once")
     if context is None:
         return _wait_first_outside(addresses_of(runs))
-    begin(context, "wait_first()")
+    context.refuse_open_transaction("wait_first()")
     if len(ids) == 1:
         refuse_own(context, ids, "wait_first()")
     return converted(_wait_first(context, context.take_number(), ids), Handle)

@@ -31,7 +31,7 @@ from django_durable.workflows.calls_that_write import observe
 from django_durable.workflows.context import current, refuse_inside
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.recorded_steps import RecordedStep
-from django_durable.workflows.replay import Operation, Pause, Raised, at_once, converted
+from django_durable.workflows.replay import DurableCall, Operation, Pause, Raised, at_once, converted
 from django_durable.workflows.sync_and_async import perform, twin
 
 if TYPE_CHECKING:
@@ -127,7 +127,7 @@ class Handle:
         """
         return perform("result()", lambda: self._outcome(timeout))
 
-    def _outcome(self, timeout: float | timedelta | None) -> Operation:
+    def _outcome(self, timeout: float | timedelta | None) -> DurableCall:
         if current() is not None:
             return wait_for_result.result(self.id, timeout)
         return self._poll(wait_for_result.limit_of(timeout))

@@ -28,8 +28,8 @@ from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.history import read_topics
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import guarded
-from django_durable.workflows.replay import NonBlocking, Operation, at_once, is_light, replayed
-from django_durable.workflows.sleep import NOTHING, begin, look_until, seconds_of, timer
+from django_durable.workflows.replay import DurableCall, NonBlocking, Operation, at_once, is_light, replayed
+from django_durable.workflows.sleep import NOTHING, look_until, seconds_of, timer
 
 ENDED = "a message of topic %r went to workflow %s, which is %s: nobody receives it unless the run goes on"
 
@@ -43,7 +43,7 @@ FRESH = 0.1  # seconds for which the branches of a body share one read of the to
 
 def send(
     runs: Sequence[RunAddress], message: Any, topic: str | None, idempotency_key: str | None
-) -> Operation:
+) -> DurableCall:
     """Send the message to all runs, or to none if one is missing (WorkflowNotFound)."""
     check_identifier("topic", topic, optional=True)
     check_identifier("idempotency key", idempotency_key, optional=True)
@@ -64,14 +64,14 @@ def send(
         _deliver(ids, row, using)
         return WriteResult()
 
-    return effect(context, SEND, do, own_row_first=False)
+    return context.on_loop_if_recorded(effect(context, SEND, do, own_row_first=False))
 
 
 def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | NonBlocking:
     context = required("recv()")
     check_identifier("topic", topic, optional=True)
     seconds = None if timeout is None else seconds_of("the timeout of recv()", timeout)
-    begin(context, "recv()")
+    context.refuse_open_transaction("recv()")
     numbers = context.take_number(), context.take_number()
     receiving = _recv(context, numbers, topic or "", seconds)
     recorded = context.history.get(numbers[0])

@@ -6,7 +6,6 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.workflows.calls_that_write import keep
 from django_durable.workflows.context import PATCH, WorkflowContext, required
 from django_durable.workflows.replay import Operation, at_once
-from django_durable.workflows.sleep import begin
 
 
 def patch(name: str) -> Operation:
@@ -32,5 +31,5 @@ def deprecate_patch(name: str) -> Operation:
 
 def _marker(name: str, call: str) -> tuple[WorkflowContext, str]:
     context = required(call)
-    begin(context, call)
+    context.refuse_open_transaction(call)
     return context, f"{PATCH}{check_identifier('patch name', name)}"

@@ -7,9 +7,6 @@ results, in the first execution as in a replay. Unrecorded calls come after all 
 A durable call is a generator (`Operation`) that yields what it waits for: `Pause` (short), `Wait` (the run
 may suspend), `Try` (the body of an async step) or `Commit` (a checkpoint of an async body). It must check
 again after each yield. It returns the call's value, or `Raised`.
-
-`SideBySide` checks the tasks of a sync body. Tasks with one call each start in order, so they replay alike. A
-task's second call is refused if it could race with a call of another task.
 """
 
 from __future__ import annotations
@@ -17,12 +14,12 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Generator, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from functools import partial
 from heapq import heappop, heappush
 from itertools import count
 from typing import Any, NamedTuple
 
-from django_durable.exceptions import AsyncBodyNeeded, ControlFlow
+from django_durable.exceptions import ControlFlow
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import may_hold
 from django_durable.payloads.recorded_exceptions import as_recorded
@@ -74,8 +71,10 @@ class ResultOrder:
 
     def place_of(self, numbers: Sequence[int]) -> int:
         """Return the position in the delivery order of the call that just took these numbers."""
+        if len(numbers) == 1:
+            return self._places.get(numbers[0], LAST)
         places = sorted(self._places[number] for number in numbers if number in self._places)
-        only_started = len(numbers) > 1 and numbers[0] in self._starts and numbers[1] not in self._places
+        only_started = bool(numbers) and numbers[0] in self._starts and numbers[1] not in self._places
         own = LAST if only_started or not places else places.pop()
         for place in places:
             self._left.pop(place, None)
@@ -196,6 +195,10 @@ class NonBlocking(NamedTuple):
     operation: Operation
 
 
+class OnLoop(partial[Awaitable[Any]]):
+    """A call of an async body that is a coroutine function. It takes what to call if it is cancelled."""
+
+
 class Try(NamedTuple):
     """A request to await one attempt of an async step, which returns (value, error)."""
 
@@ -214,7 +217,7 @@ class FromRecord(NamedTuple):
     recorded: Recorded
 
 
-DurableCall = Operation | NonBlocking | FromRecord
+DurableCall = Operation | NonBlocking | OnLoop | FromRecord
 
 
 class Raised(NamedTuple):
@@ -239,55 +242,3 @@ def at_once(result: Any) -> Operation:
     """Make an operation that never waits, from a result or from a function that returns one."""
     return result() if callable(result) else result
     yield
-
-
-WHY = "tasks that go on side by side make several durable calls each, which a replay would mix up"
-INSTEAD = "make the body async, where each task counts its own"
-
-
-@dataclass(slots=True)
-class Caller:
-    """One task: when it called first and last, and the tasks whose calls were under way meanwhile."""
-
-    first: int
-    last: int
-    beside: set[asyncio.Task[object]] = field(default_factory=set)
-    is_calling: bool = False
-
-
-class SideBySide:
-    """The tasks of one execution that have made durable calls."""
-
-    def __init__(self) -> None:
-        self._callers: dict[asyncio.Task[object], Caller] = {}
-        self._calls = count()
-
-    @contextmanager
-    def calling(self) -> Iterator[None]:
-        """Track a call of the current task; raises AsyncBodyNeeded if it races with another task's."""
-        task = asyncio.current_task()
-        if task is None:
-            yield
-            return
-        caller = self._admit(task)
-        caller.is_calling = True
-        try:
-            yield
-        finally:
-            caller.is_calling = False
-
-    def _admit(self, task: asyncio.Task[object]) -> Caller:
-        now = next(self._calls)
-        self._callers = {each: caller for each, caller in self._callers.items() if not each.done()}
-        caller = self._callers.get(task)
-        others = [(each, other) for each, other in self._callers.items() if each is not task]
-        if caller is None:
-            caller = self._callers[task] = Caller(now, now)
-        elif any(each in caller.beside or other.last > caller.first for each, other in others):
-            raise AsyncBodyNeeded(WHY, INSTEAD)
-        caller.last = now
-        for each, other in others:
-            if other.is_calling:
-                other.beside.add(task)
-                caller.beside.add(each)
-        return caller

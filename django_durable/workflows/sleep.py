@@ -16,10 +16,9 @@ from django_durable.exceptions import DeadlinePassed, Superseded
 from django_durable.options import given_duration
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.step_record import Checkpoint
-from django_durable.workflows.calls_that_write import refuse_open_transaction
 from django_durable.workflows.context import WorkflowContext, required
 from django_durable.workflows.lost_connections import LostConnections
-from django_durable.workflows.replay import Operation, Pause
+from django_durable.workflows.replay import DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.step_attempts import Attempts
 
 RETRIES = "durable.retries"
@@ -137,17 +136,21 @@ SLEEP = "durable.sleep"
 NOTHING = object()
 
 
-def sleep(delay: timedelta | float) -> Operation:
+def sleep(delay: timedelta | float) -> DurableCall:
     context = required("sleep()")
     seconds = seconds_of("the delay of sleep()", delay)
-    begin(context, "sleep()")
-    return _sleep(context, context.take_number(), seconds)
+    context.refuse_open_transaction("sleep()")
+    number = context.take_number()
+    sleeping = _sleep(context, number, seconds)
+    return NonBlocking(sleeping) if _only_replays(context, number) else sleeping
 
 
-def begin(context: WorkflowContext, call: str) -> None:
-    """Refuse a durable call inside the body's own transaction."""
-    if not context.is_async:
-        refuse_open_transaction(context, call)
+def _only_replays(context: WorkflowContext, number: int) -> bool:
+    """Whether the sleep ended before this execution began, so that it needs no clock."""
+    recorded = context.history.get(number)
+    if recorded is None or recorded.name != SLEEP:
+        return False
+    return float(recorded.output or 0) <= context.run.started_at.timestamp()
 
 
 def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
@@ -157,6 +160,7 @@ def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
     while (left := seconds_left(context, until)) > 0:
         yield Pause(left) if left <= settings().suspend_after else Wait(until=instant(until))
     if context.numbering.body.tasks and not context.deliveries.has(number):
+        yield Pause(0)  # continues on a thread, as a replay begins on the event loop
         note_end(context, number, until)
 
 

@@ -52,6 +52,14 @@ class Attempts:
         self._records: list[str] = []
         self.started = time.monotonic()
 
+    def start(self) -> None:
+        """Count the step's time from now: an async call may be awaited long after it was made."""
+        self.started = time.monotonic()
+
+    @property
+    def seconds(self) -> float:
+        return time.monotonic() - self.started
+
     def context(self, limit: asyncio.Timeout | None = None) -> StepContext:
         """Return the context of the next attempt; `limit` is the timeout of an async step."""
         due = None if self.step.timeout is None else time.monotonic() + self.step.timeout
@@ -89,7 +97,7 @@ class Attempts:
             facts = {"step": self.step.name, "attempt": self.failures, "next_in": pause}
             facts |= {"max_attempts": self.step.retries.max_attempts}
             facts |= {} if run is None else {"id": run.run.id, "workflow": run.run.name}
-            report(Span("step.failed", facts, time.monotonic() - self.started, error))
+            report(Span("step.failed", facts, self.seconds, error))
 
     def succeeded(self, value: Any) -> StepOutcome:
         return self._end(value, None)
@@ -100,7 +108,7 @@ class Attempts:
 
     def _end(self, value: Any, error: BaseException | None) -> StepOutcome:
         tries = self.failures + (error is None)
-        return StepOutcome(value, error, tries, time.monotonic() - self.started)
+        return StepOutcome(value, error, tries, self.seconds)
 
 
 def body_of(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Body:
@@ -113,8 +121,12 @@ def body_of(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 def try_once(attempts: Attempts, body: Body) -> Operation:
     """Make one attempt and return (value, error). An async body is yielded for the caller to await."""
     if attempts.step.is_async or attempts.step.isolated:
-        result: Result = yield Try(_awaited(attempts, body))
+        result: Result = yield Try(acall_once(attempts, body))
         return result
+    return call_once(attempts, body)
+
+
+def call_once(attempts: Attempts, body: Body) -> Result:
     try:
         with running_step(attempts.context()):
             return body(), None
@@ -124,7 +136,7 @@ def try_once(attempts: Attempts, body: Body) -> Operation:
         return None, error
 
 
-async def _awaited(attempts: Attempts, body: Body) -> Result:
+async def acall_once(attempts: Attempts, body: Body) -> Result:
     step = attempts.step
     limit = None if step.isolated or step.timeout is None else asyncio.timeout(step.timeout)
     try:
@@ -162,7 +174,7 @@ def call_plainly(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str,
 
 async def _acall_plainly(step: StepDeclaration, body: Body) -> Any:
     attempts = Attempts(step)
-    while isinstance(ended := attempts.ended(await _awaited(attempts, body)), float):
+    while isinstance(ended := attempts.ended(await acall_once(attempts, body)), float):
         await asyncio.sleep(ended)
     if ended.error is not None:
         raise ended.error

@@ -98,9 +98,11 @@ class NumbersInOrder:
         return found
 
     def take(self, branch: Branch, call: int) -> StepNumber:
-        number = self.of(branch, call)
-        self.only_the_body_called = self.only_the_body_called and not branch.name
-        self.highest = max(self.highest, number)
+        if branch.name:
+            self.only_the_body_called = False
+        number = StepNumber(call) if self.only_the_body_called else self.of(branch, call)
+        if number > self.highest:
+            self.highest = number
         return number
 
     def _of_the_body(self, branch: Branch, call: int) -> int | None:

@@ -20,7 +20,7 @@ from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, required, surrounding
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import fenced
-from django_durable.workflows.replay import Operation, at_once
+from django_durable.workflows.replay import DurableCall, at_once
 from django_durable.workflows.sleep import growing_pauses
 
 WRITE = "durable.write_stream"
@@ -37,19 +37,19 @@ class StreamPage(NamedTuple):
     ended: bool
 
 
-def write_stream(key: str, value: Any) -> Operation:
+def write_stream(key: str, value: Any) -> DurableCall:
     check_identifier("stream key", key)
     context = surrounding() or required("write_stream()")
     text = serializer.encode(value, f"a value of stream {key!r}", context.run.serialization)
     return _append(context, WRITE, key, text)
 
 
-def close_stream(key: str) -> Operation:
+def close_stream(key: str) -> DurableCall:
     check_identifier("stream key", key)
     return _append(surrounding() or required("close_stream()"), CLOSE, key, None)
 
 
-def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> Operation:
+def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> DurableCall:
     row = {
         "workflow": context.run.id,
         "key": key,
@@ -66,7 +66,7 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
 
     if current() is None:
         return at_once(lambda: fenced(do).value)
-    return effect(context, name, do)
+    return context.on_loop_if_recorded(effect(context, name, do))
 
 
 def read_stream(run: RunAddress, key: str, position: int) -> Iterator[Any]:

@@ -10,6 +10,7 @@ from django_durable.exceptions import Suspended
 from django_durable.workflows.branches import Branches
 from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.replay import LEAVING
+from django_durable.workflows.skipped_calls import refuse_left_behind
 
 POLL_TAKES = 0.002  # seconds that one poll of a waiting branch takes
 LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
@@ -35,7 +36,7 @@ def suspend_soon(context: WorkflowContext, turns: int = TURNS_AFTER) -> None:
     if turns:
         asyncio.get_running_loop().call_soon(suspend_soon, context, turns - 1)
     elif branches.waits and len(branches.waits) == branches.running and branches.left_for is None:
-        context.refuse_left_behind()
+        refuse_left_behind(context)
         branches.left_for = branches.joined()
         branches.leaves.set()
 

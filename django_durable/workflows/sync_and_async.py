@@ -17,7 +17,6 @@ from django.core.exceptions import SynchronousOnlyOperation
 
 from django_durable.claimed_run import Wait
 from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePassed, Superseded, Suspended
-from django_durable.payloads import serializer
 from django_durable.workflows.async_tasks import AsyncCall, give_up, give_up_again, refuse_to_record
 from django_durable.workflows.blocking_calls import committed, on_thread
 from django_durable.workflows.context import WorkflowContext, current, surrounding
@@ -28,6 +27,7 @@ from django_durable.workflows.replay import (
     EndOfHistory,
     FromRecord,
     NonBlocking,
+    OnLoop,
     Operation,
     Pause,
     Raised,
@@ -43,20 +43,20 @@ R = TypeVar("R")
 LOST = (Superseded, Suspended, DeadlinePassed)
 LOOK = 0.5  # seconds between checks whether a run that waits for an async step is lost
 
-_as_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
+wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
 
 
 @dataclass(slots=True)
 class _Finished:
     value: Any
 
-    def result(self, context: WorkflowContext | None) -> Any:
-        if isinstance(self.value, Raised):
-            error, steps = self.value
-            if context is not None:
-                context.note_failure(error, steps)
-            raise error
-        return self.value
+
+def _unwrap(context: WorkflowContext | None, result: Any) -> Any:
+    if context is not None:
+        return context.unwrap(result)
+    if isinstance(result, Raised):
+        raise result.error
+    return result
 
 
 def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
@@ -68,12 +68,12 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     context = current()
     if context is None:
         refuse_threads_of_bodies()
-    wants_coroutine = is_async or _as_coroutine.get()
+    is_awaited = is_async or wants_coroutine.get()
     if context is not None and context.is_async:
-        if not wants_coroutine:
+        if not is_awaited:
             raise AwaitNeeded(call, instead or f"a{call}")
         return _begin_async(context, call, begin)
-    if wants_coroutine and (not is_async or (context is not None and is_on_loop())):
+    if is_awaited and (not is_async or (context is not None and is_on_loop())):
         return _adrive_freely(begin, context)
     try:
         return drive(context, begin())
@@ -86,19 +86,19 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
 def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], DurableCall]) -> Awaitable[Any]:
     numbers = context.numbering.noted = []
     try:
-        asked = begin()
+        begun = begin()
     except EndOfHistory as end:
-        asked = _raising(end)
+        begun = _raising(end)
     finally:
         context.numbering.noted = None
     place = context.deliveries.place_of(numbers) if context.history else LAST
-    return _adrive(context, asked, AsyncCall(call, numbers[0], place) if numbers else None)
+    return _adrive(context, begun, AsyncCall(call, numbers[0], place) if numbers else None)
 
 
 def is_plain_call() -> bool:
     """Whether the caller is sync code outside any run, so that the call can be made directly."""
     refuse_threads_of_bodies()
-    return surrounding() is None and not _as_coroutine.get() and not is_on_loop()
+    return surrounding() is None and not wants_coroutine.get() and not is_on_loop()
 
 
 def is_on_loop() -> bool:
@@ -113,25 +113,27 @@ def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any,
 
     @wraps(function)
     def call(*args: P.args, **kwargs: P.kwargs) -> Any:
-        token = _as_coroutine.set(True)
+        token = wants_coroutine.set(True)
         try:
             return function(*args, **kwargs)
         finally:
-            _as_coroutine.reset(token)
+            wants_coroutine.reset(token)
 
     call.__name__ = call.__qualname__ = name or f"a{function.__name__}"
     return markcoroutinefunction(call)
 
 
-def drive(context: WorkflowContext | None, asked: DurableCall) -> Any:
-    if isinstance(asked, FromRecord):
-        return _Finished(replayed(asked.recorded)).result(context)
-    operation = asked.operation if isinstance(asked, NonBlocking) else asked
+def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
+    if isinstance(begun, FromRecord):
+        return _unwrap(context, replayed(begun.recorded))
+    if isinstance(begun, OnLoop):
+        raise AsyncBodyNeeded
+    operation = begun.operation if isinstance(begun, NonBlocking) else begun
     answer = None
     try:
         while not isinstance(turn := _advance(operation, answer), _Finished):
             answer = _wait(context, turn)
-        return turn.result(context)
+        return _unwrap(context, turn.value)
     except LOST as loss:
         _note(loss, context)
         raise
@@ -174,78 +176,69 @@ def _raising(error: BaseException) -> Operation:
     yield
 
 
-async def _adrive(context: WorkflowContext | None, asked: DurableCall, call: AsyncCall | None = None) -> Any:
-    if context is not None:
-        context.branches.running += 1
+async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall | None) -> Any:
+    """Run a call of an async body. Keep this name: it is part of the recorded keys of calls in tasks."""
+    branches = context.branches
+    branches.running += 1
     try:
-        if context is None or call is None:
-            finished = await _adrive_on(context, asked, lambda: None)
+        if call is None:
+            result = await adrive(context, begun, lambda: None)
         else:
-            finished = await _adrive_or_give_up(context, asked, call)
+            result = await _adrive_or_give_up(context, begun, call)
     except EndOfHistory:
-        while context is not None:  # until the other branches reach the end of their history
+        while True:  # until the other branches reach the end of their history
             await suspend_or_linger(context, Wait())
-        raise
     except LOST as loss:
         _note(loss, context)
         raise
     finally:
-        if context is not None:
-            context.branches.running -= 1
-            if context.branches.waits:
-                suspend_soon(context)
-    return finished.result(context)
+        branches.running -= 1
+        if branches.waits:
+            suspend_soon(context)
+    return context.unwrap(result)
 
 
-async def _adrive_or_give_up(context: WorkflowContext, asked: DurableCall, call: AsyncCall) -> _Finished:
+async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
     try:
         place = call.place
-        if context.was_given_up(call.number):
+        if context.history and context.was_given_up(call.number):
             with context.deliveries.until_given_up(place):
                 await give_up_again(context, call)
             place = LAST
-        finished = await _adrive_on(context, asked, lambda: refuse_to_record(context, call))
+        result = await adrive(context, begun, partial(refuse_to_record, context, call))
         if context.history or context.numbering.has_tasks:  # or there is no order to keep
             await context.deliveries.turn(place)
-        return finished
+        return result
     except asyncio.CancelledError as cancel:
         await give_up(context, call, cancel)
         raise
 
 
-async def _adrive_on(
-    context: WorkflowContext | None, asked: DurableCall, on_cancel: Callable[[], None]
-) -> _Finished:
-    if isinstance(asked, FromRecord):
-        return _Finished(replayed(asked.recorded))
-    if isinstance(asked, NonBlocking):
-        operation = asked.operation
+async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel: Callable[[], None]) -> Any:
+    """Run a call from async code, its blocking parts on a thread. Returns its value, or `Raised`."""
+    if isinstance(begun, OnLoop):
+        return await begun(on_cancel)
+    if isinstance(begun, FromRecord):
+        return replayed(begun.recorded)
+    if isinstance(begun, NonBlocking):
+        operation = begun.operation
         turn = _advance(operation, None)
     else:
-        operation = asked
+        operation = begun
         turn = await on_thread(partial(_advance, operation, None), on_cancel)
     while not isinstance(turn, _Finished):
         answer = await _await(context, turn, on_cancel)
-        if _goes_on_here(context, turn, answer):
+        if isinstance(turn, Commit):  # the call only has to return
             turn = _advance(operation, answer)
         else:
             turn = await on_thread(partial(_advance, operation, answer), on_cancel)
-    return turn
-
-
-def _goes_on_here(context: WorkflowContext | None, turn: Any, answer: Any) -> bool:
-    """Whether the operation can continue on the loop: its next part runs no query or project code."""
-    if isinstance(turn, Commit):
-        return True
-    if context is None or context.recorder.blocks or not isinstance(turn, Try):
-        return False
-    value, error = answer
-    return error is None and serializer.is_plain(value, context.run.serialization)
+    return turn.value
 
 
 async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowContext | None) -> Any:
     with nullcontext() if context is None else context.side_by_side.calling():
-        return await _adrive(None, await sync_to_async(begin, thread_sensitive=True)())
+        begun = await sync_to_async(begin, thread_sensitive=True)()
+        return _unwrap(None, await adrive(None, begun, lambda: None))
 
 
 async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable[[], None]) -> Any:

@@ -29,8 +29,8 @@ from django_durable.runs.step_record import Checkpoint
 from django_durable.statuses import FINAL, PARKED, Status
 from django_durable.workflows import locate
 from django_durable.workflows.context import WorkflowContext, required
-from django_durable.workflows.replay import Operation, Raised, replayed
-from django_durable.workflows.sleep import NOTHING, begin, look_until, seconds_of, timer
+from django_durable.workflows.replay import DurableCall, Operation, Raised, replayed
+from django_durable.workflows.sleep import NOTHING, look_until, seconds_of, timer
 
 RESULT = "durable.result"
 RESULT_TIMER = "durable.result.timer"
@@ -93,13 +93,15 @@ def refuse_own(context: WorkflowContext, ids: Sequence[str], call: str) -> None:
         )
 
 
-def result(workflow_id: str, timeout: timedelta | float | None) -> Operation:
+def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     context = required("result()")
     seconds = limit_of(timeout)
-    begin(context, "result()")
+    context.refuse_open_transaction("result()")
     number = context.take_number()
     timer_number = 0 if seconds is None else context.take_number()
-    return await_result(context, number, workflow_id, timer_number=timer_number, seconds=seconds)
+    return context.on_loop_if_recorded(
+        await_result(context, number, workflow_id, timer_number=timer_number, seconds=seconds), number
+    )
 
 
 def limit_of(timeout: timedelta | float | None) -> float | None:
