@@ -27,12 +27,14 @@ from django_durable.claims.why_waiting import left_behind, why_queue_waits
 from django_durable.database import routing
 from django_durable.durations import in_words
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
-from django_durable.models.queue import COUNTS
+from django_durable.queues.limits import COUNTS, PERIODS
 
-PERIODS = {"rate_limit": "rate_period", "partition_rate_limit": "partition_rate_period"}
-FIELDS = [(name, PERIODS[name]) if name in PERIODS else name for name in COUNTS]
-PARTITION_LIMITS = [field for field in FIELDS if "partition" in str(field)]
-LIMITS = [field for field in FIELDS if field not in PARTITION_LIMITS]
+PARTITION_LIMITS = [name for name in COUNTS if name.startswith("partition_")]
+QUEUE_LIMITS = [name for name in COUNTS if name not in PARTITION_LIMITS]
+SHORT_FORMS = {
+    "concurrency": gettext_lazy("%(count)s at once"),
+    "worker_concurrency": gettext_lazy("%(count)s a worker"),
+}
 HABITS = ("fair", "polling_interval", "waiting_holds_slot")
 MOST_VERSIONS = 5
 DECLARED = gettext_lazy(
@@ -123,8 +125,8 @@ class QueueAdmin(DurableAdmin):
         named = [] if obj else [(None, {"fields": ["name"]})]
         return [
             *named,
-            (_("Limits"), {"fields": LIMITS, "description": described}),
-            (_("Limits of each partition key"), {"fields": PARTITION_LIMITS}),
+            (_("Limits"), {"fields": _form_rows(QUEUE_LIMITS), "description": described}),
+            (_("Limits of each partition key"), {"fields": _form_rows(PARTITION_LIMITS)}),
             (_("Habits"), {"fields": HABITS}),
         ]
 
@@ -161,15 +163,11 @@ class QueueAdmin(DurableAdmin):
 
     @admin.display(description=gettext_lazy("limits"))
     def limits(self, queue: Queue) -> str:
-        return _in_words(queue.concurrency, queue.worker_concurrency, (queue.rate_limit, queue.rate_period))
+        return _summary(queue, QUEUE_LIMITS)
 
     @admin.display(description=gettext_lazy("limits of each partition"))
     def partition_limits(self, queue: Queue) -> str:
-        return _in_words(
-            queue.partition_concurrency,
-            queue.partition_worker_concurrency,
-            (queue.partition_rate_limit, queue.partition_rate_period),
-        )
+        return _summary(queue, PARTITION_LIMITS)
 
     @admin.display(description=gettext_lazy("order"))
     def order(self, queue: Queue) -> str:
@@ -190,12 +188,18 @@ def _reasons_to_keep(queue: Queue) -> list[str]:
     return []
 
 
-def _in_words(fleet: int | None, worker: int | None, rate: tuple[int | None, Any]) -> str:
-    words = []
-    if fleet is not None:
-        words.append(_("%(count)s at once") % {"count": fleet})
-    if worker is not None:
-        words.append(_("%(count)s a worker") % {"count": worker})
-    if rate[0] is not None:
-        words.append(_("%(count)s in %(time)s") % {"count": rate[0], "time": in_words(rate[1])})
+def _form_rows(limits: list[str]) -> list[str | tuple[str, str]]:
+    return [(name, PERIODS[name]) if name in PERIODS else name for name in limits]
+
+
+def _summary(queue: Queue, limits: list[str]) -> str:
+    words = [_in_words(queue, name) for name in limits if getattr(queue, name) is not None]
     return ", ".join(words) or _("none")
+
+
+def _in_words(queue: Queue, limit: str) -> str:
+    """Describe one limit; one without a short form is shown with its name."""
+    count = getattr(queue, limit)
+    if limit in PERIODS:
+        return _("%(count)s in %(time)s") % {"count": count, "time": in_words(getattr(queue, PERIODS[limit]))}
+    return str(SHORT_FORMS.get(limit.removeprefix("partition_"), f"{limit}: %(count)s")) % {"count": count}

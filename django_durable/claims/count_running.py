@@ -19,6 +19,7 @@ from django_durable.queues.limits import (
     USED_UP,
     KeyRoom,
     QueueLimits,
+    ScopeLimits,
     Usage,
     Use,
     limit_bucket,
@@ -56,9 +57,9 @@ def _likely_first(keys: list[str]) -> list[str]:
     return keys if len(keys) <= MOST_LIMITS else sorted(keys)[:MOST_LIMITS]
 
 
-def full_partitions(limits: QueueLimits, counted: dict[str, Any], using: str) -> list[str | None]:
+def full_partitions(limits: ScopeLimits, counted: dict[str, Any], using: str) -> list[str | None]:
     """Return the queue's partitions that are at their concurrency limit, overall or on this worker."""
-    asked = {"of_fleet": limits.partition_concurrency, "of_worker": limits.partition_worker_concurrency}
+    asked = {"of_fleet": limits.concurrency, "of_worker": limits.worker_concurrency}
     ((joined,),) = statements.fetch("select_full_partitions", {**counted, **asked}, using)
     return [] if joined is None else [name or None for name in joined.split(SEPARATOR)]
 
@@ -256,14 +257,14 @@ class UsageCounter:
         if sum(partition_room(self.limits, use).is_shut for use in met) < MANY:
             return False
         self._knows_full_partitions = True
-        names = full_partitions(self.limits, self._counted, self.using)
+        names = full_partitions(self.limits.of_partition, self._counted, self.using)
         self.usage.partitions.update(dict.fromkeys(names, USED_UP))
         return True
 
     @property
     def _has_one_place_each(self) -> bool:
-        limits = self.limits
-        return (limits.partition_concurrency or limits.partition_worker_concurrency) == 1
+        limits = self.limits.of_partition
+        return (limits.concurrency or limits.worker_concurrency) == 1
 
     def _in_flight_of(self, partitions: set[str | None]) -> dict[str | None, Use]:
         if self._by_partition is not None or not self.limits.counts_in_flight:

@@ -41,12 +41,10 @@ def seconds_to_room(
 
 def _rates(queue: str, limits: QueueLimits, stopped: StoppedBy) -> list[tuple[str, int, timedelta]]:
     rates = []
-    if stopped.queue and limits.rate_limit is not None and limits.rate_period is not None:
-        rates.append((queue_bucket(queue), limits.rate_limit, limits.rate_period))
-    starts, period = limits.partition_rate_limit, limits.partition_rate_period
-    if starts is not None and period is not None:
-        names = stopped.partitions[:MOST]
-        rates += [(partition_bucket(queue, name), starts, period) for name in names]
+    if stopped.queue and (rate := limits.of_queue.rate):
+        rates.append((queue_bucket(queue), *rate))
+    if rate := limits.of_partition.rate:
+        rates += [(partition_bucket(queue, name), *rate) for name in stopped.partitions[:MOST]]
     return rates
 
 

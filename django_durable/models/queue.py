@@ -17,24 +17,13 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.models.base import Settable, SettableQuerySet, at_least_one, countable, whole_rate
 from django_durable.models.fields import KeyField
 from django_durable.models.only_postgresql import OnPostgreSQL
-from django_durable.queues.limits import QueueLimits, faults_of_queue
+from django_durable.queues.limits import COUNTS, LIMITS, PERIODS, QueueLimits, faults_of_queue
 from django_durable.template_safety import refuse_in_templates
 
 if TYPE_CHECKING:
     from typing import Self
 
 DEFAULT_QUEUE = "default"
-COUNTS = (
-    "concurrency",
-    "worker_concurrency",
-    "rate_limit",
-    "partition_concurrency",
-    "partition_worker_concurrency",
-    "partition_rate_limit",
-)
-RATES = ("rate_limit", "partition_rate_limit")
-PERIODS = ("rate_period", "partition_rate_period")
-LIMITS = (*COUNTS, *PERIODS)
 SHORTEST_POLL, LONGEST_POLL = 0.01, 86_400  # seconds
 
 
@@ -143,11 +132,8 @@ class Queue(Settable):
         ordering = ["name"]
         constraints = [
             *at_least_one("durable_queue", *COUNTS),
-            *(
-                whole_rate("durable_queue", limit, period)
-                for limit, period in zip(RATES, PERIODS, strict=True)
-            ),
-            *(countable("durable_queue", period) for period in PERIODS),
+            *(whole_rate("durable_queue", limit, period) for limit, period in PERIODS.items()),
+            *(countable("durable_queue", period) for period in PERIODS.values()),
             models.CheckConstraint(
                 condition=models.Q(polling_interval__range=(SHORTEST_POLL, LONGEST_POLL)),
                 name="durable_queue_polls_at_times",

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import timedelta
+from operator import attrgetter
 from typing import NamedTuple
 
 from django_durable.durations import LONGEST, in_words
@@ -13,8 +14,24 @@ from django_durable.queues.free_capacity import NEVER, FreeCapacity, PartitionRo
 SEPARATOR = "\x1f"  # refused in identifiers, so joined names cannot be mistaken for each other
 
 
+class ScopeLimits(NamedTuple):
+    """The limits that a whole queue and each of its partitions have in common; None means no limit."""
+
+    concurrency: int | None
+    worker_concurrency: int | None
+    rate_limit: int | None
+    rate_period: timedelta | None
+
+    @property
+    def rate(self) -> Rate | None:
+        return Rate(self.rate_limit, self.rate_period) if self.rate_limit and self.rate_period else None
+
+
 class QueueLimits(NamedTuple):
-    """The limits and flags in a queue's row; None means no limit."""
+    """The limits and flags in a queue's row; None means no limit.
+
+    This is the one list of limits: SQL columns, constraints and the admin follow it. Flags come last.
+    """
 
     concurrency: int | None = None
     worker_concurrency: int | None = None
@@ -27,6 +44,14 @@ class QueueLimits(NamedTuple):
     fair: bool = False
     paused: bool = False
     any_keys: bool = True  # whether any limit key, in any queue, has a limit
+
+    @property
+    def of_queue(self) -> ScopeLimits:
+        return ScopeLimits(*_of_queue(self))
+
+    @property
+    def of_partition(self) -> ScopeLimits:
+        return ScopeLimits(*_of_partition(self))
 
     @property
     def has_fleet_budget(self) -> bool:
@@ -67,6 +92,13 @@ class QueueLimits(NamedTuple):
             (limits.has_fleet_budget, limits.fair, limits.counts_in_flight) for limits in (self, other)
         )
         return mine == its
+
+
+LIMITS = QueueLimits._fields[: QueueLimits._fields.index("fair")]
+PERIODS = {name.replace("_period", "_limit"): name for name in LIMITS if name.endswith("_period")}  # by rate
+COUNTS = tuple(name for name in LIMITS if name not in PERIODS.values())
+_of_queue = attrgetter(*ScopeLimits._fields)
+_of_partition = attrgetter(*(f"partition_{name}" for name in ScopeLimits._fields))
 
 
 class KeyRoom(NamedTuple):
@@ -195,21 +227,14 @@ class Rate(NamedTuple):
 
 def faults_of_queue(limits: QueueLimits) -> Faults:
     """Validate a queue's limits; return at most one error message per field."""
-    exceeding: Faults = {}
+    faults: Faults = {}
     for part, whole in WITHIN:
         if fault := _exceeds(part, getattr(limits, part), whole, getattr(limits, whole)):
-            exceeding.setdefault(part, fault)
-    return {
-        **exceeding,
-        **_partition_rate_above_queue_rate(limits),
-        **_faults_of_rate("rate_limit", limits.rate_limit, "rate_period", limits.rate_period),
-        **_faults_of_rate(
-            "partition_rate_limit",
-            limits.partition_rate_limit,
-            "partition_rate_period",
-            limits.partition_rate_period,
-        ),
-    }
+            faults.setdefault(part, fault)
+    faults |= _partition_rate_above_queue_rate(limits)
+    for rate, period in PERIODS.items():
+        faults |= _faults_of_rate(rate, getattr(limits, rate), period, getattr(limits, period))
+    return faults
 
 
 def faults_of_limit(max_running: int | None, max_starts: int | None, window: timedelta | None) -> Faults:
@@ -246,13 +271,8 @@ def _faults_of_rate(name: str, limit: int | None, period_name: str, period: time
 
 
 def _partition_rate_above_queue_rate(limits: QueueLimits) -> Faults:
-    of_queue = _rate(limits.rate_limit, limits.rate_period)
-    of_partition = _rate(limits.partition_rate_limit, limits.partition_rate_period)
+    of_queue, of_partition = limits.of_queue.rate, limits.of_partition.rate
     if of_queue is None or of_partition is None or not of_partition.is_above(of_queue):
         return {}
     told = f"The rate of a partition ({of_partition}) cannot be above the rate of its queue ({of_queue})."
     return {"partition_rate_limit": told}
-
-
-def _rate(limit: int | None, period: timedelta | None) -> Rate | None:
-    return Rate(limit, period) if limit and period else None

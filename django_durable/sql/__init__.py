@@ -1,7 +1,7 @@
 """The statements of the package, one file each, in a folder named after the code that sends them.
 
-`{{name}}` in a statement stands for the fragment of that name in fragments/. A statement's name is unique
-over all folders, so it is loaded by its name alone.
+`{{name}}` in a statement stands for the fragment of that name in fragments/ or GENERATED_FRAGMENTS.
+A statement's name is unique over all folders, so it is loaded by its name alone.
 """
 
 from __future__ import annotations
@@ -12,6 +12,12 @@ from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 
+from django_durable.queues.limits import COUNTS, LIMITS
+
+GENERATED_FRAGMENTS = {
+    "queue_limits": ", ".join(f"q.{name}" for name in LIMITS),
+    "queue_counts": ", ".join(f"q.{name}" for name in COUNTS),
+}
 _FRAGMENT = re.compile(r"\{\{(\w+)\}\}")
 NO_STATEMENTS = frozenset({"fragments", "schema"})
 
@@ -33,6 +39,8 @@ def _filled(text: str) -> str:
 
 
 def _fragment(name: str) -> str:
+    if name in GENERATED_FRAGMENTS:
+        return GENERATED_FRAGMENTS[name]
     return _filled(_without_header(files(__package__) / "fragments" / f"{name}.sql")).strip()
 
 

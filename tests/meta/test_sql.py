@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from django_durable.sql import NO_STATEMENTS
+from django_durable.sql import GENERATED_FRAGMENTS, NO_STATEMENTS
 from tests.meta.tree import PACKAGE, ROOT, Module, modules, plant
 
 RUNS_SQL = ("database/", "models/")  # who may open a cursor
@@ -90,7 +90,9 @@ def loose_fragments(root: Path) -> list[str]:
     folder = root / PACKAGE / "sql"
     texts = [path.read_text() for path in folder.rglob("*.sql")]
     taken = {name for text in texts for name in re.findall(r"\{\{(\w+)\}\}", text)}
-    return sorted(taken ^ {path.stem for path in folder.glob("fragments/*.sql")})
+    return sorted(
+        (taken - GENERATED_FRAGMENTS.keys()) ^ {path.stem for path in folder.glob("fragments/*.sql")}
+    )
 
 
 def _bare(text: str) -> str:

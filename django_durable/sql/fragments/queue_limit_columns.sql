@@ -1,3 +1,2 @@
 -- The limits of a queue, in the field order of queues.limits.QueueLimits.
-{{queue_counts}}, q.rate_period, q.partition_rate_period, q.fair, q.paused_at IS NOT NULL,
-    EXISTS (SELECT FROM durable_limit)
+{{queue_limits}}, q.fair, q.paused_at IS NOT NULL, EXISTS (SELECT FROM durable_limit)
