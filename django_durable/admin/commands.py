@@ -16,11 +16,10 @@ from django.utils.translation import gettext_lazy, ngettext
 from django_durable import control
 from django_durable.admin.display import WORDS
 from django_durable.database.error_codes import succeeds_later
-from django_durable.database.transactions import is_conflict, is_locked
+from django_durable.database.transactions import in_transaction, is_conflict, is_locked
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.redaction import redacts
-from django_durable.runs.guarded_update import in_transaction
 from django_durable.statuses import TRANSITIONS, Status
 
 BATCH = 1000  # runs per statement, so that no lock is held for long

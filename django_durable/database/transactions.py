@@ -108,6 +108,16 @@ def through_conflicts(transact: Callable[[], R], using: str, *, waits_for_locks:
         time.sleep(pause)
 
 
+def in_transaction(write: Callable[[], R], using: str) -> R:
+    """Call `write` in a transaction. Retries on conflicts, unless it is inside the caller's transaction."""
+
+    def attempt() -> R:
+        with read_committed(using), transaction.atomic(using=using):
+            return write()
+
+    return through_conflicts(attempt, using)
+
+
 STATEMENT_TIMEOUT = 30_000  # milliseconds
 FROZEN = 60_000  # milliseconds without a statement, after which the process is taken to be stopped or gone
 

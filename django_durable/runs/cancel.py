@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from django_durable.database import statements
+from django_durable.database.transactions import in_transaction
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.payloads import recorded_exceptions
-from django_durable.runs.guarded_update import change_status, in_transaction, refusal_of, storable_ids
-from django_durable.runs.suspend_and_wake import wake_waiters
+from django_durable.runs.guarded_update import end_runs, refusal_of, storable_ids
 
 HEIR = "its parent was cancelled"
 
@@ -45,11 +46,6 @@ def _cancel(
     error = recorded_exceptions.describe(WorkflowCancelled(ids[0] if len(ids) == 1 else "", reason))
     others = [each for each in ids if each != own]
     is_asked = is_asked and len(others) == len(ids)
-
-    def write() -> list[str]:
-        changed = change_status("cancel", others, {"error": error}, using=using, is_asked=is_asked)
-        wake_waiters(changed, using)
-        return changed
-
+    write = partial(end_runs, "cancel", others, {"error": error}, using=using, is_asked=is_asked)
     changed = in_transaction(write, using)
     return changed if own is None or own not in ids else [*changed, own]

@@ -6,11 +6,12 @@ from collections.abc import Sequence
 
 from django_durable.database import statements
 from django_durable.database.notices import give_notice
+from django_durable.database.transactions import in_transaction
 from django_durable.exceptions import InvalidOption, WorkflowIDInUse, WorkflowNotFound
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.options import Options
-from django_durable.runs.guarded_update import change_status, check_step, in_transaction, storable_ids
+from django_durable.runs.guarded_update import change_status, check_step, storable_ids
 from django_durable.runs.new_ids import uuid7
 
 

@@ -6,19 +6,16 @@ could not change that run.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any, TypeVar
-
-from django.db import transaction
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from django_durable.database import statements
-from django_durable.database.transactions import read_committed, through_conflicts
 from django_durable.exceptions import InvalidOption, TransitionRefused, WorkflowNotFound
 from django_durable.models.transition_signal import announce, together
 from django_durable.models.workflow import WorkflowStatus
+from django_durable.runs.suspend_and_wake import wake_waiters
 from django_durable.statuses import TRANSITIONS, sources
 
-R = TypeVar("R")
 BEHIND_ALL = 2**31 - 1  # higher than any step number
 STATEMENTS = {"cancel": "update_cancelled", "postpone": "update_start_time"}
 
@@ -32,22 +29,21 @@ def check_step(name: str, value: object) -> int:
     return value
 
 
-def in_transaction(write: Callable[[], R], using: str) -> R:
-    """Call `write` in a transaction. Retries on conflicts, unless it is inside the caller's transaction."""
-
-    def attempt() -> R:
-        with read_committed(using), transaction.atomic(using=using):
-            return write()
-
-    return through_conflicts(attempt, using)
-
-
 def storable_ids(ids: Sequence[str]) -> list[str]:
     return [each for each in ids if statements.is_storable(each)]
 
 
 def change_status(verb: str, ids: Sequence[str], *rest: Any, **options: Any) -> list[str]:
     return [row[0] for row in changed_rows(verb, ids, *rest, **options)]
+
+
+def end_runs(
+    verb: str, ids: Sequence[str], params: Mapping[str, object], *, using: str, is_asked: bool
+) -> list[str]:
+    """Apply a command that ends runs, and wake the runs that wait for them. Needs a transaction."""
+    changed = change_status(verb, ids, params, using=using, is_asked=is_asked)
+    wake_waiters(changed, using)
+    return changed
 
 
 def changed_rows(

@@ -14,12 +14,13 @@ from django.db import IntegrityError
 
 from django_durable.database import routing, statements
 from django_durable.database.notices import give_notice
+from django_durable.database.transactions import in_transaction
 from django_durable.exceptions import Deduplicated
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models.transition_signal import announce
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import recorded_exceptions
-from django_durable.runs.guarded_update import changed_rows, check_step, in_transaction, storable_ids
+from django_durable.runs.guarded_update import changed_rows, check_step, storable_ids
 from django_durable.runs.steps_to_repeat import FailureOrigin
 from django_durable.statuses import sources
 

@@ -1,4 +1,4 @@
-"""Whoever follows a call from its public function to its statement reads few files, and no file twice."""
+"""A call passes few files between its public function and its statement, and no file twice."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ def files_to(statement: str, call: Any) -> list[str]:
     """The files of the package that the call goes through until the statement is sent."""
     found: list[str] = []
 
-    def look(frame: FrameType | None, event: str, _: object) -> None:
+    def record_stack(frame: FrameType | None, event: str, _: object) -> None:
         if not found and event == "call" and frame.f_locals.get("name") == statement:
             while frame is not None:
                 found.append(frame.f_code.co_filename)
                 frame = frame.f_back
 
-    sys.setprofile(look)
+    sys.setprofile(record_stack)
     try:
         call()
     finally:
@@ -42,7 +42,8 @@ def test_an_enqueue_reaches_its_insert_through_few_files_and_returns_to_none():
 
 
 @pytest.mark.django_db
-def test_a_cancel_reaches_its_update_through_few_files():
+def test_a_cancel_reaches_its_update_through_few_files_and_returns_to_none():
     run = echo.enqueue(1)
     files = files_to("update_cancelled", lambda: control.cancel(run))
-    assert 2 < len(set(files)) <= 6, files
+    assert 2 < len(files) <= 6, files
+    assert len(files) == len(set(files)), files
