@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Collection, Mapping
 from typing import Any
+
+from django_durable.text import closest, did_you_mean
 
 # option names of other job queues, and their equivalents here
 OTHER_NAMES = {
@@ -46,12 +47,12 @@ OF_ATTEMPTS = "; it counts the first call, so 3 retries are max_attempts=4"
 def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
     """Return a hint for an unknown name: the closest match, where to set it, or all known names."""
     meant = OTHER_NAMES.get(name)
-    close = [meant] if meant in known else difflib.get_close_matches(name, known, n=1)
+    close = meant if meant in known else closest(name, known)
     if not close and name in ELSEWHERE:
         return f"; {ELSEWHERE[name]}"
     if not close:
         return f"; known {kind}: {', '.join(known)}"
-    return f"; did you mean {close[0]!r}?{OF_ATTEMPTS if meant == close[0] == 'max_attempts' else ''}"
+    return did_you_mean(close) + (OF_ATTEMPTS if meant == close == "max_attempts" else "")
 
 
 def refuse_unknown(decorator: str, given: Mapping[str, Any], known: Collection[str]) -> None:

@@ -6,7 +6,6 @@ import inspect
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
-from difflib import get_close_matches
 from functools import lru_cache
 from typing import Any, ClassVar
 
@@ -20,7 +19,7 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.key_templates import check_template, filled, is_template
 from django_durable.options import NAMES, Options, duration
 from django_durable.retry_policy import RetryPolicy
-from django_durable.text import quoted
+from django_durable.text import closest, quoted
 
 _signature = lru_cache(maxsize=1024)(inspect.signature)
 
@@ -261,8 +260,8 @@ class Registry:
     def meant_by(self, name: str) -> str | None:
         """Return the registered name that is closest to `name`, which may lack its module."""
         short = {known.rpartition(".")[2]: known for known in self._declared}
-        close = get_close_matches(name, self._declared, n=1) or get_close_matches(name, short, n=1)
-        return short.get(close[0], close[0]) if close else None
+        close = closest(name, self._declared) or closest(name, short)
+        return short.get(close, close) if close else None
 
     def remove(self, declaration: WorkflowDeclaration) -> None:
         self._declared = {name: each for name, each in self._declared.items() if each is not declaration}

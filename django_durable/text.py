@@ -1,6 +1,9 @@
-"""Shortens and escapes values for messages, pages and logs."""
+"""Shortens and escapes values for messages, pages and logs, and suggests names for misspelled ones."""
 
 from __future__ import annotations
+
+from collections.abc import Iterable
+from difflib import get_close_matches
 
 
 def excerpt(text: str, limit: int) -> str:
@@ -34,3 +37,13 @@ def quoted(value: object, limit: int = 80) -> str:
 def first_line(error: BaseException) -> str:
     """Return the first line of an error's message, or of its repr if the message is empty."""
     return (str(error).strip() or repr(error)).splitlines()[0]
+
+
+def closest(name: str, known: Iterable[str]) -> str | None:
+    """Return the known name that is most like `name`, or None if none is similar."""
+    return next(iter(get_close_matches(name, known, n=1)), None)
+
+
+def did_you_mean(name: str | None, *, as_sentence: bool = False) -> str:
+    """Return a clause that suggests `name` at the end of a message; empty without a name."""
+    return f"{'Did' if as_sentence else '; did'} you mean {shown(name)}?" if name else ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from django_durable.text import excerpt, shown
+from django_durable.text import did_you_mean, excerpt, shown
 
 LONGEST_REASON = 10_000  # characters; a longer reason loses its middle
 
@@ -106,7 +106,7 @@ class UnknownWorkflow(DurableError, LookupError):
     """No workflow function of that name is registered here."""
 
     def __init__(self, name: str, meant: str | None = None) -> None:
-        hint = f"; did you mean {shown(meant)}?" if meant else "."
+        hint = did_you_mean(meant) or "."
         super().__init__(
             f"no workflow named {shown(name)} is registered in this process{hint} If it is new, restart the "
             f"process. If it was renamed, declare the new one with aliases=[{shown(name)}]. Otherwise put "

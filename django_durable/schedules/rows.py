@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
-from difflib import get_close_matches
 from functools import partial
 from itertools import islice
 from typing import Any
@@ -27,7 +26,7 @@ from django_durable.schedules.declare import check_catch_up, declared
 from django_durable.schedules.firing import DueSchedule, Fired, enqueue_runs, opened_names
 from django_durable.schedules.sync import declared_elsewhere, encoded_call, own_options, own_queue, sync
 from django_durable.schedules.targets import Call, Target, target_of
-from django_durable.text import quoted
+from django_durable.text import closest, did_you_mean, quoted
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.ownership import guarded
 
@@ -235,8 +234,7 @@ def schedule_named(name: str) -> Schedule:
         return schedule_named(name)
     if row is None:
         names = list(_rows(name).values_list("pk", flat=True)[:1000])
-        close = get_close_matches(name, names, n=1)
-        hint = f"; did you mean {close[0]!r}?" if close else ""
+        hint = did_you_mean(closest(name, names))
         raise Schedule.DoesNotExist(f"there is no schedule {quoted(name)}{hint}")
     return row
 

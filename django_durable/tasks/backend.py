@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from difflib import get_close_matches
 from functools import cached_property
 from typing import Any
 from uuid import uuid4
@@ -27,6 +26,7 @@ from django_durable.tasks.contract import (
     normalize_json,
 )
 from django_durable.tasks.durable_task import KEYS, OWN, DurableTask, check_options, filled_key, key_of_call
+from django_durable.text import closest, did_you_mean
 from django_durable.workflows.sync_and_async import perform, twin
 
 OPTIONS = ("id_function", *OWN)
@@ -145,6 +145,5 @@ def _may_be_an_id(given: object) -> bool:
 
 
 def _unknown_option(alias: str, name: str) -> checks.CheckMessage:
-    close = get_close_matches(name, OPTIONS, n=1)
-    hint = f"Did you mean {close[0]!r}?" if close else f"Known options: {', '.join(OPTIONS)}."
+    hint = did_you_mean(closest(name, OPTIONS), as_sentence=True) or f"Known options: {', '.join(OPTIONS)}."
     return checks.Error(f"TASKS[{alias!r}]['OPTIONS'] has no option {name!r}.", hint, id="durable.E021")
