@@ -32,7 +32,11 @@ def test_dependencies_point_inward():
             "import django_durable.models",
             "django_durable.queues is not allowed to import",
         ),
-        ("sql/sideways.py", "import django_durable.statuses", "django_durable.sql is not allowed to import"),
+        (
+            "maintenance/sideways.py",
+            "import django_durable.schedules",
+            "django_durable.maintenance is not allowed to import",
+        ),
         (
             "queues/roundabout.py",
             "import django_durable.conf",
