@@ -30,7 +30,7 @@ def check_settings(**_: Any) -> list[CheckMessage]:
     faults = [fault for attempt in (settings, declared_queues, _import_paths) if (fault := _fault(attempt))]
     if faults:
         return [Error(str(faults[0]), hint="Correct the setting DURABLE.", id="durable.E003")]
-    return [*_mismatches(settings()), *_seldom(settings().lease)]
+    return [*_mismatches(settings()), *_long_intervals(settings().lease)]
 
 
 @register(TAG)
@@ -49,14 +49,14 @@ def check_database(**_: Any) -> list[CheckMessage]:
 @register(Tags.database)
 def check_server(databases: Sequence[str] | None = None, **_: Any) -> list[CheckMessage]:
     """E005: the PostgreSQL server is too old."""
-    asked = set(databases or ()).intersection(_aliases()).intersection(connections)
+    checked = set(databases or ()).intersection(_aliases()).intersection(connections)
     return [
         Error(
             f"the database {alias!r} is a PostgreSQL of version {version // 10_000}: 14 is needed",
             hint="Upgrade the server, or set DURABLE['DATABASE'] to the alias of another.",
             id="durable.E005",
         )
-        for alias in sorted(asked)
+        for alias in sorted(checked)
         if connections[alias].vendor == "postgresql"
         and (version := int(connections[alias].pg_version)) < OLDEST_SERVER  # type: ignore[attr-defined]
     ]
@@ -67,13 +67,15 @@ def check_queues(databases: Sequence[str] | None = None, **_: Any) -> list[Check
     """W003: the stored queues differ from what the settings and the workflow functions declare."""
     if _fault(_route_queues):
         return []
-    asked = [
+    checked = [
         alias
         for alias in routing.aliases()
         if alias in (databases or ()) and not any(_faults_of_alias(alias))
     ]
     hint = "`manage.py migrate` writes the queues of DURABLE['QUEUES'], here too if no migration is due."
-    return [Warning(each, hint=hint, id="durable.W003") for alias in asked for each in not_as_declared(alias)]
+    return [
+        Warning(each, hint=hint, id="durable.W003") for alias in checked for each in not_as_declared(alias)
+    ]
 
 
 @register(TAG)
@@ -182,7 +184,7 @@ def _mismatches(given: Settings) -> Iterator[CheckMessage]:
         )
 
 
-def _seldom(lease: float) -> Iterator[CheckMessage]:
+def _long_intervals(lease: float) -> Iterator[CheckMessage]:
     for queue in declared_queues():
         if queue.polling_interval is not None and queue.polling_interval >= lease:
             yield Warning(

@@ -29,8 +29,8 @@ class FailureSummary(NamedTuple):
 
 def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureSummary:
     """Summarize up to `most` of the newest failures."""
-    asked = {"seconds": within.total_seconds(), "most": most}
-    rows = statements.fetch("select_recent_failures", asked, using)
+    params = {"seconds": within.total_seconds(), "most": most}
+    rows = statements.fetch("select_recent_failures", params, using)
     return FailureSummary(
         [AlikeFailures(*row) for queue, *row in rows if queue is None],
         {queue: times for queue, _workflow, _error, times, *_last in rows if queue is not None},

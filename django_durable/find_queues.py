@@ -27,5 +27,5 @@ class QueueAtWork(NamedTuple):
 
 def queues_at_work(using: str, most: int = MOST_COUNTED, *, queues: int = MOST_QUEUES) -> list[QueueAtWork]:
     """Return the load of up to `queues` queues, sorted by name; counts are capped at `most`."""
-    asked = {"queues": queues, "most": most}
-    return [QueueAtWork(*row) for row in statements.fetch("select_queues_at_work", asked, using)]
+    params = {"queues": queues, "most": most}
+    return [QueueAtWork(*row) for row in statements.fetch("select_queues_at_work", params, using)]

@@ -74,10 +74,10 @@ class RetryPolicy:
         """Seconds to wait after the failure of `attempt`, from 0 to `max_interval`; it never raises."""
         if not callable(self.backoff):
             return self._grown(attempt, self.backoff) * (1 - self.jitter * random())
-        asked = self._asked(attempt, error)
-        return self._grown(attempt, FACTOR) * (1 - self.jitter * random()) if asked is None else asked
+        custom = self._custom_delay(attempt, error)
+        return self._grown(attempt, FACTOR) * (1 - self.jitter * random()) if custom is None else custom
 
-    def _asked(self, attempt: int, error: BaseException | None) -> float | None:
+    def _custom_delay(self, attempt: int, error: BaseException | None) -> float | None:
         try:
             seconds = _seconds(self.backoff(attempt, error))  # type: ignore[operator]
         except Exception as fault:

@@ -40,15 +40,15 @@ def progress_of(run: str | Handle | WorkflowStatus) -> RunProgress | None:
         return None
     using = row._state.db if row._state.db in routing.aliases() else statements.alias()  # never a replica
     event = Event.objects.using(using).filter(workflow_id=row.pk, key=PROGRESS).first()
-    told = None if event is None else serializer.decode(event.value, event.serialization)
+    reported = None if event is None else serializer.decode(event.value, event.serialization)
     return RunProgress(
         id=row.pk,
         status=row.status,
         label=row.get_status_display(),
         tone=_tone(row.status),
         ended=row.status in FINAL,
-        share=_share(row.status, told),
-        note=told if isinstance(told, str) else "",
+        share=_share(row.status, reported),
+        note=reported if isinstance(reported, str) else "",
     )
 
 
@@ -60,12 +60,12 @@ def _row(run: Handle) -> WorkflowStatus | None:
     return row
 
 
-def _share(status: str, told: object) -> float | None:
+def _share(status: str, reported: object) -> float | None:
     if status == Status.SUCCESS:
         return 1.0
-    if not isinstance(told, int | float) or isinstance(told, bool):
+    if not isinstance(reported, int | float) or isinstance(reported, bool):
         return None
-    return min(max(float(told), 0.0), 1.0)
+    return min(max(float(reported), 0.0), 1.0)
 
 
 def _tone(status: str) -> str:

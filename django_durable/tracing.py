@@ -105,5 +105,5 @@ def _note(span: Span, error: BaseException) -> None:
     kind, message, traceback = redacted_failure(summary(describe(error)), name)
     span.set_status(StatusCode.ERROR, f"{kind}: {message}")
     span.set_attribute("error.type", kind)
-    told = {"exception.type": kind, "exception.message": message, "exception.stacktrace": traceback}
-    span.add_event("exception", told)
+    attributes = {"exception.type": kind, "exception.message": message, "exception.stacktrace": traceback}
+    span.add_event("exception", attributes)

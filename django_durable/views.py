@@ -70,17 +70,17 @@ class RunView(View):
 async def follow(progress: RunProgress) -> AsyncIterator[str]:
     """Yield the current progress as an event, then each change until the run ends."""
     yield _event(progress)
-    looks = 0
+    polls = 0
     while not progress.ended:
         await asyncio.sleep(PAUSE)
-        looks += 1
+        polls += 1
         now = await sync_to_async(progress_of)(progress.id)
         if now is None:
             return
         if now != progress:
-            progress, looks = now, 0
+            progress, polls = now, 0
             yield _event(progress)
-        elif looks % SILENCE == 0:
+        elif polls % SILENCE == 0:
             yield ":\n\n"
 
 
@@ -110,10 +110,10 @@ class HealthView(GuardedView):
 
     def get(self, request: HttpRequest) -> JsonResponse:
         problems = health.problems(self.max_age, self.app_version)
-        told: dict[str, Any] = {"healthy": not problems}
+        body: dict[str, Any] = {"healthy": not problems}
         if problems and self.may_see(request):
-            told["problems"] = problems
-        return JsonResponse(told, status=503 if problems else 200, headers={"Cache-Control": "no-store"})
+            body["problems"] = problems
+        return JsonResponse(body, status=503 if problems else 200, headers={"Cache-Control": "no-store"})
 
 
 class MetricsView(GuardedView):

@@ -10,7 +10,7 @@ from django_durable.queues.waiting_run import Candidate
 
 def rank(
     rows: Collection[Candidate],
-    rooms: FreeCapacity,
+    capacity: FreeCapacity,
     busy: Mapping[str, int],
     fair: bool,
     *,
@@ -18,7 +18,7 @@ def rank(
     served: Collection[str] = (),
 ) -> list[str]:
     """List the ids a claim takes, in order. Rows that are gone are not among `rows`."""
-    left = Left(rooms)
+    left = Left(capacity)
     waiting = list(rows)
     turns: list[Candidate] = []
     while ready := [row for row in waiting if left.admits(row)]:
@@ -48,25 +48,25 @@ def place(row: Candidate) -> tuple[int, int]:
 
 
 class Left:
-    """What is left of every room, in four dictionaries."""
+    """What is left of every free, in four dictionaries."""
 
     Of = dict[str | None, int | None]
 
-    def __init__(self, rooms: FreeCapacity) -> None:
-        self.rooms = rooms
-        self.slots = rooms.slots
-        self.queue = rooms.queue
+    def __init__(self, capacity: FreeCapacity) -> None:
+        self.capacity = capacity
+        self.slots = capacity.slots
+        self.queue = capacity.queue
         self.keys: Left.Of = {}
-        self.keys.update(rooms.keys)
-        self.fleet = {name: room.fleet for name, room in rooms.partitions.items()}
-        self.worker = {name: room.worker for name, room in rooms.partitions.items()}
+        self.keys.update(capacity.keys)
+        self.fleet = {name: free.fleet for name, free in capacity.partitions.items()}
+        self.worker = {name: free.worker for name, free in capacity.partitions.items()}
 
     def admits(self, row: Candidate) -> bool:
-        rooms = [self.slots, self.queue, self.keys.get(row.limit_key)]
-        if self.rooms.partition is not None:
-            rooms.append(self.fleet.setdefault(row.partition, self.rooms.partition.fleet))
-            rooms.append(self.worker.setdefault(row.partition, self.rooms.partition.worker))
-        return all(room is None or room > 0 for room in rooms)
+        capacity = [self.slots, self.queue, self.keys.get(row.limit_key)]
+        if self.capacity.partition is not None:
+            capacity.append(self.fleet.setdefault(row.partition, self.capacity.partition.fleet))
+            capacity.append(self.worker.setdefault(row.partition, self.capacity.partition.worker))
+        return all(free is None or free > 0 for free in capacity)
 
     def spend(self, row: Candidate, by_this_worker: bool) -> None:
         if self.queue is not None:
@@ -78,6 +78,6 @@ class Left:
             lower(self.worker, row.partition)
 
 
-def lower(rooms: Left.Of, name: str | None) -> None:
-    room = rooms.get(name)
-    rooms[name] = None if room is None else room - 1
+def lower(capacity: Left.Of, name: str | None) -> None:
+    free = capacity.get(name)
+    capacity[name] = None if free is None else free - 1

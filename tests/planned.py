@@ -92,7 +92,7 @@ CLAIM = {
         {"queue": QUEUE, **READY, **START, "size": 160, "stretch": 500, **OUT}, walks_graves=True
     ),
     "select_waiting_groups": Wanted(
-        {"queue": QUEUE, **READY, "after": None, "groups": 128, "shut": ""}, 700, walks_graves=True
+        {"queue": QUEUE, **READY, "after": None, "groups": 128, "full": ""}, 700, walks_graves=True
     ),
     "select_waiting_of_groups": Wanted({"queue": QUEUE, **READY, **CURSORS, "keys": "full"}),
     "update_claimed_from_front": Wanted({"slots": 20, **MINE}, 700, walks_graves=True),
@@ -111,7 +111,7 @@ CLAIM = {
     "select_full_limits": Wanted(
         {"most": 2000, "keys": "k1\x1fk2", "oldest": "oldest\x1foldest"}, 4000, sorts=True, walks_graves=True
     ),
-    "select_room_of_limits": Wanted({"keys": "k1\x1fk2", "oldest": "oldest\x1foldest"}, 50),
+    "select_capacity_of_limits": Wanted({"keys": "k1\x1fk2", "oldest": "oldest\x1foldest"}, 50),
     "select_urgent_elsewhere": Wanted(
         {"keys": "k1\x1fk2", "ranks": [0, 0], "below": 0, "queue": "other"}, 50, sorts=True
     ),

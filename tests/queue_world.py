@@ -15,7 +15,7 @@ from django.db import connections
 
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.models import Limit, Queue
-from django_durable.queues.free_capacity import FreeCapacity, PartitionRoom
+from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
 from django_durable.queues.limits import limit_bucket, partition_bucket, queue_bucket
 from django_durable.queues.waiting_run import Candidate
 from django_durable.statuses import Status
@@ -90,7 +90,7 @@ class QueueWorld:
             return []
         out = set(gone)
         candidates = [row.candidate for row in self.ready() if row.id not in out]
-        return oracle.rank(candidates, self.rooms(), self.busy(), self.fair, held=set(held))
+        return oracle.rank(candidates, self.capacity(), self.busy(), self.fair, held=set(held))
 
     def expected_starts(self, taken: Iterable[Row]) -> Counter[str]:
         """The starts counted once these rows are taken, by bucket."""
@@ -104,7 +104,7 @@ class QueueWorld:
                 starts[limit_bucket(row.key)] += 1
         return starts
 
-    def rooms(self) -> FreeCapacity:
+    def capacity(self) -> FreeCapacity:
         running = [row for row in self.rows if row.holds_slot and row.queue == HERE]
         mine = [row for row in running if row.executor == self.identity.executor]
         return FreeCapacity(
@@ -113,10 +113,10 @@ class QueueWorld:
                 _left(self.limits, "concurrency", len(running)),
                 _left(self.limits, "rate_limit", self._recent(queue_bucket(HERE))),
             ),
-            keys={key: self._key_room(key) for key in self.keys},
-            partition=self._partition_room([], []) if self._limits_partitions else None,
+            keys={key: self._key_capacity(key) for key in self.keys},
+            partition=self._partition_capacity([], []) if self._limits_partitions else None,
             partitions={
-                name: self._partition_room(
+                name: self._partition_capacity(
                     [row for row in running if row.partition == name],
                     [row for row in mine if row.partition == name],
                     self._recent(partition_bucket(HERE, name)),
@@ -142,8 +142,8 @@ class QueueWorld:
             and (version is None or row.version == version or (row.version is None and newest))
         )
 
-    def _partition_room(self, running: list[Row], mine: list[Row], starts: int = 0) -> PartitionRoom:
-        return PartitionRoom(
+    def _partition_capacity(self, running: list[Row], mine: list[Row], starts: int = 0) -> PartitionCapacity:
+        return PartitionCapacity(
             fleet=_least(
                 _left(self.limits, "partition_concurrency", len(running)),
                 _left(self.limits, "partition_rate_limit", starts),
@@ -151,7 +151,7 @@ class QueueWorld:
             worker=_left(self.limits, "partition_worker_concurrency", len(mine)),
         )
 
-    def _key_room(self, key: str) -> int:
+    def _key_capacity(self, key: str) -> int:
         running = sum(1 for row in self.rows if row.holds_slot and row.key == key)
         room = _least(
             _left(self.keys[key], "max_running", running),
@@ -283,8 +283,8 @@ def _left(limits: dict[str, Any], name: str, used: int) -> int | None:
     return limits[name] - used if name in limits else None
 
 
-def _least(*rooms: int | None) -> int | None:
-    return min((room for room in rooms if room is not None), default=None)
+def _least(*capacity: int | None) -> int | None:
+    return min((room for room in capacity if room is not None), default=None)
 
 
 LOAD_ROWS = """

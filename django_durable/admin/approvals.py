@@ -46,10 +46,10 @@ def calls_to_approve(run: Any, using: str) -> list[OpenApproval]:
         return []  # the project uses this event key for something else
     sent = Message.objects.using(using).filter(workflow_id=run.pk, consumed_step__isnull=True)
     answered = set(sent.values_list("topic", flat=True))
-    asked = [(f"{EVENT} {call['id']}", call) for call in calls]
+    by_topic = [(f"{EVENT} {call['id']}", call) for call in calls]
     return [
         OpenApproval(topic, call["tool"], _text(redacted(call["arguments"], run.name, "output", EVENT)))
-        for topic, call in asked
+        for topic, call in by_topic
         if topic not in answered
     ]
 

@@ -87,9 +87,9 @@ def change_runs(command: str, filters: dict[str, str], at: datetime, by: str, fr
 
 
 @step(atomic=True, name="django_durable.change_batch")
-def change_batch(command: str, asked: list[Any], so_far: dict[str, Any]) -> dict[str, Any]:
+def change_batch(command: str, selection: list[Any], so_far: dict[str, Any]) -> dict[str, Any]:
     """Change the next batch, oldest first; return the totals and the position to continue from."""
-    filters, at, by, from_step = asked
+    filters, at, by, from_step = selection
     rows = ordered(ChosenRuns(filters, at).rows(statements.alias()), so_far["after"])
     found = list(rows.values_list("pk", "created_at")[:BATCH])
     order = CommandInput(by=by, from_step=from_step)

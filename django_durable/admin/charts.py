@@ -14,7 +14,7 @@ from django_durable.admin.time_scale import TimeScale
 
 WIDTH, HEIGHT, GAP = 4, 24, 1
 LEAST = 3.0  # the minimum width of a bar, so that short steps are visible
-LANES = {"work": (1, 10), "bad": (1, 10), "open": (1, 10), "wait": (5, 2)}  # top and height
+BAR_SHAPES = {"work": (1, 10), "bad": (1, 10), "open": (1, 10), "wait": (5, 2)}  # top and height
 
 
 class HistogramBar(NamedTuple):
@@ -66,15 +66,16 @@ class TimelineBar(NamedTuple):
     kind: str
 
 
-def lane(scale: TimeScale, parts: Iterable[TimelineBar]) -> SafeString:
+def timeline(scale: TimeScale, parts: Iterable[TimelineBar]) -> SafeString:
     """Draw one row of a run's timeline; the surrounding table has the same facts as text."""
     cuts = [("durable-cut", _at(scale, gap.begin, gap.end), 0, 12) for gap in scale.cuts]
     shapes = [
-        (f"durable-lane-{part.kind}", _at(scale, part.begin, part.end), *LANES[part.kind]) for part in parts
+        (f"durable-timeline-{part.kind}", _at(scale, part.begin, part.end), *BAR_SHAPES[part.kind])
+        for part in parts
     ]
     rects = [(name, *place, top, height) for name, place, top, height in cuts + shapes]
     return format_html(
-        '<svg class="durable-lane" viewBox="0 0 {} 12" preserveAspectRatio="none" aria-hidden="true">'
+        '<svg class="durable-timeline" viewBox="0 0 {} 12" preserveAspectRatio="none" aria-hidden="true">'
         "{}</svg>",
         f"{FULL_WIDTH:.0f}",
         format_html_join("", '<rect class="{}" x="{}" width="{}" y="{}" height="{}"></rect>', rects),

@@ -45,7 +45,7 @@ NOT_ENDED = (  # matches the conditions of the partial indexes, so that each can
     | Q(status=Status.WAITING, claim_seq__isnull=True)
     | Q(status=Status.DELAYED)
 )
-LOOKED_THROUGH = 50_000  # ended runs scanned for a rare queue or name; takes 10 ms
+MOST_SCANNED = 50_000  # ended runs scanned for a rare queue or name; takes 10 ms
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +98,7 @@ def _within_reach(filters: Mapping[str, str], using: str) -> datetime | None:
     rows = WorkflowStatus.objects.using(using).order_by("-created_at", "-pk")
     rows = rows.filter(status=status) if status in BY_END else rows
     created: QuerySet[Any, datetime] = rows.values_list("created_at", flat=True)
-    return created[LOOKED_THROUGH : LOOKED_THROUGH + 1].first()
+    return created[MOST_SCANNED : MOST_SCANNED + 1].first()
 
 
 @dataclass(frozen=True, slots=True)

@@ -180,7 +180,7 @@ def _changed(command: RunCommand, batch: list[str], order: CommandInput) -> list
     return batch if command.name == "fork" else [each for each in batch if each in changed]
 
 
-def told(command: RunCommand, result: CommandResult) -> Iterator[tuple[int, str]]:
+def result_messages(command: RunCommand, result: CommandResult) -> Iterator[tuple[int, str]]:
     """Yield the level and text of each result message."""
     changed, left = len(result.ids), result.left
     if changed:

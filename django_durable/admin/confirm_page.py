@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy
 from django_durable.admin import bulk_changes
 from django_durable.admin.base import log, log_once
 from django_durable.admin.chosen_runs import ChosenRuns, instant
-from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, told
+from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, result_messages
 from django_durable.admin.links import Links
 from django_durable.admin.rights import require
 from django_durable.database import statements
@@ -55,10 +55,10 @@ class ConfirmPage:
             messages.error(self.request, text)
             return redirect(self.links.runs())
         if self.request.method != "POST" or (self.form is not None and not self.form.is_valid()):
-            return self._ask()
+            return self._render()
         return self._do(self.form.cleaned_data["from_step"] if self.form is not None else 1)
 
-    def _ask(self) -> HttpResponse:
+    def _render(self) -> HttpResponse:
         statuses = self._counted()
         fit = sum(count for status, count in statuses.items() if self.command.allows(status))
         context = {
@@ -103,7 +103,7 @@ class ConfirmPage:
         result = carry_out(self.command, ids, order, self.using)
         if result.ids:
             log_once(self.request, WorkflowStatus, title, f"{title}: {', '.join(result.ids)}")
-        for level, text in told(self.command, result):
+        for level, text in result_messages(self.command, result):
             self.admin.message_user(self.request, text, level)
 
     def _counted(self) -> Counter[str]:

@@ -55,6 +55,6 @@ class Links:
 
 def back(request: HttpRequest, otherwise: str) -> str:
     """Return the URL in the form's `back` field if it is on this site, or else `otherwise`."""
-    asked = request.POST.get("back", "")
-    is_here = url_has_allowed_host_and_scheme(asked, {request.get_host()}, require_https=request.is_secure())
-    return asked if is_here else otherwise
+    url = request.POST.get("back", "")
+    is_here = url_has_allowed_host_and_scheme(url, {request.get_host()}, require_https=request.is_secure())
+    return url if is_here else otherwise

@@ -44,13 +44,13 @@ class ListRows:
         self.commands = [COMMANDS[name] for name in OFFERED if may(request, COMMANDS[name].permission)]
 
     def complete(self, runs: Sequence[Any]) -> None:
-        """Give each run `reasons`, `first_start`, `told_error` and `button`."""
+        """Give each run `reasons`, `first_start`, `error_summary` and `button`."""
         explain(runs, self.using)
         starts = first_starts(runs, self.using)
         errors = self._errors([run.pk for run in runs if run.status == Status.ERROR])
         for run in runs:
             run.first_start = starts.get(run.pk)
-            run.told_error = errors.get(run.pk, "")
+            run.error_summary = errors.get(run.pk, "")
             run.button = self._button(run)
 
     def _errors(self, failed: Sequence[str]) -> dict[str, SafeString]:
@@ -62,7 +62,7 @@ class ListRows:
             "pk", "kind", "message"
         )
         may_see = may(self.request, "view_payload") and not redacts()
-        return {pk: _told(kind or "", message if may_see else None) for pk, kind, message in found}
+        return {pk: _error_summary(kind or "", message if may_see else None) for pk, kind, message in found}
 
     def _button(self, run: Any) -> SafeString | str:
         """Render a button that posts the list's form to the command's URL, which redirects back."""
@@ -85,7 +85,9 @@ def why(run: Any) -> SafeString | str:
     """Render the first reason why the run waits, or its error."""
     if not run.reasons:
         return (
-            _("It starts when a worker has a free slot.") if run.status == Status.ENQUEUED else run.told_error
+            _("It starts when a worker has a free slot.")
+            if run.status == Status.ENQUEUED
+            else run.error_summary
         )
     return format_html_join(
         "",
@@ -94,7 +96,7 @@ def why(run: Any) -> SafeString | str:
     )
 
 
-def _told(kind: str, message: str | None) -> SafeString:
+def _error_summary(kind: str, message: str | None) -> SafeString:
     name = kind.rpartition(":")[2]
     if not message:
         return format_html("<strong>{}</strong>", name)

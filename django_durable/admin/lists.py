@@ -84,7 +84,7 @@ class BoundedList(ChangeList):
         return chosen.of_these(rows)
 
     @property
-    def looked_back_to(self) -> datetime | None:
+    def scanned_back_to(self) -> datetime | None:
         """The time back to which ended runs were searched; None if no run is older."""
         runs = WorkflowStatus.objects.using(self.queryset.db)
         return self.since if self.since and runs.filter(created_at__lt=self.since).exists() else None

@@ -54,8 +54,8 @@ class LinkedCount:
 
     @property
     def link(self) -> SafeString:
-        look = "durable-none" if not self.number else "durable-alarm" if self.alarms else ""
-        return format_html('<a href="{}" class="{}">{}</a>', self.url, look, self)
+        css_class = "durable-none" if not self.number else "durable-alarm" if self.alarms else ""
+        return format_html('<a href="{}" class="{}">{}</a>', self.url, css_class, self)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -128,7 +128,7 @@ def _refresh(request: HttpRequest) -> int:
     return int(wanted) if wanted in map(str, REFRESH) else 0
 
 
-def _told(ends: Sequence[HistogramBar], *, is_cut: bool) -> str:
+def _chart_label(ends: Sequence[HistogramBar], *, is_cut: bool) -> str:
     words = {"ended": sum(part.ended for part in ends), "failed": sum(part.failed for part in ends)}
     if is_cut:  # so many ended that only the latest of all queues were read
         return _("Lately: %(ended)s ended, %(failed)s of them failed") % words
@@ -171,8 +171,8 @@ class Overview:
 
     def missing(self) -> Iterator[tuple[Backlog, Reason]]:
         """Yield the backlog, and the reason for it, of each queue that has runs but does not exist."""
-        asked = {"queues": MOST_QUEUES, "most": MOST_COUNTED + 1}
-        for name, count, waited in statements.fetch("select_runs_without_queue", asked, self.using):
+        params = {"queues": MOST_QUEUES, "most": MOST_COUNTED + 1}
+        for name, count, waited in statements.fetch("select_runs_without_queue", params, self.using):
             waiting = LinkedCount(count, self.links.runs(status=Status.ENQUEUED, queue=name))
             for reason in why_queue_waits(name, self.using)[:1]:
                 yield Backlog(waiting=waiting, waited=waited), reason
@@ -223,14 +223,14 @@ class Overview:
             limit=queue.concurrency,
             workers=LinkedCount(len(self.workers.serving(name)), self.links.to("executor", serves=name)),
             failed=LinkedCount(failed, runs(status=Status.ERROR, queue=name, ended="hour"), alarms=True),
-            chart=bars(ends, _told(ends, is_cut=self.is_cut)),
+            chart=bars(ends, _chart_label(ends, is_cut=self.is_cut)),
             reasons=reasons,
         )
 
     def _ends(self) -> dict[str, list[HistogramBar]]:
-        asked = {"whole": HOUR, "seconds": HOUR / PARTS, "most": MOST_COUNTED}
+        params = {"whole": HOUR, "seconds": HOUR / PARTS, "most": MOST_COUNTED}
         ends: dict[str, list[HistogramBar]] = defaultdict(lambda: [HistogramBar(0, 0)] * PARTS)
-        found = statements.fetch("select_recent_ends", asked, self.using)
+        found = statements.fetch("select_recent_ends", params, self.using)
         self.is_cut = sum(ended for _queue, _part, ended, _failed in found) >= MOST_COUNTED
         for queue, part, ended, failed in found:
             ends[queue][PARTS - 1 - min(max(part, 0), PARTS - 1)] = HistogramBar(ended, failed)

@@ -85,12 +85,12 @@ def _indented(value: Any) -> str | None:
     if value is UNREADABLE:
         return None
     parts: list[str] = []
-    room = LONGEST_INDENTED
+    remaining = LONGEST_INDENTED
     try:
         for part in INDENTED.iterencode(value):
             parts.append(part)
-            room -= len(part)
-            if room < 0:
+            remaining -= len(part)
+            if remaining < 0:
                 return None
     except (TypeError, ValueError, RecursionError):
         return None

@@ -35,7 +35,7 @@ SHORT_FORMS = {
     "concurrency": gettext_lazy("%(count)s at once"),
     "worker_concurrency": gettext_lazy("%(count)s a worker"),
 }
-HABITS = ("fair", "polling_interval", "waiting_holds_slot")
+OPTIONS = ("fair", "polling_interval", "waiting_holds_slot")
 MOST_VERSIONS = 5
 DECLARED = gettext_lazy(
     "This queue is declared in DURABLE['QUEUES']: its limits are set there, and again after each migrate."
@@ -127,7 +127,7 @@ class QueueAdmin(DurableAdmin):
             *named,
             (_("Limits"), {"fields": _form_rows(QUEUE_LIMITS), "description": described}),
             (_("Limits of each partition key"), {"fields": _form_rows(PARTITION_LIMITS)}),
-            (_("Habits"), {"fields": HABITS}),
+            (_("Habits"), {"fields": OPTIONS}),
         ]
 
     def render_change_form(

@@ -74,8 +74,8 @@ class RunPage:
         }
 
     def _number(self) -> int:
-        asked = self.request.GET.get("steps", "")
-        return max(int(asked), 1) if asked.isdecimal() and len(asked) < 7 else 1
+        page = self.request.GET.get("steps", "")
+        return max(int(page), 1) if page.isdecimal() and len(page) < 7 else 1
 
     def _buttons(self) -> list[Button]:
         return [

@@ -18,7 +18,7 @@ from django.views.decorators.http import require_POST
 
 from django_durable.admin.base import ReadOnlyAdmin, log
 from django_durable.admin.chosen_runs import FILTERS
-from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, told
+from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, result_messages
 from django_durable.admin.confirm_page import ConfirmPage
 from django_durable.admin.display import length, moment, short
 from django_durable.admin.links import Links, with_query
@@ -191,7 +191,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         changed = carry_out(command, ids, order, self.using)
         runs = WorkflowStatus.objects.using(self.using).only("id", "name").filter(pk__in=changed.ids)
         log(request, runs, str(command.done))
-        for level, text in told(command, changed):
+        for level, text in result_messages(command, changed):
             self.message_user(request, text, level)
 
     @admin.display(description=_("run"))

@@ -27,7 +27,7 @@ from django_durable.database import statements
 from django_durable.exceptions import DurableError
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
-from django_durable.schedules.firing import opened_names
+from django_durable.schedules.firing import schedulable_names
 from django_durable.schedules.rows import is_in_code
 
 if TYPE_CHECKING:
@@ -64,7 +64,7 @@ class ScheduleForm(Form):
         super().__init__(*args, **kwargs)
         workflow: Any = self.fields.get("workflow")
         if workflow is not None:
-            names = {*opened_names(), self.instance.workflow} - {""}
+            names = {*schedulable_names(), self.instance.workflow} - {""}
             workflow.choices = [(name, name) for name in sorted(names)]
         is_json = bool(self.instance.input) and self.instance.serialization == "json"
         self._stored = json.loads(self.instance.input) if is_json else {}

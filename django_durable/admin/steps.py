@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from django.db.models import F, Q, QuerySet, Sum
 from django.utils.safestring import SafeString
 
-from django_durable.admin.charts import TimelineBar, lane
+from django_durable.admin.charts import TimelineBar, timeline
 from django_durable.admin.display import length, second, status_chip
 from django_durable.admin.links import Links
 from django_durable.admin.payloads import Payload
@@ -150,7 +150,7 @@ class Steps:
             url=self.links.run(run.pk),
             name=run.name,
             state=status_chip(run.status),
-            bar=lane(
+            bar=timeline(
                 scale,
                 [
                     TimelineBar(run.created_at, begin, "wait"),
@@ -161,7 +161,7 @@ class Steps:
 
 
 def _bar(scale: TimeScale, begin: datetime, end: datetime, kind: str) -> SafeString:
-    return lane(scale, [TimelineBar(begin, end, kind)])
+    return timeline(scale, [TimelineBar(begin, end, kind)])
 
 
 def _waits(step: Any) -> bool:

@@ -27,7 +27,7 @@ class TimeScale:
                 break
             idle.append(gap)
             worked -= gap.end - gap.begin
-        self._room = WIDTH * (1 - CUT * len(idle)) if worked else WIDTH
+        self._work_width = WIDTH * (1 - CUT * len(idle)) if worked else WIDTH
         self._worked = worked
         self._whole = whole
         self.cuts = sorted(idle)
@@ -41,7 +41,7 @@ class TimeScale:
             part = min(instant, gap.end) - gap.begin
             passed -= part
             cut += part / (gap.end - gap.begin) * (CUT * WIDTH if self._worked else WIDTH / len(self.cuts))
-        return cut + (passed / self._worked * self._room if self._worked else 0.0)
+        return cut + (passed / self._worked * self._work_width if self._worked else 0.0)
 
 
 def _gaps(whole: TimeRange, busy: Iterable[TimeRange]) -> list[TimeRange]:

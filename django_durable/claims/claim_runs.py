@@ -21,9 +21,9 @@ from django_durable.claims.claim_transaction import ClaimTransaction
 from django_durable.claims.count_from_oldest import ClaimNumbers, OldestInFlight
 from django_durable.claims.limited_queue import ClaimResult
 from django_durable.claims.long_locks import LongLocks
-from django_durable.claims.meeting_peers import PATIENCE, Contention
+from django_durable.claims.meeting_peers import PEER_TIMEOUT, Contention
 from django_durable.claims.queues_with_work import QueueHints
-from django_durable.claims.rate_limits import seconds_to_room
+from django_durable.claims.rate_limits import seconds_to_next_start
 from django_durable.claims.read_from_cursor import CursorReader
 from django_durable.claims.skip_dead_rows import Cursors
 from django_durable.claims.unlimited_queue import (
@@ -102,29 +102,29 @@ class Claimer:
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
         """Poll for the queues that have a run which this worker may start, and update `wakes`."""
-        answer = question.ask(queues, self.identity.ready, self.cursors, self.using)
+        answer = question.poll(queues, self.identity.ready, self.cursors, self.using)
         self.memory.limits.update(answer.in_line)
         woken = self.memory.note_wakes(queues, answer.wakes)
         found = woken | answer.in_line.keys() | answer.after_cursors
         with_work = [queue for queue in queues if queue in found]
         if any(self.memory.counts(queue) for queue in with_work):
-            self.numbers.look()  # if a refresh is due, do it now instead of during a claim
+            self.numbers.refresh()  # if a refresh is due, do it now instead of during a claim
         return with_work
 
-    def seconds_to_room(self, queue: str, stopped: StoppedBy, ago: float) -> float | None:
+    def seconds_to_next_start(self, queue: str, stopped: StoppedBy, ago: float) -> float | None:
         """Return the seconds until the rate limit that stopped a claim allows a start.
 
         The claim began `ago` seconds ago. Returns None if no rate limit stopped it.
         """
         limits = self.memory.limits.get(queue, QueueLimits())
-        return seconds_to_room(queue, limits, stopped, ago, self.using)
+        return seconds_to_next_start(queue, limits, stopped, ago, self.using)
 
     def _claim_among_peers(self, queue: str, slots: int) -> ClaimResult:
-        patience = PATIENCE if self.contention.waits(queue) else None
+        peer_timeout = PEER_TIMEOUT if self.contention.waits(queue) else None
         try:
-            claims = self._claim_once(queue, slots, patience)
+            claims = self._claim_once(queue, slots, peer_timeout)
         except OperationalError as error:
-            if patience is None or not isinstance(error.__cause__, LockNotAvailable):
+            if peer_timeout is None or not isinstance(error.__cause__, LockNotAvailable):
                 raise
             self.contention.waited_in_vain(queue)
             claims = self._claim_once(queue, slots, None)
@@ -133,19 +133,19 @@ class Claimer:
         self.long_locks.note(queue, claims)
         return claims
 
-    def _claim_once(self, queue: str, slots: int, patience: float | None) -> ClaimResult:
+    def _claim_once(self, queue: str, slots: int, peer_timeout: float | None) -> ClaimResult:
         cursor_reader = self._cursor_reader(queue)
         attempt = ClaimTransaction(
             queue=queue,
             identity=self.identity,
             memory=self.memory,
             cursor_reader=cursor_reader,
-            oldest=self.numbers.look() if self.memory.counts(queue) else OldestInFlight(),
-            patience=patience,
+            oldest=self.numbers.refresh() if self.memory.counts(queue) else OldestInFlight(),
+            peer_timeout=peer_timeout,
         )
         started = time.monotonic()
         claims = attempt.take(slots)
-        if attempt.patience is None:  # otherwise the time includes the wait for peers
+        if attempt.peer_timeout is None:  # otherwise the time includes the wait for peers
             note = self.cursors.note_cold if cursor_reader is None else self.cursors.note_warm
             note(queue, (time.monotonic() - started) / max(1.0, len(claims.runs) / FEW))
         if cursor_reader is not None:

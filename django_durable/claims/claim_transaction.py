@@ -47,7 +47,7 @@ REFUSED_FOR = "5 seconds"
 class ClaimTransaction:
     """One attempt to claim runs from a queue.
 
-    Without `cursor_reader` it reads from the front of the queue. Without `patience` it waits for no peers.
+    Without `cursor_reader` it reads from the queue's front. Without `peer_timeout` it waits for no peers.
     """
 
     queue: str
@@ -55,7 +55,7 @@ class ClaimTransaction:
     memory: QueueHints
     cursor_reader: CursorReader | None
     oldest: OldestInFlight
-    patience: float | None
+    peer_timeout: float | None
 
     def take(self, slots: int) -> ClaimResult:
         """Claim up to `slots` runs, and commit before returning."""
@@ -91,7 +91,7 @@ class ClaimTransaction:
         if len(woken) == slots:
             return ClaimResult(woken)
         if woken:
-            self.patience = None  # a claim that holds locks must not wait for peers
+            self.peer_timeout = None  # a claim that holds locks must not wait for peers
             self.memory.forget_woken(self.queue)
         claims = self._take(slots - len(woken), tries_unplanned=True)
         leaves_woken = self.memory.woken is not None and not woken
@@ -116,7 +116,7 @@ class ClaimTransaction:
 
     def _take_in_windows(self, slots: int, known: QueueLimits) -> ClaimResult:
         reader = self.cursor_reader or FrontReader(self.queue, self.identity.ready, self.memory.using)
-        first = [] if known.paused else reader.asks_first(slots)
+        first = [] if known.paused else reader.first_queries(slots)
         opening = self._open(known, first)
         limits = opening.limits
         if limits is None:  # the queue is locked or deleted; the next claim reads it again to find out
@@ -133,7 +133,9 @@ class ClaimTransaction:
 
     def _open(self, known: QueueLimits, first: Sequence[statements.Statement]) -> FirstRead:
         counted = counted_from(self.queue, self.identity.executor, self.oldest)
-        return open_queue(self.queue, known, counted, first, self.memory.using, patience=self.patience)
+        return open_queue(
+            self.queue, known, counted, first, self.memory.using, peer_timeout=self.peer_timeout
+        )
 
     def _counter(self, limits: QueueLimits, slots: int, opening: FirstRead) -> UsageCounter:
         return UsageCounter(

@@ -43,7 +43,7 @@ class ClaimNumbers:
         self._due = 0.0
         self._connection: object = None
 
-    def look(self) -> OldestInFlight:
+    def refresh(self) -> OldestInFlight:
         """Return the numbers at which the next claim starts counting, after a poll if one is due.
 
         Inside atomic() the counts start at zero, because a rollback could undo the end of a run.
@@ -53,17 +53,17 @@ class ClaimNumbers:
         self._forget_other_connection()
         if time.monotonic() >= self._due:
             self._due = time.monotonic() + EVERY
-            self._ask()
+            self._poll()
         return self._oldest
 
-    def _ask(self) -> None:
+    def _poll(self) -> None:
         """Read the last number drawn, then the open claims; the module's proof needs this order."""
         ((last,),) = statements.fetch("select_last_claim_number", {}, self.using) or [(None,)]
         if last is None:
             self._oldest = OldestInFlight()
             return
         under_way = statements.fetch("select_open_claims", {}, self.using)
-        self._oldest.look(last, {transaction for (transaction,) in under_way})
+        self._oldest.note_poll(last, {transaction for (transaction,) in under_way})
 
     def _forget_other_connection(self) -> None:
         connections[self.using].ensure_connection()
@@ -89,7 +89,7 @@ class OldestInFlight:
         self._last = 0  # claims up to this number are over when all of `_under_way` have ended
         self._under_way: AbstractSet[str] = frozenset()
 
-    def look(self, last: int, under_way: AbstractSet[str]) -> None:
+    def note_poll(self, last: int, under_way: AbstractSet[str]) -> None:
         """Record the last number drawn, and the claim transactions still open after it was read."""
         if last < self._last:
             self._of, self._over, self._last, self._under_way = {}, 0, 0, frozenset()

@@ -17,17 +17,17 @@ from django_durable.queues.free_capacity import FreeCapacity
 from django_durable.queues.limits import (
     SEPARATOR,
     USED_UP,
-    KeyRoom,
+    KeyCapacity,
     QueueLimits,
     ScopeLimits,
     Usage,
     Use,
+    free_capacity,
     limit_bucket,
     limited_keys,
     partition_bucket,
-    partition_room,
+    partition_capacity,
     queue_bucket,
-    rooms,
 )
 
 MANY = 20  # after this many full keys or partitions, there are likely more
@@ -37,12 +37,12 @@ MOST_LIMITS = 2000  # the most limits that are checked; each takes about a micro
 def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
     """Return the limit keys that have no capacity left, over all queues."""
     known = _likely_first(limited_keys(oldest.buckets))
-    asked = {
+    params = {
         "most": MOST_LIMITS,
         "keys": SEPARATOR.join(known),
         "oldest": SEPARATOR.join(str(oldest.of(limit_bucket(key))) for key in known),
     }
-    ((joined, firsts),) = statements.fetch("select_full_limits", asked, using)
+    ((joined, firsts),) = statements.fetch("select_full_limits", params, using)
     if joined is None:
         return []
     keys: list[str] = joined.split(SEPARATOR)
@@ -59,13 +59,13 @@ def _likely_first(keys: list[str]) -> list[str]:
 
 def full_partitions(limits: ScopeLimits, counted: dict[str, Any], using: str) -> list[str | None]:
     """Return the queue's partitions that are at their concurrency limit, overall or on this worker."""
-    asked = {"of_fleet": limits.concurrency, "of_worker": limits.worker_concurrency}
-    ((joined,),) = statements.fetch("select_full_partitions", {**counted, **asked}, using)
+    params = {"of_fleet": limits.concurrency, "of_worker": limits.worker_concurrency}
+    ((joined,),) = statements.fetch("select_full_partitions", {**counted, **params}, using)
     return [] if joined is None else [name or None for name in joined.split(SEPARATOR)]
 
 
 MANY_KEYS = 100  # with more new keys at once, it pays to check first whether only a few have a limit
-NO_ROOM = KeyRoom(0, False)
+FULL_KEY = KeyCapacity(0, False)
 
 
 def counted_from(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str, Any]:
@@ -104,14 +104,14 @@ class UsageCounter:
         self._count_queue(in_flight)
 
     @property
-    def rooms(self) -> FreeCapacity:
-        return rooms(self.limits, self.usage, self.slots)
+    def capacity(self) -> FreeCapacity:
+        return free_capacity(self.limits, self.usage, self.slots)
 
     @property
     def _counted(self) -> dict[str, Any]:
         return counted_from(self.queue, self.executor, self.oldest)
 
-    def _ask(self, statement: str, **more: Any) -> list[tuple[Any, ...]]:
+    def _fetch(self, statement: str, **more: Any) -> list[tuple[Any, ...]]:
         return statements.fetch(statement, {**self._counted, **more}, self.using)
 
     def read(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> bool:
@@ -128,22 +128,22 @@ class UsageCounter:
         before.
         """
         ranks = {"ranks": list(keys.values()), "below": max(keys.values()), "queue": self.queue}
-        asked: list[statements.Statement] = [
+        queries: list[statements.Statement] = [
             ("lock_limits", {"keys": SEPARATOR.join(keys)}),
-            ("select_room_of_limits", self._asked(keys)),
+            ("select_capacity_of_limits", self._key_params(keys)),
             ("select_urgent_elsewhere", {"keys": SEPARATOR.join(keys), **ranks}),
         ]
-        locked, counted, urgent = statements.fetch_all(asked, self.using)
+        locked, counted, urgent = statements.fetch_all(queries, self.using)
         held = {key for (key,) in locked}
         before = {key: self.usage.keys.pop(key) for key in held}
         left = self.elsewhere.reserved(keys, dict(urgent))
         now = {
-            key: room._replace(room=room.room - left.get(key, 0))
-            for key, room in self._rooms(counted).items()
+            key: capacity._replace(free=capacity.free - left.get(key, 0))
+            for key, capacity in self._key_capacities(counted).items()
             if key in held
         }
         self.usage.keys.update(now)
-        return held, any(now[key].room < before[key].room for key in now)
+        return held, any(now[key].free < before[key].free for key in now)
 
     def learn_full(self) -> bool:
         """Fetch all full keys or partitions if many were seen; return whether the usage changed."""
@@ -162,18 +162,18 @@ class UsageCounter:
         self.usage.partitions = {name: use for name, use in before.items() if use is USED_UP}
         self._count_partitions(set(before))
 
-    def shut(self, keys: Iterable[str]) -> None:
+    def mark_full(self, keys: Iterable[str]) -> None:
         """Treat the keys as full, because a peer has locked their limit rows."""
         for key in keys:
-            self.usage.keys[key] = NO_ROOM
+            self.usage.keys[key] = FULL_KEY
 
     def _count_queue(self, in_flight: Sequence[tuple[Any, ...]] | None = None) -> None:
         fleet, here, starts = 0, 0, 0
         if self.limits.fair:
-            rows = self._ask("select_running_by_group") if in_flight is None else in_flight
+            rows = self._fetch("select_running_by_group") if in_flight is None else in_flight
             fleet, here = self._count_groups(rows)
         elif self.limits.counts_in_flight:
-            ((fleet, here, first),) = in_flight or self._ask("select_running_count")
+            ((fleet, here, first),) = in_flight or self._fetch("select_running_count")
             self.oldest.note(queue_bucket(self.queue), first)
         if self.limits.rate_limit is not None:
             starts = sum(self._starts([queue_bucket(self.queue)], self.limits.rate_period).values())
@@ -198,7 +198,7 @@ class UsageCounter:
         return self._count_keys(self._limited(keys - self.usage.keys.keys())) or learned
 
     def _is_full(self, key: str) -> bool:
-        return key in self.usage.keys and self.usage.keys[key].room <= 0
+        return key in self.usage.keys and self.usage.keys[key].free <= 0
 
     def _learn_full_keys(self) -> bool:
         """Fetch all full limit keys, at most once per claim; return whether it found any."""
@@ -206,7 +206,7 @@ class UsageCounter:
             return False
         self._knows_full_keys = True
         keys = full_keys(self.oldest, self.using)
-        self.usage.keys.update(dict.fromkeys(keys, NO_ROOM))
+        self.usage.keys.update(dict.fromkeys(keys, FULL_KEY))
         return bool(keys)
 
     def _limited(self, keys: set[str]) -> set[str]:
@@ -218,22 +218,24 @@ class UsageCounter:
     def _count_keys(self, keys: Collection[str]) -> bool:
         if not keys:
             return False
-        found = self._rooms(statements.fetch("select_room_of_limits", self._asked(keys), self.using))
+        found = self._key_capacities(
+            statements.fetch("select_capacity_of_limits", self._key_params(keys), self.using)
+        )
         for key in keys:
             self.usage.keys.pop(key, None)
         self.usage.keys.update(found)
         return bool(found)
 
-    def _asked(self, keys: Iterable[str]) -> dict[str, str]:
+    def _key_params(self, keys: Iterable[str]) -> dict[str, str]:
         """Return the keys and the number at which each count starts, as joined SQL parameters."""
         from_each = [str(self.oldest.of(limit_bucket(key))) for key in keys]
         return {"keys": SEPARATOR.join(keys), "oldest": SEPARATOR.join(from_each)}
 
-    def _rooms(self, counted: Iterable[tuple[Any, ...]]) -> dict[str, KeyRoom]:
+    def _key_capacities(self, counted: Iterable[tuple[Any, ...]]) -> dict[str, KeyCapacity]:
         """Return the capacity of each counted key; note its oldest run unless it limits only a rate."""
         found = {}
-        for key, room, counts_starts, counts_runs, first in counted:
-            found[key] = KeyRoom(room, counts_starts)
+        for key, free, counts_starts, counts_runs, first in counted:
+            found[key] = KeyCapacity(free, counts_starts)
             if counts_runs:
                 self.oldest.note(limit_bucket(key), first)
         return found
@@ -254,7 +256,7 @@ class UsageCounter:
         if self._knows_full_partitions or self._by_partition is not None or not self.limits.counts_in_flight:
             return False
         met = self.usage.partitions.values()
-        if sum(partition_room(self.limits, use).is_shut for use in met) < MANY:
+        if sum(partition_capacity(self.limits, use).is_full for use in met) < MANY:
             return False
         self._knows_full_partitions = True
         names = full_partitions(self.limits.of_partition, self._counted, self.using)
@@ -271,7 +273,7 @@ class UsageCounter:
             return self._by_partition or {}
         if self._knows_full_partitions and self._has_one_place_each:
             return {}  # every partition with a run in flight is already known to be full
-        counted = self._ask("select_running_by_partition", partitions=[name or "" for name in partitions])
+        counted = self._fetch("select_running_by_partition", partitions=[name or "" for name in partitions])
         return {partition: Use(fleet, here) for partition, fleet, here in counted}
 
     def _starts_of(self, partitions: set[str | None]) -> dict[str | None, int]:

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from django_durable.claims.count_from_oldest import OldestInFlight
 from django_durable.claims.count_running import UsageCounter
-from django_durable.claims.rate_limits import seconds_to_room
+from django_durable.claims.rate_limits import seconds_to_next_start
 from django_durable.claims.waiting_reasons import Cause, Reason
 from django_durable.durations import in_words
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
@@ -48,24 +48,24 @@ class FullLimits:
             queue.name, self.limits, MANY_SLOTS, executor=NOBODY, using=using, oldest=OldestInFlight()
         )
         self.counter.read({run.limit_key for run in runs}, {run.partition_key for run in runs})
-        self.rooms = self.counter.rooms
-        self._told: dict[tuple[str, str | None], list[Reason]] = {}
+        self.capacity = self.counter.capacity
+        self._reasons: dict[tuple[str, str | None], list[Reason]] = {}
 
     def of(self, run: Any) -> Iterator[Reason]:
         """Yield a reason for each limit that has no capacity for this run."""
-        if self.rooms.queue is not None and self.rooms.queue <= 0:
+        if self.capacity.queue is not None and self.capacity.queue <= 0:
             yield from self._once("queue", None, lambda: self._of_queue(run.clock))
         partition, key = run.partition_key, run.limit_key
-        if self.rooms.of_partition(partition).is_shut:
+        if self.capacity.of_partition(partition).is_full:
             yield from self._once("partition", partition, lambda: self._of_partition(partition, run.clock))
-        if key is not None and self.rooms.keys.get(key, 1) <= 0:
+        if key is not None and self.capacity.keys.get(key, 1) <= 0:
             yield from self._once("key", key, lambda: self._of_key(key, run.clock))
 
     def _once(self, kind: str, name: str | None, find: Callable[[], Iterator[Reason]]) -> list[Reason]:
         """Return the reasons for one limit, cached for all runs that share it."""
-        if (kind, name) not in self._told:
-            self._told[kind, name] = list(find())
-        return self._told[kind, name]
+        if (kind, name) not in self._reasons:
+            self._reasons[kind, name] = list(find())
+        return self._reasons[kind, name]
 
     def of_workers(self, run: Any, workers: Sequence[Executor]) -> Reason | None:
         """Return a reason if each of the workers is at the per-worker limit of queue or partition."""
@@ -133,7 +133,7 @@ class FullLimits:
 
     @cached_property
     def _limits_of_keys(self) -> dict[str, Limit]:
-        full = [key for key, room in self.rooms.keys.items() if room <= 0]
+        full = [key for key, free in self.capacity.keys.items() if free <= 0]
         return {limit.key: limit for limit in Limit.objects.using(self.using).filter(pk__in=full)}
 
     def _runs(self) -> QuerySet[Any]:
@@ -141,7 +141,7 @@ class FullLimits:
         return runs
 
     def _opens(self, stopped: StoppedBy, now: datetime) -> datetime | None:
-        seconds = seconds_to_room(self.queue.name, self.limits, stopped, 0.0, self.using)
+        seconds = seconds_to_next_start(self.queue.name, self.limits, stopped, 0.0, self.using)
         return None if seconds is None else now + timedelta(seconds=max(seconds, 0.0))
 
     def _full(self, bucket: Bucket, count: int) -> Reason:

@@ -40,12 +40,12 @@ def open_queue(
     first: Sequence[statements.Statement],
     using: str,
     *,
-    patience: float | None = None,
+    peer_timeout: float | None = None,
 ) -> FirstRead:
     """Read the queue's limits and counts, then run the reader's `first` statements, in one round trip.
 
     The `known` limits decide what to lock and count; `counted` has the SQL parameters of the count. With
-    `patience`, it first waits up to that many seconds for peers, and raises OperationalError 55P03 on
+    `peer_timeout`, it first waits up to that many seconds for peers, and raises OperationalError 55P03 on
     timeout.
     """
     counts = (
@@ -55,15 +55,15 @@ def open_queue(
         if known.counts_in_flight
         else None
     )
-    asked: list[statements.Statement] = [
+    queries: list[statements.Statement] = [
         ("lock_queue" if known.has_fleet_budget else "select_queue_limits", {"queue": queue})
     ]
-    if patience is not None:
-        waiting = {"queue": queue, "patience": f"{patience * 1000:.0f}ms"}
-        asked.insert(0, ("lock_behind_other_claims", waiting))
+    if peer_timeout is not None:
+        waiting = {"queue": queue, "peer_timeout": f"{peer_timeout * 1000:.0f}ms"}
+        queries.insert(0, ("lock_behind_other_claims", waiting))
     if counts is not None:
-        asked.append((counts, counted))
-    answers = statements.fetch_all([*asked, *first], using)[patience is not None :]
+        queries.append((counts, counted))
+    answers = statements.fetch_all([*queries, *first], using)[peer_timeout is not None :]
     limits, *others = answers
     return FirstRead(
         limits=QueueLimits(*limits[0]) if limits else None,
@@ -98,10 +98,10 @@ class ClaimResult:
 class QueueReader(Protocol):
     """Reads queued runs for a claim, from the front of the queue or from cursors.
 
-    The statements of `asks_first` may be sent with the query for the limits; `take_first` gets their results.
+    The `first_queries` may be sent with the query for the limits; `take_first` gets their results.
     """
 
-    def asks_first(self, slots: int) -> list[statements.Statement]: ...
+    def first_queries(self, slots: int) -> list[statements.Statement]: ...
     def take_first(self, answers: list[list[tuple[Any, ...]]]) -> None: ...
     def next_window(self, planner: Planner) -> Window: ...
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]: ...
@@ -132,35 +132,35 @@ class WindowedClaim:
         self.runs = WorkflowStatus.objects.db_manager(counter.using)
         self.mine: dict[str, Any] = {"queue": counter.queue, **identity.new_claim()}
         limits = counter.limits
-        self.planner = Planner(counter.rooms, fair=limits.fair, busy=counter.usage.busy, served=served)
+        self.planner = Planner(counter.capacity, fair=limits.fair, busy=counter.usage.busy, served=served)
         self.keys_held: set[str] = set()
         self.keys_elsewhere: set[str] = set()
-        self.leaves_room = False
+        self.reserves_capacity = False
         self.rows_elsewhere = False
 
-    def look(self) -> Planner:
+    def preview(self) -> Planner:
         """Compute the final plan without locking or claiming its runs."""
-        if self._has_room:
+        if self._has_capacity:
             self._settle()
         return self.planner
 
     def take(self) -> ClaimResult:
-        if not self._has_room:
+        if not self._has_capacity:
             return ClaimResult([], self.planner)
         runs = self._mark_plan()
         self._count_starts(runs)
         return ClaimResult(
             runs,
             self.planner,
-            peer_at_work=bool(self.keys_elsewhere) or self.leaves_room,
+            peer_at_work=bool(self.keys_elsewhere) or self.reserves_capacity,
             met_peers=bool(self.keys_elsewhere) or self.rows_elsewhere,
             held_keys=self.keys_elsewhere,
         )
 
     @property
-    def _has_room(self) -> bool:
-        rooms = self.counter.rooms
-        return rooms.slots > 0 and (rooms.queue is None or rooms.queue > 0)
+    def _has_capacity(self) -> bool:
+        capacity = self.counter.capacity
+        return capacity.slots > 0 and (capacity.queue is None or capacity.queue > 0)
 
     def _mark_plan(self) -> list[Run]:
         """Claim all planned runs or none in one statement; plan again if some are unavailable."""
@@ -179,7 +179,7 @@ class WindowedClaim:
     def _settle(self) -> None:
         while not self.planner.settled:
             if self.counter.learn_full():
-                self.planner.recount(self.counter.rooms)
+                self.planner.recount(self.counter.capacity)
             elif self.planner.next_groups:
                 self._read_groups()
             elif not self._walk():
@@ -209,28 +209,28 @@ class WindowedClaim:
     def _count(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> None:
         """Count new keys and partitions; call this before the planner gets their rows."""
         if self.counter.read(keys, partitions):
-            self.planner.recount(self.counter.rooms)
+            self.planner.recount(self.counter.capacity)
 
     def _lock_rows(self) -> None:
         """Lock the planned rows, and tell the planner which are locked elsewhere or gone."""
-        asked = self.planner.to_lock
-        got = self._ids("lock_planned_runs", asked)
+        ids = self.planner.to_lock
+        got = self._ids("lock_planned_runs", ids)
         self.planner.taken(got)
-        missing = set(asked) - got
+        missing = set(ids) - got
         self.rows_elsewhere = self.rows_elsewhere or bool(missing)
         held = self._ids("select_still_waiting", [*missing]) if missing else set()
         self.planner.held(held)
         self._leave(missing - held)
 
-    def _ids(self, statement: str, asked: list[str]) -> set[str]:
-        rows = statements.fetch(statement, {**self.mine, "ids": asked}, self.using)
+    def _ids(self, statement: str, ids: list[str]) -> set[str]:
+        rows = statements.fetch(statement, {**self.mine, "ids": ids}, self.using)
         return {workflow_id for (workflow_id,) in rows}
 
     def _leave(self, gone: set[str]) -> None:
         self.planner.gone(gone)
         if gone and self.counter.limits.fair:
             self.counter.recount_groups()
-            self.planner.recount(self.counter.rooms, self.counter.usage.busy)
+            self.planner.recount(self.counter.capacity, self.counter.usage.busy)
 
     def _lock_limits(self) -> bool:
         """Lock and recount the limits of the planned keys; return False if the plan may change."""
@@ -244,12 +244,12 @@ class WindowedClaim:
             return True
         held, shrank = self.counter.lock(new)
         self.keys_held |= held
-        self.leaves_room = self.leaves_room or self.counter.elsewhere.has_reserved
+        self.reserves_capacity = self.reserves_capacity or self.counter.elsewhere.has_reserved
         elsewhere = [key for key in new if key not in held]
         self.keys_elsewhere.update(elsewhere)
-        self.counter.shut(elsewhere)
+        self.counter.mark_full(elsewhere)
         if elsewhere or shrank:
-            self.planner.recount(self.counter.rooms)
+            self.planner.recount(self.counter.capacity)
         return not (elsewhere or shrank)
 
     def _count_starts(self, runs: list[Run]) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 
 WAITS_FOR = 1.0  # seconds after contention; then one claim tries again without waiting
-PATIENCE = 0.5  # seconds; a longer wait means that a peer hangs or the server is overloaded
+PEER_TIMEOUT = 0.5  # seconds; a longer wait means that a peer hangs or the server is overloaded
 
 
 class Contention:

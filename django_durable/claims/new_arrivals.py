@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from django_durable.database import statements
 from django_durable.queues.cursor_positions import Arrival
 
-Answers = Sequence[list[tuple[Any, ...]]]
+ResultSets = Sequence[list[tuple[Any, ...]]]
 FEW = 1000  # arrivals that a poll expects; so few are read in index order whatever the statistics say
 EVERY = 2**31 - 1
 NOBODY = (0,)  # a dummy id: with an empty list, PostgreSQL could choose any partial index
@@ -52,26 +52,26 @@ class NewArrivals:
     def stop(self, queue: str) -> None:
         self._queues.discard(queue)
 
-    def asked(self) -> list[statements.Statement]:
+    def queries(self) -> list[statements.Statement]:
         """Return the statement that finds the rows which became visible since the last poll."""
-        return self._asked(FEW)
+        return self._queries(FEW)
 
-    def take(self, answers: Answers) -> list[Arrival] | None:
-        """Return at least all new rows, given the results of `asked`, and advance the snapshot.
+    def take(self, answers: ResultSets) -> list[Arrival] | None:
+        """Return at least all new rows, given the results of `queries`, and advance the snapshot.
 
         Returns None if the cursors are no longer valid: a server that crashed behind a pooler may have lost
         committed claims, which puts their rows back in the queue.
         """
         rows = answers[0]
         if sum(row[6] or 0 for row in rows) >= FEW:
-            rows = statements.fetch_all(self._asked(EVERY), self.using)[0]
+            rows = statements.fetch_all(self._queries(EVERY), self.using)[0]
         text, since = rows[0][:2]
         if since != self._since:
             return None
         self._seen = Snapshot.parse(text)
         return [Arrival(*row[2:6]) for row in rows if row[2] is not None]
 
-    def _asked(self, most: int) -> list[statements.Statement]:
+    def _queries(self, most: int) -> list[statements.Statement]:
         if self._seen is None:
             raise RuntimeError("a tail is read from a moment that start() remembers")
         running = [str(xid) for xid in self._seen.running or NOBODY]

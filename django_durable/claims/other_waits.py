@@ -19,7 +19,7 @@ MOST_RUNS = 5  # the most awaited runs that a reason names
 MOST_SPACES = 20  # bounds the spaces that are tried when a run id is parsed from a topic
 
 
-def later(run: Any) -> Reason:
+def why_delayed(run: Any) -> Reason:
     """Explain why a delayed run is not queued yet."""
     if run.seq is not None and run.error and recorded_exceptions.summary(run.error).type.endswith(NO_CODE):
         text = _("No worker that tried it has the code of workflow '%(name)s'.") % {"name": run.name}
@@ -35,7 +35,7 @@ def later(run: Any) -> Reason:
     return Reason(cause=Cause.DELAYED, text=_("It starts later."), until=run.delay_until)
 
 
-def what_comes(run: Any, using: str) -> Reason:
+def why_suspended(run: Any, using: str) -> Reason:
     """Explain what a suspended run waits for."""
     if run.wake_at is not None and run.wake_at <= run.clock:
         text = _("What it waited for is there: it goes on when a worker has a free slot.")
@@ -54,10 +54,10 @@ def what_comes(run: Any, using: str) -> Reason:
 def silent_worker(run: Any, workers: AbleWorkers) -> Reason | None:
     """Return a reason if the run's worker is gone or has missed its heartbeats, else None."""
     worker = workers.registered.get(run.executor_id)
-    patience = MISSED_HEARTBEATS * settings().heartbeat_interval
+    longest_silence = MISSED_HEARTBEATS * settings().heartbeat_interval
     if worker is None:
         text, since, until = _("The worker that ran it is gone."), None, None
-    elif (run.clock - worker.heartbeat_at).total_seconds() <= patience and worker in workers.alive:
+    elif (run.clock - worker.heartbeat_at).total_seconds() <= longest_silence and worker in workers.alive:
         return None
     else:
         text = _("Its worker %(worker)s is silent.") % {"worker": worker}

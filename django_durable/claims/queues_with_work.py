@@ -94,20 +94,23 @@ class PollResult(NamedTuple):
     after_cursors: set[str]
 
 
-def ask(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using: str) -> PollResult:
+def poll(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using: str) -> PollResult:
     """Poll the queues for work; for queues that use cursors, read only the new arrivals."""
     warm = {queue for queue in queues if cursors.engages(queue)}
     cold = [queue for queue in queues if queue not in warm]
-    tail = cursors.asked() if warm else []
-    asked: list[statements.Statement] = [("select_next_wake_times", {"queues": list(queues), **ready}), *tail]
+    tail = cursors.queries() if warm else []
+    queries: list[statements.Statement] = [
+        ("select_next_wake_times", {"queues": list(queues), **ready}),
+        *tail,
+    ]
     if cold:
-        asked.append(("select_queues_with_work", {"queues": cold, **ready}))
+        queries.append(("select_queues_with_work", {"queues": cold, **ready}))
     started = time.monotonic()
-    wakes, *answers = statements.fetch_all(asked, using)
+    wakes, *answers = statements.fetch_all(queries, using)
     lines = answers.pop() if cold else []
     for queue in cold:
         cursors.note_cold(queue, (time.monotonic() - started) / len(cold), "poll")
-    known = cursors.look(answers) if warm else set()
+    known = cursors.note_poll(answers) if warm else set()
     return PollResult(
         wakes={queue: (seconds, later) for queue, seconds, later in wakes},
         in_line={queue: QueueLimits(*limits) for queue, *limits in lines},

@@ -1,4 +1,4 @@
-"""Counts starts under rate limits, and tells when the next run may start."""
+"""Counts starts under rate limits, and computes when the next run may start."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from django_durable.queues.limits_reached import StoppedBy
 MOST = 100  # partitions and keys checked, in queue order; the rest are retried after the queue's interval
 
 
-def seconds_to_room(
+def seconds_to_next_start(
     queue: str, limits: QueueLimits, stopped: StoppedBy, ago: float, using: str
 ) -> float | None:
     """Return the seconds until a rate limit that stopped a claim allows a start; None if none stopped it.

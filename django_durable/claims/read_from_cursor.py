@@ -47,19 +47,19 @@ class CursorReader:
         self.queue_cursors = queue_cursors
         self._seen: dict[Cursor, list[Candidate]] = {}
         self._windows = 0
-        self._asked = 0
+        self._cursors_read = 0
         self._ahead: PrefetchedRows | None = None
 
-    def asks_first(self, slots: int) -> list[statements.Statement]:
+    def first_queries(self, slots: int) -> list[statements.Statement]:
         """Return the query for the rows after the first cursors, unless all groups are compared first."""
-        if self._weighs_all:
+        if self._compares_all_groups:
             return []
         size = window_size(slots)
         cursors, reached = self.queue_cursors.next_cursors(HEAD, *_sizes(size, 0), lambda group: False)
         if not cursors:
             return []
         self._ahead = PrefetchedRows(cursors, reached)
-        return [self._question(cursors, [])]
+        return [self._query(cursors, [])]
 
     def take_first(self, answers: list[Rows]) -> None:
         if self._ahead is not None:
@@ -107,13 +107,13 @@ class CursorReader:
 
     def walk(self, planner: Planner, busy: int) -> GroupHeads | None:
         """List all groups from the cursors, without a query; return None while windows are cheaper."""
-        return GroupHeads(self.queue_cursors.places(), complete=True) if self._weighs_all else None
+        return GroupHeads(self.queue_cursors.places(), complete=True) if self._compares_all_groups else None
 
     @property
-    def _weighs_all(self) -> bool:
+    def _compares_all_groups(self) -> bool:
         if not self.queue_cursors.fair or not self.queue_cursors.by_group:
             return False
-        return len(self.queue_cursors) <= FEW_PLACES + PLACES_A_CURSOR * self._asked
+        return len(self.queue_cursors) <= FEW_PLACES + PLACES_A_CURSOR * self._cursors_read
 
     def rise(self, taken: Iterable[str]) -> None:
         """Advance the cursors past the claimed runs; call this after the claim has committed."""
@@ -138,13 +138,15 @@ class CursorReader:
         if not cursors:
             return {}
         keys = self._keys(cursors, planner)
-        return self._take(cursors, keys, statements.fetch(*self._question(cursors, keys), self.using))
+        return self._take(cursors, keys, statements.fetch(*self._query(cursors, keys), self.using))
 
-    def _take(self, cursors: Sequence[Cursor], keys: list[str], told: Rows) -> dict[Cursor, list[Candidate]]:
+    def _take(
+        self, cursors: Sequence[Cursor], keys: list[str], fetched: Rows
+    ) -> dict[Cursor, list[Candidate]]:
         """Sort the fetched rows by cursor, keeping queue order, and record them for `rise`."""
-        self._asked += len(cursors)
+        self._cursors_read += len(cursors)
         rows: dict[Cursor, list[Candidate]] = {cursor: [] for cursor in cursors}
-        for position, *row in told:
+        for position, *row in fetched:
             rows[cursors[position - 1]].append(Candidate(*row))
         self._seen.update((cursor, rows[cursor]) for cursor in cursors if _shows_all(cursor.group, keys))
         return rows
@@ -155,7 +157,7 @@ class CursorReader:
             return []
         return planner.exclusions.keys
 
-    def _question(self, cursors: Sequence[Cursor], keys: list[str]) -> statements.Statement:
+    def _query(self, cursors: Sequence[Cursor], keys: list[str]) -> statements.Statement:
         columns = {
             "groups": [cursor.group for cursor in cursors],
             "ranks": [cursor.rank for cursor in cursors],

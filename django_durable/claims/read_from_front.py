@@ -58,7 +58,7 @@ class FrontReader:
         self._walk_ended = False
         self._budget = 0  # groups that the next step of the walk may list
 
-    def asks_first(self, slots: int) -> list[statements.Statement]:
+    def first_queries(self, slots: int) -> list[statements.Statement]:
         """Return the query for the first window."""
         self._size_of_first = window_size(slots)
         rank, line = HEAD
@@ -80,10 +80,10 @@ class FrontReader:
         if self._windows == 1:
             found = statements.fetch("select_waiting_runs", params, self.using)
             return Window([Candidate(*row) for row in found], ended=len(found) < size)
-        least = max(STRETCH, ROWS_A_GROUP * len(planner.shut_groups))
+        least = max(STRETCH, ROWS_A_GROUP * len(planner.full_groups))
         stretch = max(size, self._grown(least) // GROWTH)
-        asked = {**params, "stretch": stretch, **left_out(planner)}
-        found = statements.fetch("select_waiting_except_full", asked, self.using)
+        window = {**params, "stretch": stretch, **left_out(planner)}
+        found = statements.fetch("select_waiting_except_full", window, self.using)
         reached = found.pop()[1:3] if found and found[-1][0] is None else None  # where the stretch ended
         rows = [Candidate(*row) for row in found]
         if len(rows) == size:
@@ -93,8 +93,8 @@ class FrontReader:
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
         """Read the next rows of the groups that can still change the plan."""
         seeks = planner.next_groups
-        asked = {**self.params, "keys": _keys(planner, seeks), **_columns(seeks)}
-        rows = statements.fetch("select_waiting_of_groups", asked, self.using)
+        params = {**self.params, "keys": _keys(planner, seeks), **_columns(seeks)}
+        rows = statements.fetch("select_waiting_of_groups", params, self.using)
         found = {
             group: [Candidate(*row) for _, *row in of_group]
             for group, of_group in groupby(rows, key=itemgetter(0))
@@ -110,12 +110,12 @@ class FrontReader:
         if self._walk_ended or self._windows < WINDOWS_BEFORE_DIRECTORY:
             return None
         self._budget += max(self._grown(GROUPS_A_STEP), min(2 * busy + 1, MOST_GROUPS_AT_FIRST))
-        full = planner.shut_groups
+        full = planner.full_groups
         if self._walked_to is None and self._budget < len(full):
             return None  # only a whole list is of use, and it likely includes the full groups
-        groups, self._budget, shut = self._budget, 0, SEPARATOR.join(full)
-        asked = {**self.params, "after": self._walked_to, "groups": groups, "shut": shut}
-        found = statements.fetch("select_waiting_groups", asked, self.using)
+        groups, self._budget = self._budget, 0
+        params = {**self.params, "after": self._walked_to, "groups": groups, "full": SEPARATOR.join(full)}
+        found = statements.fetch("select_waiting_groups", params, self.using)
         step = 0
         if found:
             self._walked_to, *_, step = found[-1]

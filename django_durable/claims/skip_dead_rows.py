@@ -14,7 +14,7 @@ from collections import defaultdict
 
 from django.db import connections
 
-from django_durable.claims.new_arrivals import Answers, NewArrivals
+from django_durable.claims.new_arrivals import NewArrivals, ResultSets
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.instrumentation import instrument
@@ -26,9 +26,9 @@ MOST_PLACES = 20_000  # cursors per queue; with more, one full pass takes a thir
 SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
 REFUSAL = 60.0  # seconds of back-off before cursors are tried again where they did not help
 CLEARLY = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
-LOOK_SERVES = 0.02  # seconds for which the first claim after a poll can reuse its result
+POLL_MAX_AGE = 0.02  # seconds for which the first claim after a poll can reuse its result
 JITTER = 0.25  # keeps workers from reading in step; only shortens the interval, so that it stays a bound
-PASSES_SPARED = 30  # multiplies the interval of full passes: polls find all rows but those edited by hand
+FULL_PASS_FACTOR = 30  # multiplies the interval of full passes: polls find all rows but those edited by hand
 
 
 class Cursors:
@@ -41,7 +41,9 @@ class Cursors:
         self._due: dict[str, float] = {}
         self._choice = CursorChoice()
         self._connection: object = None
-        self._looked: dict[str, float] = {}  # time of the last poll, for queues whose next claim may reuse it
+        self._polled_at: dict[
+            str, float
+        ] = {}  # time of the last poll, for queues whose next claim may reuse it
 
     def engages(self, queue: str) -> bool:
         """Return whether to read the queue from cursors; never in atomic(), whose writes polls miss."""
@@ -59,13 +61,13 @@ class Cursors:
         if self._choice.note_warm(queue, seconds):
             self.forget(queue)
 
-    def asked(self) -> list[statements.Statement]:
+    def queries(self) -> list[statements.Statement]:
         """Return the query for the new arrivals of all queues, or nothing if no queue has cursors."""
         self._forget_other_connection()
-        return self.tail.asked() if self._cursors else []
+        return self.tail.queries() if self._cursors else []
 
-    def look(self, answers: Answers) -> set[str]:
-        """Apply the results of `asked`; return the queues that may have rows or need a full pass.
+    def note_poll(self, answers: ResultSets) -> set[str]:
+        """Apply the results of `queries`; return the queues that may have rows or need a full pass.
 
         A queue's first claim reuses this poll if it starts at once, and leaves later arrivals to the next.
         """
@@ -75,7 +77,7 @@ class Cursors:
                 self.forget()
             else:
                 self._fold(arrivals)
-            self._looked = dict.fromkeys(self._cursors, time.monotonic())
+            self._polled_at = dict.fromkeys(self._cursors, time.monotonic())
         return {queue for queue, known in self._cursors.items() if len(known) or self._is_due(queue)}
 
     def of_queue(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
@@ -83,7 +85,7 @@ class Cursors:
 
         A paused queue gets an empty set of cursors.
         """
-        self._look_unless_just_done(queue)
+        self._poll_unless_fresh(queue)
         by_group = limits.any_keys or not limits.is_plain
         if limits.paused and self._is_still_paused(queue):
             return QueueCursors((), by_group=by_group)
@@ -106,12 +108,12 @@ class Cursors:
             self._cursors.pop(name, None)
             self.tail.stop(name)
 
-    def _look_unless_just_done(self, queue: str) -> None:
+    def _poll_unless_fresh(self, queue: str) -> None:
         self._forget_other_connection()
-        if time.monotonic() - self._looked.pop(queue, -LOOK_SERVES) >= LOOK_SERVES:
-            asked = self.asked()
-            self.look(statements.fetch_all(asked, self.using) if asked else [])
-            self._looked.pop(queue, None)
+        if time.monotonic() - self._polled_at.pop(queue, -POLL_MAX_AGE) >= POLL_MAX_AGE:
+            queries = self.queries()
+            self.note_poll(statements.fetch_all(queries, self.using) if queries else [])
+            self._polled_at.pop(queue, None)
 
     def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
         """Rebuild the cursors by reading the whole queue; `cursor_positions` says what this can find."""
@@ -136,7 +138,7 @@ class Cursors:
 
         It is shorter with APP_VERSION: a row skipped for its version may fit later, and no poll reports that.
         """
-        spared = PASSES_SPARED if settings().app_version is None else 1
+        spared = FULL_PASS_FACTOR if settings().app_version is None else 1
         return settings().full_discovery_interval * spared * (1 - random.random() * JITTER)
 
     def _is_still_paused(self, queue: str) -> bool:

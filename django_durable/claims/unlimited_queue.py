@@ -89,10 +89,10 @@ def from_cursor(
     def take(answers: Sequence[Rows]) -> list[Run]:
         runs = _taken_behind(cursor, reader, answers[-1])
         reader.rise(run.id for run in runs)
-        cursors.look(answers[:-1])  # last, because new arrivals may stand before the advanced cursor
+        cursors.note_poll(answers[:-1])  # last, because new arrivals may stand before the advanced cursor
         return runs
 
-    return PlainClaim(queue, slots, [*cursors.asked(), _behind(cursor, reader, slots, mine)], take)
+    return PlainClaim(queue, slots, [*cursors.queries(), _behind(cursor, reader, slots, mine)], take)
 
 
 def _behind(

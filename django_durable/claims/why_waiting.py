@@ -67,7 +67,7 @@ def preview(queue: str, using: str) -> Preview | None:
     counter = UsageCounter(
         queue, limits, SLOTS, executor=NOBODY.executor, using=using, oldest=OldestInFlight()
     )
-    planner = WindowedClaim(FrontReader(queue, NOBODY.ready, using), counter, NOBODY).look()
+    planner = WindowedClaim(FrontReader(queue, NOBODY.ready, using), counter, NOBODY).preview()
     return Preview(tuple(row.id for row in planner.plan), planner.stopped_by._replace(slots=False))
 
 
@@ -110,7 +110,7 @@ class WhyWaiting:
         if run.status == Status.ENQUEUED:
             yield from self._in_line(run, is_held=bool(obstacles))
         elif run.status == Status.DELAYED:
-            yield other_waits.later(run)
+            yield other_waits.why_delayed(run)
         else:
             yield self._awaits(run)
 
@@ -175,7 +175,7 @@ class WhyWaiting:
         return Reason(cause=Cause.NEXT, text=text % words, queue=run.queue, used=count)
 
     def _awaits(self, run: Any) -> Reason:
-        wait = other_waits.what_comes(run, self.using)
+        wait = other_waits.why_suspended(run, self.using)
         if not wait.runs or self.in_brief or self.depth >= DEEPEST:
             return wait
         others = _readable(WorkflowStatus.objects.using(self.using).filter(pk__in=wait.runs))

@@ -124,7 +124,7 @@ def _refuses_writes(using: str) -> bool:
     if connections[using].in_atomic_block:
         return False
     try:
-        ((refuses,),) = statements.fetch("select_is_writable", {}, using)
+        ((refuses,),) = statements.fetch("select_is_read_only", {}, using)
     except Error as error:
         return is_connection_lost(error)
     return bool(refuses)
@@ -152,7 +152,7 @@ def is_connection_wanted() -> bool:
 
 def _reachable(using: str) -> bool:
     try:
-        ((refuses,),) = statements.fetch("select_is_writable", {}, using)
+        ((refuses,),) = statements.fetch("select_is_read_only", {}, using)
     except Error as error:
         logger.warning("database %r is away: %s", using, error)
         hang_up(using)  # a connection that was ended right after it opened never works again

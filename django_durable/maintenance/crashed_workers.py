@@ -23,7 +23,7 @@ from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.database.notices import give_notice
 from django_durable.models import Executor
-from django_durable.models.transition_signal import announce, leaving_out_the_refused
+from django_durable.models.transition_signal import announce, skipping_refused_runs
 from django_durable.runs.suspend_and_wake import wake_waiters
 from django_durable.signals import executor_lost
 from django_durable.statuses import PARKED
@@ -91,7 +91,7 @@ class Recovery:
     def _recover(self, lost: list[tuple[UUID, bool]]) -> Recovered:
         done = Recovered()
         until = time.monotonic() + LONGEST
-        orphans = self._ripe_orphans([executor for executor, is_registered in lost if not is_registered])
+        orphans = self._expired_orphans([executor for executor, is_registered in lost if not is_registered])
         has_crashed = any(is_registered for _, is_registered in lost)
         while has_crashed and self._recover_one(done):
             if time.monotonic() > until:
@@ -106,7 +106,7 @@ class Recovery:
 
     def _recover_one(self, done: Recovered) -> bool:
         """Lock one lost executor and recover a batch of its runs; return False if none is available."""
-        return leaving_out_the_refused(partial(self._recover_first, done), self.using)
+        return skipping_refused_runs(partial(self._recover_first, done), self.using)
 
     def _recover_first(self, done: Recovered, refused: list[str]) -> bool:
         lost = statements.fetch("lock_crashed_workers", {"batch": len(done.left) + 1}, self.using)
@@ -122,7 +122,7 @@ class Recovery:
         return True
 
     def _recover_orphan(self, orphan: UUID, done: Recovered) -> bool:
-        return leaving_out_the_refused(partial(self._give_back, orphan, done), self.using)
+        return skipping_refused_runs(partial(self._give_back, orphan, done), self.using)
 
     def _give_back(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
         """Requeue or park one batch of the executor's runs; return whether more may be left."""
@@ -132,7 +132,7 @@ class Recovery:
         done.returned += len(rows) - parked
         return len(rows) >= self.batch
 
-    def _ripe_orphans(self, found: list[UUID]) -> list[UUID]:
+    def _expired_orphans(self, found: list[UUID]) -> list[UUID]:
         """Return the owners that have had no executor row for at least one lease period."""
         now = self.clock()
         self._orphans = {orphan: self._orphans.get(orphan, now) for orphan in found}

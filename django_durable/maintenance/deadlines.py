@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from django_durable.database import statements
 from django_durable.exceptions import WorkflowCancelled
-from django_durable.models.transition_signal import announce, leaving_out_the_refused
+from django_durable.models.transition_signal import announce, skipping_refused_runs
 from django_durable.payloads import recorded_exceptions
 from django_durable.runs.suspend_and_wake import wake_waiters
 
@@ -47,4 +47,4 @@ class Deadlines:
             announce(verb, cancelled, self.using)
             return cancelled
 
-        return leaving_out_the_refused(cancel, self.using)
+        return skipping_refused_runs(cancel, self.using)

@@ -8,7 +8,7 @@ from typing import ClassVar
 
 from django_durable.database import statements
 from django_durable.database.notices import give_notice
-from django_durable.models.transition_signal import announce, leaving_out_the_refused
+from django_durable.models.transition_signal import announce, skipping_refused_runs
 
 BATCH = 500
 
@@ -32,7 +32,7 @@ class DueRuns:
 
     def run_once(self) -> EnqueuedCounts:
         """Move one batch of due runs into their queues, the earliest first."""
-        rows = leaving_out_the_refused(self._join, self.using)
+        rows = skipping_refused_runs(self._join, self.using)
         return EnqueuedCounts(Counter(queue for _, queue in rows))
 
     def _join(self, refused: list[str]) -> list[tuple[str, str]]:

@@ -8,7 +8,7 @@ from django_durable.claimed_run import Run
 from django_durable.claims.rate_limits import uncount_starts
 from django_durable.database import statements
 from django_durable.database.notices import give_notice
-from django_durable.models.transition_signal import announce, leaving_out_the_refused
+from django_durable.models.transition_signal import announce, skipping_refused_runs
 
 
 def release(runs: Sequence[Run], using: str, unbegun: Collection[Run] = ()) -> set[str]:
@@ -18,7 +18,7 @@ def release(runs: Sequence[Run], using: str, unbegun: Collection[Run] = ()) -> s
     """
     if not runs:
         return set()
-    return leaving_out_the_refused(lambda refused: _release(runs, refused, unbegun, using), using)
+    return skipping_refused_runs(lambda refused: _release(runs, refused, unbegun, using), using)
 
 
 def _release(runs: Sequence[Run], refused: Collection[str], unbegun: Collection[Run], using: str) -> set[str]:

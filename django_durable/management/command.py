@@ -10,7 +10,7 @@ from django.core.management.base import BaseCommand, CommandError
 
 from django_durable.exceptions import DurableError
 from django_durable.management.databases import chosen
-from django_durable.management.reader import reader_may_leave
+from django_durable.management.reader import exit_on_broken_pipe
 from django_durable.management.table import table
 
 
@@ -21,7 +21,7 @@ class DurableCommand(BaseCommand):
 
     def handle(self, *args: Any, **options: Any) -> None:
         try:
-            with chosen(options.get("database")) as using, reader_may_leave():
+            with chosen(options.get("database")) as using, exit_on_broken_pipe():
                 self.work(using, options)
         except (DurableError, ObjectDoesNotExist) as error:
             raise CommandError(str(error)) from None

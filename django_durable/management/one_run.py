@@ -36,7 +36,7 @@ def facts(run: WorkflowStatus) -> dict[str, Any]:
     }
 
 
-def told(run: WorkflowStatus) -> Iterator[str]:
+def describe(run: WorkflowStatus) -> Iterator[str]:
     """Yield the lines about a run: summary, reasons to wait, steps, and the error last, to be seen first."""
     yield f"{printable(run.name)}  {printable(run.pk)}"
     yield f"{LABELS[Status(run.status)]}, queue {printable(run.queue)}, " + ", ".join(

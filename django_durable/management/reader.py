@@ -11,7 +11,7 @@ READER_GONE = 128 + 13  # the shell's exit code for a process that SIGPIPE kille
 
 
 @contextmanager
-def reader_may_leave() -> Iterator[None]:
+def exit_on_broken_pipe() -> Iterator[None]:
     """Exit silently on a broken pipe, after the block has cleaned up."""
     try:
         yield

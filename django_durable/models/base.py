@@ -37,12 +37,12 @@ class Settable(models.Model):
 
     def save(self, *, using: str | None = None, **options: Any) -> None:
         super().save(using=using or self._state.db or statements.alias(), **options)
-        _tell(self._state.db)
+        _notify_workers(self._state.db)
 
     def delete(self, using: str | None = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
         using = using or self._state.db or statements.alias()
         deleted = super().delete(using, keep_parents)
-        _tell(using)
+        _notify_workers(using)
         return deleted
 
 
@@ -61,7 +61,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
     def delete(self) -> tuple[int, dict[str, int]]:
         deleted = super().delete()
         if deleted[0]:
-            _tell(self.db)
+            _notify_workers(self.db)
         return deleted
 
     delete.queryset_only = True  # type: ignore[attr-defined] # as Django's own: no manager deletes all
@@ -103,12 +103,12 @@ class SettableQuerySet(PinnedQuerySet[M]):
             hint = suggestion(name, fields, "names")
             raise InvalidLimit(what, f"nothing is called {name!r} here{hint}")
         try:
-            return of_its_kind(name, fields[name], value)
+            return to_field_type(name, fields[name], value)
         except InvalidOption as fault:
             raise InvalidLimit(what, str(fault)) from None
 
 
-def _tell(using: str | None) -> None:
+def _notify_workers(using: str | None) -> None:
     """Notify the workers on commit; PostgreSQL merges the notices of one transaction."""
     if settings().notify and using is not None:
         statements.fetch("notify_workers", {}, using)
@@ -121,7 +121,7 @@ def at_least_one(table: str, *columns: str) -> list[models.CheckConstraint]:
     ]
 
 
-def countable(table: str, column: str) -> models.CheckConstraint:
+def valid_period(table: str, column: str) -> models.CheckConstraint:
     """Build a constraint that keeps a window positive and short enough to subtract from a timestamp."""
     return models.CheckConstraint(
         condition=Q(**{f"{column}__gt": timedelta(0), f"{column}__lte": LONGEST}),
@@ -129,7 +129,7 @@ def countable(table: str, column: str) -> models.CheckConstraint:
     )
 
 
-def whole_rate(table: str, limit: str, period: str) -> models.CheckConstraint:
+def complete_rate(table: str, limit: str, period: str) -> models.CheckConstraint:
     """Build a constraint that sets limit and period together; one alone would silently limit nothing."""
     return models.CheckConstraint(
         condition=Q(**{f"{limit}__isnull": True, f"{period}__isnull": True})
@@ -146,7 +146,7 @@ def _stamps(model: type[models.Model]) -> list[str]:
     return [field.name for field in model._meta.concrete_fields if getattr(field, "auto_now", False)]
 
 
-def of_its_kind(name: str, field: models.Field[Any, Any], value: Any) -> Any:
+def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
     """Validate the option `name` and convert it to the field's type; raises InvalidOption."""
     if value is None and field.null:
         return None

@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy as _
 from django_durable.database import statements
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.ids_and_keys import check_identifier
-from django_durable.models.base import Settable, SettableQuerySet, at_least_one, countable
+from django_durable.models.base import Settable, SettableQuerySet, at_least_one, valid_period
 from django_durable.models.fields import KeyField
 from django_durable.models.only_postgresql import OnPostgreSQL
 from django_durable.queues.limits import faults_of_limit
@@ -74,10 +74,10 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
 
         This scans all queued runs to count them. Raises InvalidIdentifier for an invalid key.
         """
-        asked = None if keys is None else _several(keys)
+        wanted = None if keys is None else _several(keys)
         return [
             LimitInUse(*row)
-            for row in statements.fetch("select_limits_in_use", {"keys": asked}, self.here.db)
+            for row in statements.fetch("select_limits_in_use", {"keys": wanted}, self.here.db)
         ]
 
     async def ain_use(self, keys: Iterable[str] | None = None) -> list[LimitInUse]:
@@ -123,7 +123,7 @@ class Limit(Settable):
         ordering = ["key"]
         constraints = [
             *at_least_one("durable_limit", "max_running", "max_starts"),
-            countable("durable_limit", "window"),
+            valid_period("durable_limit", "window"),
             models.CheckConstraint(
                 condition=Q(max_running__isnull=False) | Q(max_starts__isnull=False),
                 name="durable_limit_limits_something",

@@ -14,7 +14,7 @@ from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidIdentifier
 from django_durable.ids_and_keys import check_identifier
-from django_durable.models.base import Settable, SettableQuerySet, at_least_one, countable, whole_rate
+from django_durable.models.base import Settable, SettableQuerySet, at_least_one, complete_rate, valid_period
 from django_durable.models.fields import KeyField
 from django_durable.models.only_postgresql import OnPostgreSQL
 from django_durable.queues.limits import COUNTS, LIMITS, PERIODS, QueueLimits, faults_of_queue
@@ -132,8 +132,8 @@ class Queue(Settable):
         ordering = ["name"]
         constraints = [
             *at_least_one("durable_queue", *COUNTS),
-            *(whole_rate("durable_queue", limit, period) for limit, period in PERIODS.items()),
-            *(countable("durable_queue", period) for period in PERIODS.values()),
+            *(complete_rate("durable_queue", limit, period) for limit, period in PERIODS.items()),
+            *(valid_period("durable_queue", period) for period in PERIODS.values()),
             models.CheckConstraint(
                 condition=models.Q(polling_interval__range=(SHORTEST_POLL, LONGEST_POLL)),
                 name="durable_queue_polls_at_times",

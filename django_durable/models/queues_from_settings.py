@@ -18,7 +18,7 @@ from django_durable.database import routing
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models import DEFAULT_QUEUE, Queue
-from django_durable.models.base import of_its_kind
+from django_durable.models.base import to_field_type
 from django_durable.option_names import suggestion
 from django_durable.registry import workflows
 from django_durable.text import quoted
@@ -113,7 +113,7 @@ def _value(place: str, limit: str, value: object) -> Any:
         hint = suggestion(limit if isinstance(limit, str) else "", LIMITS, "limits")
         raise ImproperlyConfigured(f"{place} has no limit {quoted(limit)}{hint}")
     try:
-        return of_its_kind(f"{place}[{limit!r}]", LIMITS[limit], value)
+        return to_field_type(f"{place}[{limit!r}]", LIMITS[limit], value)
     except InvalidOption as fault:
         raise ImproperlyConfigured(str(fault)) from None
 

@@ -23,7 +23,7 @@ logger = logging.getLogger("django_durable.maintenance")
 R = TypeVar("R")
 
 
-def leaving_out_the_refused(act: Callable[[list[str]], R], using: str) -> R:
+def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
     """Call `act(ids_to_skip)` in its own transaction and return the result.
 
     If a receiver refuses a run, the call is repeated without it. Raises Refused after too many refusals.

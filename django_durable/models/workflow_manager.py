@@ -16,12 +16,12 @@ if TYPE_CHECKING:
 
     from django_durable.models.workflow import WorkflowStatus
 
-    Runs = models.QuerySet[WorkflowStatus]
+    BaseQuerySet = models.QuerySet[WorkflowStatus]
 else:
-    Runs = models.QuerySet
+    BaseQuerySet = models.QuerySet
 
 
-class WorkflowQuerySet(Runs):
+class WorkflowQuerySet(BaseQuerySet):
     def active(self) -> Self:
         return self.filter(status__in=sorted(ACTIVE))
 

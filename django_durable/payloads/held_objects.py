@@ -65,10 +65,10 @@ class Unwritable(TypeError):
 
 
 class ObjectWriter:
-    """Serializes one error into at most `room` characters; `lost` names the omitted parts."""
+    """Serializes one error into at most `budget` characters; `lost` names the omitted parts."""
 
-    def __init__(self, room: int) -> None:
-        self.room = room
+    def __init__(self, budget: int) -> None:
+        self.budget = budget
         self.lost: list[str] = []
         self._is_cut = False
         self._objects: list[object] = []  # keeps the objects alive, so that their ids are not reused
@@ -116,19 +116,19 @@ class ObjectWriter:
 
     def _held(self, name: str, value: Any) -> Any:
         """Serialize an argument or attribute of the error; return LOST if it fails or is too large."""
-        before, told = len(self._objects), f"{name} ({type_name(type(value))})"
+        before, label = len(self._objects), f"{name} ({type_name(type(value))})"
         self._is_cut = False
         try:
             written = _text(value) if type(value) is str else self.write(value, 1)  # never cut this string
             size = len(ENCODER.encode(written))
         except Exception:  # the error must be recorded even if inspecting one of its values raises
-            written, size = LOST, self.room + 1
-        if size > self.room:
+            written, size = LOST, self.budget + 1
+        if size > self.budget:
             self._forget(before)
-            self.lost.append(told)
+            self.lost.append(label)
             return LOST
-        self.room -= size
-        self.lost += [f"all of {told}"] if self._is_cut else []
+        self.budget -= size
+        self.lost += [f"all of {label}"] if self._is_cut else []
         return written
 
     def _part(self, value: Any, depth: int) -> Any:

@@ -33,7 +33,7 @@ def may_hold(text: str | None) -> bool:
     return text is not None and MARK in text
 
 
-def made(look_up: LookUp) -> None:
+def register_fetch(look_up: LookUp) -> None:
     """Register the fetch of a newly decoded reference with the enclosing `looked_up_at_once`, if any."""
     waiting = _made.get()
     if waiting is not None:
@@ -101,7 +101,7 @@ def _dump_lazy(value: Lazy) -> list[Any]:
 
 def _load_reference(stored: list[Any]) -> Reference:
     reference = Reference(*stored)
-    made(reference.look_up)
+    register_fetch(reference.look_up)
     return reference
 
 

@@ -32,7 +32,7 @@ NOTES = 50
 FRAMES = 200  # the innermost frames that are kept of each exception
 RELATIVES = 40  # causes, contexts and group members described with one error
 DEPTH = 20  # the longest chain of causes that is kept
-ROOM = 512 * 1024  # for the arguments and attributes of an error and its relatives
+SIZE_BUDGET = 512 * 1024  # for the arguments and attributes of an error and its relatives
 # The errors that StepRetriesExhausted lists get shorter texts, because each level of nesting is escaped once
 # more. Errors in a list within a list can be displayed, but not rebuilt.
 SHORTER = 8
@@ -61,7 +61,7 @@ def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> s
         data = {**described.of(error), "traceback": traceback, "beside": {**(beside or {})}}
         return storable(ENCODER.encode(data))
     except Exception as fault:
-        return _barely(error, fault)
+        return _minimal_record(error, fault)
 
 
 def summary(text: str) -> Failure:
@@ -113,7 +113,7 @@ class _Description:
 
     def __init__(self, level: int) -> None:
         self.level = level
-        self.room = ROOM
+        self.budget = SIZE_BUDGET
         self.left = RELATIVES
         self.met: set[int] = set()
 
@@ -140,11 +140,11 @@ class _Description:
             return {}
         token = _listing.set(self.level + 1 if isinstance(error, StepRetriesExhausted) else HOLDING)
         try:
-            writer = ObjectWriter(self.room)
+            writer = ObjectWriter(self.budget)
             parts = {"bases": [*bases_of(type(error))], "whole": writer.write(error), "lost": writer.lost}
         finally:
             _listing.reset(token)
-        self.room = writer.room
+        self.budget = writer.budget
         return parts
 
     def _relative(self, error: BaseException | None, depth: int) -> Data | None:
@@ -168,8 +168,8 @@ def _revived(data: Data, *, in_body: bool) -> BaseException:
             setattr(error, attribute, _revived(data[name], in_body=in_body))
     error.__suppress_context__ = bool(data.get("suppress"))
     lost = data.get("lost")
-    told = [f"not stored with this error: {', '.join(lost)}"] if lost else []
-    if notes := [*data.get("notes", []), *told]:
+    lost_notes = [f"not stored with this error: {', '.join(lost)}"] if lost else []
+    if notes := [*data.get("notes", []), *lost_notes]:
         error.__notes__ = notes
     if data.get("traceback"):
         vars(error)[RECORDED_TRACEBACK] = data["traceback"]
@@ -245,7 +245,7 @@ def _traceback(error: BaseException) -> str:
     return f"{recorded}\nRaised again from its record:\n\n{text}" if isinstance(recorded, str) else text
 
 
-def _barely(error: BaseException, fault: Exception) -> str:
+def _minimal_record(error: BaseException, fault: Exception) -> str:
     """Return a minimal record for an error whose attributes raise when they are inspected."""
     data = {
         "type": path_of(type(error)),

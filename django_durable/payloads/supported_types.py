@@ -22,10 +22,10 @@ from django_durable.payloads import dataclasses_and_enums
 from django_durable.payloads.dataclasses_and_enums import path_of
 
 Moment = TypeVar("Moment", datetime, time)
-Written = str | dict[str, str | int]
+StoredMoment = str | dict[str, str | int]
 
 
-def dump_moment(moment: datetime | time) -> Written:
+def dump_moment(moment: datetime | time) -> StoredMoment:
     """Return ISO 8601 text, or a dict that adds what the text cannot hold: a named zone or `fold`."""
     added = _dump_zone(moment.tzinfo)
     if moment.fold:
@@ -33,11 +33,11 @@ def dump_moment(moment: datetime | time) -> Written:
     return {"iso": moment.isoformat(), **added} if added else moment.isoformat()
 
 
-def load_datetime(data: Written) -> datetime:
+def load_datetime(data: StoredMoment) -> datetime:
     return datetime.fromisoformat(data) if isinstance(data, str) else _load(datetime, data)
 
 
-def load_time(data: Written) -> time:
+def load_time(data: StoredMoment) -> time:
     return time.fromisoformat(data) if isinstance(data, str) else _load(time, data)
 
 

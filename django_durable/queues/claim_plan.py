@@ -1,13 +1,13 @@
 """Plans a claim from a queue that is read in parts: which runs to take, and what to read next.
 
-    planner = Planner(rooms, fair=queue.fair, busy=in_flight_by_group)
+    planner = Planner(capacity, fair=queue.fair, busy=in_flight_by_group)
     while not planner.settled:
         if planner.next_groups:                                    # after a complete directory
             for seek in planner.next_groups:
                 planner.read_group(seek.group, *rows_of(seek, planner.exclusions.keys))
         else:                                                      # windows alternate with the directory
             rows, ended = window(planner.cursor, planner.exclusions, planner.window)
-            planner.recount(rooms_with_the_keys_of(rows))          # before the rows are read in
+            planner.recount(capacity_with_the_keys_of(rows))       # before the rows are read in
             planner.read(rows, ended)
         while planner.settled and planner.to_lock:                 # may unsettle it: then read on
             got, held, gone = lock(planner.to_lock)
@@ -53,7 +53,6 @@ class Seek(NamedTuple):
 
 class Planner:
     __slots__ = (
-        "_asked_in",
         "_contenders",
         "_held",
         "_line",
@@ -61,6 +60,7 @@ class Planner:
         "_new",
         "_ranking",
         "_reading",
+        "_requested_in_pass",
         "_settled",
         "_taken",
         "_windows",
@@ -68,23 +68,23 @@ class Planner:
 
     def __init__(
         self,
-        rooms: FreeCapacity,
+        capacity: FreeCapacity,
         *,
         fair: bool = False,
         busy: Mapping[str, int] | None = None,
         served: Iterable[str] = (),
     ) -> None:
         """`busy` counts runs in flight by group; `served` lists groups with a turn in earlier claims."""
-        self._line = RankedLine(rooms, busy or {}, fair, served)
+        self._line = RankedLine(capacity, busy or {}, fair, served)
         self._reading = ReadProgress()
-        self._reading.recount(self._line.shut)
+        self._reading.recount(self._line.full)
         self._new: list[Candidate] = []
         self._held: set[str] = set()
         self._taken: set[str] = set()
         self._loaded: BusyGroups | None = None
         self._contenders: list[Contender] = []
         self._windows = 0
-        self._asked_in = 1
+        self._requested_in_pass = 1
         self._ranking: Ranking | None = None
         self._settled = False
 
@@ -108,17 +108,17 @@ class Planner:
         """Add groups to the *directory*, the list of all groups that have queued rows.
 
         `places` maps each group, even one already read or excluded, to the place of its first row, or to a
-        later place with no unread row before it. `complete` means that every group outside `shut_groups` is
+        later place with no unread row before it. `complete` means that every group outside `full_groups` is
         now listed; from then on `next_groups` replaces windows.
         """
         self._reading.note_directory(places, complete)
         self._ranking = None
 
-    def recount(self, rooms: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
+    def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
         """Replace the counts, after new keys were met or keys were recounted under their locks."""
         line = self._line
-        line.recount(rooms or line.rooms, line.busy if busy is None else busy)
-        self._reading.recount(line.shut)
+        line.recount(capacity or line.capacity, line.busy if busy is None else busy)
+        self._reading.recount(line.full)
         self._loaded = None if busy is not None else self._loaded
         self._ranking = None
 
@@ -161,13 +161,13 @@ class Planner:
         It moves back when rows left out must be read after all.
         """
         self._ranked()
-        self._asked_in = self._reading.passes
+        self._requested_in_pass = self._reading.passes
         return self._reading.cursor
 
     @property
     def window(self) -> int:
         """How many rows to read next: each window is twice as large as the one before."""
-        return window_size(self._line.rooms.slots, self._windows)
+        return window_size(self._line.capacity.slots, self._windows)
 
     @property
     def passes(self) -> int:
@@ -182,19 +182,19 @@ class Planner:
         return self._reading.exclusions
 
     @property
-    def shut_groups(self) -> list[str]:
+    def full_groups(self) -> list[str]:
         """The groups that have no capacity from the start; a directory may omit them."""
-        shut = self._line.shut
-        named = [PARTITION + name for name in shut.partitions if name is not None]
-        return [LIMIT_KEY + key for key in shut.keys] + named
+        full = self._line.full
+        named = [PARTITION + name for name in full.partitions if name is not None]
+        return [LIMIT_KEY + key for key in full.keys] + named
 
     @property
     def next_groups(self) -> list[Seek]:
         """The reads of groups that can still change the plan, best first; empty without a directory."""
         self._ranked()
-        self._asked_in = self._reading.passes
+        self._requested_in_pass = self._reading.passes
         unread = self._reading.unread or {}
-        best = self._contenders[: max(self._line.rooms.slots, 1)]
+        best = self._contenders[: max(self._line.capacity.slots, 1)]
         return [Seek(found.group, unread[found.group], self._depth(found, len(best))) for found in best]
 
     @property
@@ -207,7 +207,7 @@ class Planner:
 
     def _is_answer(self) -> bool:
         """Return whether the rows were requested in this pass; older ones must not move the cursor."""
-        return self._asked_in == self._reading.passes
+        return self._requested_in_pass == self._reading.passes
 
     def _take_in(self, rows: Sequence[Candidate]) -> None:
         self._new.extend(rows)
@@ -228,7 +228,7 @@ class Planner:
             return True
         if self._reading.passes < MAX_PASSES:
             self._reading.leave_out(
-                plan_is_final.hopeless(ranking, self._reading.cursor, self._most_loaded())
+                plan_is_final.safe_exclusions(ranking, self._reading.cursor, self._most_loaded())
             )
         return False
 
@@ -254,7 +254,7 @@ class Planner:
 
     def _depth(self, found: Contender, groups: int) -> int:
         """Return how many rows of a group to read: twice its share of slots, none too late for a turn."""
-        slots = max(self._line.rooms.slots, 1)
+        slots = max(self._line.capacity.slots, 1)
         share = min(slots, -(-2 * slots // groups))
         ranking = self._ranked()
         rank, load, _ = ranking.turns[-1] if ranking.is_full else (None, 0, 0)

@@ -22,20 +22,20 @@ class FullAtStart(NamedTuple):
     unnamed: bool
 
     @classmethod
-    def in_(cls, rooms: FreeCapacity) -> FullAtStart:
-        keys = {key: 0 for key, room in rooms.keys.items() if room <= 0}
-        if rooms.partition is None:
+    def in_(cls, capacity: FreeCapacity) -> FullAtStart:
+        keys = {key: 0 for key, free in capacity.keys.items() if free <= 0}
+        if capacity.partition is None:
             return cls(keys, _NOTHING, False)
-        named = {partition: 0 for partition, room in rooms.partitions.items() if room.is_shut}
-        return cls(keys, named, rooms.partition.is_shut)
+        named = {partition: 0 for partition, free in capacity.partitions.items() if free.is_full}
+        return cls(keys, named, capacity.partition.is_full)
 
-    def holds_all(self, rooms: FreeCapacity) -> bool:
-        return self.unnamed and len(self.partitions) == len(rooms.partitions)
+    def holds_all(self, capacity: FreeCapacity) -> bool:
+        return self.unnamed and len(self.partitions) == len(capacity.partitions)
 
-    def holds(self, rooms: FreeCapacity, partition: str | None, key: str | None) -> bool:
+    def holds(self, capacity: FreeCapacity, partition: str | None, key: str | None) -> bool:
         if key in self.keys or partition in self.partitions:
             return True
-        return self.unnamed and partition not in rooms.partitions
+        return self.unnamed and partition not in capacity.partitions
 
 
 class CapacityLeft:
@@ -47,10 +47,10 @@ class CapacityLeft:
     """
 
     __slots__ = (
+        "_capacity",
+        "_full",
         "_keys",
         "_left",
-        "_rooms",
-        "_shut",
         "closed",
         "closed_keys",
         "closed_partitions",
@@ -62,19 +62,19 @@ class CapacityLeft:
         "turn",
     )
 
-    def __init__(self, rooms: FreeCapacity, shut: FullAtStart) -> None:
-        self._rooms = rooms
-        self._shut = shut
-        self.slots = rooms.slots
-        self.queue = NEVER if rooms.queue is None else rooms.queue
-        self._keys = dict(rooms.keys)
+    def __init__(self, capacity: FreeCapacity, full: FullAtStart) -> None:
+        self._capacity = capacity
+        self._full = full
+        self.slots = capacity.slots
+        self.queue = NEVER if capacity.queue is None else capacity.queue
+        self._keys = dict(capacity.keys)
         self._left: dict[str | None, list[int]] = {}
-        self.is_partitioned = rooms.partition is not None
+        self.is_partitioned = capacity.partition is not None
         self.turn = 0
-        is_full = self.slots <= 0 or self.queue <= 0 or shut.holds_all(rooms)
+        is_full = self.slots <= 0 or self.queue <= 0 or full.holds_all(capacity)
         self.closed = 0 if is_full else NEVER
-        self.closed_keys: dict[Any, int] = dict(shut.keys)
-        self.closed_partitions: dict[str | None, int] = dict(shut.partitions)
+        self.closed_keys: dict[Any, int] = dict(full.keys)
+        self.closed_partitions: dict[str | None, int] = dict(full.partitions)
         self.filled_keys: list[str] = []
         self.filled_partitions: list[str | None] = []
 
@@ -94,7 +94,7 @@ class CapacityLeft:
         return min(self.closed, self.closed_keys.get(key, NEVER))
 
     def partition_closing(self, partition: str | None) -> int:
-        if self._shut.unnamed and partition not in self._rooms.partitions:
+        if self._full.unnamed and partition not in self._capacity.partitions:
             return 0
         return self.closed_partitions.get(partition, NEVER)
 
@@ -123,7 +123,7 @@ class CapacityLeft:
     def _spend_partition(self, partition: str | None, held: bool) -> None:
         left = self._left.get(partition)
         if left is None:
-            left = self._left[partition] = [_number(n) for n in self._rooms.of_partition(partition)]
+            left = self._left[partition] = [_number(n) for n in self._capacity.of_partition(partition)]
         left[0] -= 1
         if not held:
             left[1] -= 1
@@ -132,21 +132,21 @@ class CapacityLeft:
             self.filled_partitions.append(partition)
 
 
-def _number(room: int | None) -> int:
-    return NEVER if room is None else room
+def _number(free: int | None) -> int:
+    return NEVER if free is None else free
 
 
 _NOTHING: Mapping[Any, int] = MappingProxyType({})
 
 
-class PartitionRoom(NamedTuple):
+class PartitionCapacity(NamedTuple):
     """How many more runs a partition may start, on all workers and on this one; None means no limit."""
 
     fleet: int | None = None
     worker: int | None = None
 
     @property
-    def is_shut(self) -> bool:
+    def is_full(self) -> bool:
         return _is_used_up(self.fleet) or _is_used_up(self.worker)
 
 
@@ -164,15 +164,15 @@ class FreeCapacity:
     slots: int
     queue: int | None = None
     keys: Mapping[str, int] = field(default_factory=dict)
-    partition: PartitionRoom | None = None
-    partitions: Mapping[str | None, PartitionRoom] = field(default_factory=dict)
+    partition: PartitionCapacity | None = None
+    partitions: Mapping[str | None, PartitionCapacity] = field(default_factory=dict)
 
-    def of_partition(self, partition: str | None) -> PartitionRoom:
+    def of_partition(self, partition: str | None) -> PartitionCapacity:
         return self.partitions.get(partition, self.partition or _UNLIMITED)
 
 
-def _is_used_up(room: int | None) -> bool:
-    return room is not None and room <= 0
+def _is_used_up(free: int | None) -> bool:
+    return free is not None and free <= 0
 
 
-_UNLIMITED = PartitionRoom()
+_UNLIMITED = PartitionCapacity()

@@ -9,7 +9,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from django_durable.durations import LONGEST, in_words
-from django_durable.queues.free_capacity import NEVER, FreeCapacity, PartitionRoom
+from django_durable.queues.free_capacity import NEVER, FreeCapacity, PartitionCapacity
 
 SEPARATOR = "\x1f"  # refused in identifiers, so joined names cannot be mistaken for each other
 
@@ -101,10 +101,10 @@ _of_queue = attrgetter(*ScopeLimits._fields)
 _of_partition = attrgetter(*(f"partition_{name}" for name in ScopeLimits._fields))
 
 
-class KeyRoom(NamedTuple):
+class KeyCapacity(NamedTuple):
     """What the limit of one key still allows, and whether its starts are counted."""
 
-    room: int
+    free: int
     counts_starts: bool
 
 
@@ -118,7 +118,7 @@ class Use(NamedTuple):
 
 NOTHING = Use()
 USED_UP = Use(NEVER, NEVER)  # a usage that fills any concurrency limit
-SHUT = PartitionRoom(0, 0)
+FULL_PARTITION = PartitionCapacity(0, 0)
 
 
 @dataclass(slots=True)
@@ -131,39 +131,40 @@ class Usage:
     queue: Use = NOTHING
     busy: dict[str, int] = field(default_factory=dict)
     partitions: dict[str | None, Use] = field(default_factory=dict)
-    keys: dict[str, KeyRoom] = field(default_factory=dict)
+    keys: dict[str, KeyCapacity] = field(default_factory=dict)
 
 
-def rooms(limits: QueueLimits, usage: Usage, slots: int) -> FreeCapacity:
+def free_capacity(limits: QueueLimits, usage: Usage, slots: int) -> FreeCapacity:
     fleet, here, starts = usage.queue
     return FreeCapacity(
-        slots=_least(slots, _room(limits.worker_concurrency, here)) or 0,
-        queue=_least(_room(limits.concurrency, fleet), _room(limits.rate_limit, starts)),
-        keys={key: counted.room for key, counted in usage.keys.items()},
-        partition=partition_room(limits, NOTHING) if limits.limits_partitions else None,
+        slots=_least(slots, _remaining(limits.worker_concurrency, here)) or 0,
+        queue=_least(_remaining(limits.concurrency, fleet), _remaining(limits.rate_limit, starts)),
+        keys={key: counted.free for key, counted in usage.keys.items()},
+        partition=partition_capacity(limits, NOTHING) if limits.limits_partitions else None,
         partitions={
-            name: SHUT if use is USED_UP else partition_room(limits, use)
+            name: FULL_PARTITION if use is USED_UP else partition_capacity(limits, use)
             for name, use in usage.partitions.items()
         },
     )
 
 
-def partition_room(limits: QueueLimits, use: Use) -> PartitionRoom:
+def partition_capacity(limits: QueueLimits, use: Use) -> PartitionCapacity:
     """Return how many more runs a partition with this usage may start."""
-    return PartitionRoom(
+    return PartitionCapacity(
         fleet=_least(
-            _room(limits.partition_concurrency, use.fleet), _room(limits.partition_rate_limit, use.starts)
+            _remaining(limits.partition_concurrency, use.fleet),
+            _remaining(limits.partition_rate_limit, use.starts),
         ),
-        worker=_room(limits.partition_worker_concurrency, use.here),
+        worker=_remaining(limits.partition_worker_concurrency, use.here),
     )
 
 
-def _room(limit: int | None, used: int) -> int | None:
+def _remaining(limit: int | None, used: int) -> int | None:
     return None if limit is None else max(limit - used, 0)
 
 
-def _least(*rooms: int | None) -> int | None:
-    return min((room for room in rooms if room is not None), default=None)
+def _least(*counts: int | None) -> int | None:
+    return min((count for count in counts if count is not None), default=None)
 
 
 def queue_bucket(queue: str) -> str:
@@ -274,5 +275,5 @@ def _partition_rate_above_queue_rate(limits: QueueLimits) -> Faults:
     of_queue, of_partition = limits.of_queue.rate, limits.of_partition.rate
     if of_queue is None or of_partition is None or not of_partition.is_above(of_queue):
         return {}
-    told = f"The rate of a partition ({of_partition}) cannot be above the rate of its queue ({of_queue})."
-    return {"partition_rate_limit": told}
+    message = f"The rate of a partition ({of_partition}) cannot be above the rate of its queue ({of_queue})."
+    return {"partition_rate_limit": message}

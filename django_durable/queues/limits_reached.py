@@ -41,9 +41,9 @@ class StoppedBy(NamedTuple):
 def _named(kind: str, names: Sequence[str | None]) -> list[str]:
     if not names:
         return []
-    told = ", ".join("none" if name is None else repr(name) for name in names[:NAMED])
+    listed = ", ".join("none" if name is None else repr(name) for name in names[:NAMED])
     more = len(names) - NAMED
-    return [f"{kind}{'s' if len(names) > 1 else ''} {told}" + (f" and {more} more" if more > 0 else "")]
+    return [f"{kind}{'s' if len(names) > 1 else ''} {listed}" + (f" and {more} more" if more > 0 else "")]
 
 
 def stopped_by(

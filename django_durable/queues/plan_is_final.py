@@ -129,7 +129,7 @@ def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
     )
 
 
-def hopeless(ranking: Ranking, cursor: Place, loaded: BusyGroups) -> Exclusions:
+def safe_exclusions(ranking: Ranking, cursor: Place, loaded: BusyGroups) -> Exclusions:
     """Return the buckets that can be excluded: none of their rows after the cursor can change the plan."""
     ledger = ranking.ledger
     groups = [group for group in ranking.groups if not group_may_win(ranking, group, cursor)]

@@ -1,8 +1,8 @@
 """Decides which run is next, by priority, place in the queue and fairness.
 
-A *lane* holds the rows of one group at one rank, in queue order; in default order, each rank has one lane.
-For each rank, the lanes' first rows are kept sorted by (load before the claim, line). A sorted list is a
-heap, so a ranking starts from a shallow copy. Rows whose limits are full from the start are in no lane.
+A subqueue holds the rows of one group at one rank, in queue order; in default order, each rank has only one.
+For each rank, the subqueues' first rows are kept sorted by (load before the claim, line). A sorted list is a
+heap, so a ranking starts from a shallow copy. Rows whose limits are full from the start are in no subqueue.
 
 Each turn goes to the highest priority that has a row with capacity under all its limits. There, the group
 with the lowest load takes its first such row; ties go to the group whose row stands first. A group's load is
@@ -22,9 +22,9 @@ from operator import attrgetter
 from django_durable.queues.free_capacity import CapacityLeft, FreeCapacity, FullAtStart
 from django_durable.queues.waiting_run import Candidate, Place, group_of
 
-Lane = list[Candidate]
-# (load of the group, line of its next row, the lane, index of that row)
-Head = tuple[int, int, Lane, int]
+Subqueue = list[Candidate]
+# (load of the group, line of its next row, the subqueue, index of that row)
+Head = tuple[int, int, Subqueue, int]
 
 TURN = 2
 HAD_ITS_TURN = 1  # breaks ties between groups with equally many runs in flight
@@ -35,33 +35,33 @@ _by_line = attrgetter("line")
 class RankedLine:
     __slots__ = (
         "_heads",
-        "_lanes",
         "_opened",
         "_served",
         "_stale",
+        "_subqueues",
         "busy",
+        "capacity",
+        "full",
         "is_fair",
         "loads",
-        "rooms",
         "rows",
-        "shut",
     )
 
     def __init__(
-        self, rooms: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
+        self, capacity: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
     ) -> None:
         """`busy` counts runs in flight by group; `served` lists the groups that had their turn."""
         self.is_fair = is_fair
         self._served = served
         self.rows: dict[str, Candidate | None] = {}  # None marks a removed row, so a second read ignores it
-        self.rooms, self.busy, self.shut = rooms, busy, FullAtStart.in_(rooms)
+        self.capacity, self.busy, self.full = capacity, busy, FullAtStart.in_(capacity)
         self._arrange()
 
-    def recount(self, rooms: FreeCapacity, busy: Mapping[str, int]) -> None:
-        """Replace the counts, and rebuild the lanes only if the change may affect a known row."""
-        before, after = self.shut, FullAtStart.in_(rooms)
+    def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
+        """Replace the counts, and rebuild the subqueues only if the change may affect a known row."""
+        before, after = self.full, FullAtStart.in_(capacity)
         stands = busy is self.busy and not self._is_touched(before, after)
-        self.rooms, self.busy, self.shut = rooms, busy, after
+        self.capacity, self.busy, self.full = capacity, busy, after
         if not stands:
             self._arrange()
 
@@ -80,15 +80,15 @@ class RankedLine:
         return sorted(self._heads.keys() | self._opened.keys())
 
     def heads(self, rank: int) -> list[Head]:
-        """Return a heap of the rank's lanes, which the caller may modify."""
+        """Return a heap of the rank's subqueues, which the caller may modify."""
         opened = self._opened.pop(rank, [])
         if rank in self._stale:
             self._stale.discard(rank)
             self._heads.pop(rank, None)
-            opened = [(group, lane) for (at, group), lane in self._lanes.items() if at == rank]
+            opened = [(group, subqueue) for (at, group), subqueue in self._subqueues.items() if at == rank]
         heads = self._heads.setdefault(rank, [])
         if opened:
-            heads += [(self.loads.get(group, 0), lane[0].line, lane, 0) for group, lane in opened]
+            heads += [(self.loads.get(group, 0), subqueue[0].line, subqueue, 0) for group, subqueue in opened]
             heads.sort()
         return heads.copy()
 
@@ -103,10 +103,12 @@ class RankedLine:
 
     def _arrange(self) -> None:
         self.loads = self._count_loads()
-        self._lanes: dict[tuple[int, str], Lane] = {}
+        self._subqueues: dict[tuple[int, str], Subqueue] = {}
         self._heads: dict[int, list[Head]] = {}
-        self._opened: defaultdict[int, list[tuple[str, Lane]]] = defaultdict(list)  # not yet among the heads
-        self._stale: set[int] = set()  # ranks in which the first row of a lane may have changed
+        self._opened: defaultdict[int, list[tuple[str, Subqueue]]] = defaultdict(
+            list
+        )  # not yet among the heads
+        self._stale: set[int] = set()  # ranks in which the first row of a subqueue may have changed
         self._place(row for row in self.rows.values() if row is not None)
 
     def _count_loads(self) -> dict[str, int]:
@@ -119,30 +121,30 @@ class RankedLine:
         return loads
 
     def _place(self, rows: Iterable[Candidate]) -> None:
-        lanes, shut = self._lanes, self.shut if any(self.shut) else None
+        subqueues, full = self._subqueues, self.full if any(self.full) else None
         for row in rows:
             _, rank, line, partition, key = row
-            if shut is not None and shut.holds(self.rooms, partition, key):
+            if full is not None and full.holds(self.capacity, partition, key):
                 continue
             group = group_of(partition, key) if self.is_fair else ""
-            lane = lanes.get((rank, group))
-            if lane is None:
-                lanes[rank, group] = lane = [row]
-                self._opened[rank].append((group, lane))
-            elif line > lane[-1].line:
-                lane.append(row)
+            subqueue = subqueues.get((rank, group))
+            if subqueue is None:
+                subqueues[rank, group] = subqueue = [row]
+                self._opened[rank].append((group, subqueue))
+            elif line > subqueue[-1].line:
+                subqueue.append(row)
             else:
-                insort(lane, row, key=_by_line)
+                insort(subqueue, row, key=_by_line)
                 self._stale.add(rank)
 
     def _displace(self, row: Candidate) -> None:
         stand = row.rank, row.group if self.is_fair else ""
-        lane = self._lanes.get(stand, [])
-        if row in lane:
-            lane.remove(row)
+        subqueue = self._subqueues.get(stand, [])
+        if row in subqueue:
+            subqueue.remove(row)
             self._stale.add(row.rank)
-        if not lane:
-            self._lanes.pop(stand, None)
+        if not subqueue:
+            self._subqueues.pop(stand, None)
 
 
 # (rank, load before the turn, line): strictly growing from turn to turn, see `plan_is_final`
@@ -158,11 +160,11 @@ class Ranking:
         self._line = line
         self._own: dict[str, list[Candidate]] | None = None
         self.held = held
-        self.ledger = CapacityLeft(line.rooms, line.shut)
+        self.ledger = CapacityLeft(line.capacity, line.full)
         self.turns: list[Turn] = []
         self.rows: list[Candidate] = []
         for rank in line.ranks():
-            self._deal(rank, line.heads(rank))
+            self._give_turns(rank, line.heads(rank))
 
     @property
     def plan(self) -> list[Candidate]:
@@ -200,23 +202,23 @@ class Ranking:
         """Return the first turn that a row at this place could take if its group had this load."""
         return bisect_right(self.turns, (place[0], load, place[1]))
 
-    def _deal(self, rank: int, heads: list[Head]) -> None:
+    def _give_turns(self, rank: int, heads: list[Head]) -> None:
         turn = TURN if self._line.is_fair else 0
         while heads and self._is_open():
-            load, line, lane, at = heads[0]
-            ready = self._first_with_room(lane, at)
+            load, line, subqueue, at = heads[0]
+            ready = self._first_with_capacity(subqueue, at)
             if ready == at:
-                self._give(lane[at], (rank, load, line))
+                self._give(subqueue[at], (rank, load, line))
                 load, ready = load + turn, at + 1
-            _advance(heads, load, lane, ready)
+            _advance(heads, load, subqueue, ready)
 
     def _is_open(self) -> bool:
         return self.ledger.closed > len(self.turns)
 
-    def _first_with_room(self, lane: Lane, at: int) -> int:
+    def _first_with_capacity(self, subqueue: Subqueue, at: int) -> int:
         closing = self.ledger.closing
         turn = len(self.turns)
-        while at < len(lane) and closing(lane[at].partition, lane[at].limit_key) <= turn:
+        while at < len(subqueue) and closing(subqueue[at].partition, subqueue[at].limit_key) <= turn:
             at += 1
         return at
 
@@ -226,8 +228,8 @@ class Ranking:
         self.ledger.spend(row.partition, row.limit_key, row.id in self.held)
 
 
-def _advance(heads: list[Head], load: int, lane: Lane, at: int) -> None:
-    if at < len(lane):
-        heapreplace(heads, (load, lane[at].line, lane, at))
+def _advance(heads: list[Head], load: int, subqueue: Subqueue, at: int) -> None:
+    if at < len(subqueue):
+        heapreplace(heads, (load, subqueue[at].line, subqueue, at))
     else:
         heappop(heads)

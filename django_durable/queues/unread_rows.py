@@ -42,14 +42,14 @@ class LeftOut(NamedTuple):
 class ReadProgress:
     """Tracks the cursor of one claim and the buckets that its reads exclude.
 
-    `shut` holds the buckets that are full from the start, `left_out` those that the plan so far rules out.
+    `full` holds the buckets that are full from the start, `left_out` those that the plan so far rules out.
     """
 
-    __slots__ = ("_places", "cursor", "left_out", "passes", "shut", "unread")
+    __slots__ = ("_places", "cursor", "full", "left_out", "passes", "unread")
 
     def __init__(self) -> None:
         self.cursor = HEAD
-        self.shut = LeftOut({}, {}, {})
+        self.full = LeftOut({}, {}, {})
         self.left_out = LeftOut({}, {}, {})
         self.passes = 1
         self.unread: dict[str, Place] | None = None
@@ -59,14 +59,14 @@ class ReadProgress:
     def exclusions(self) -> Exclusions:
         """The buckets that the next read excludes; a read of single groups excludes only full keys."""
         if self.unread is not None:
-            return Exclusions([*self.shut.keys], [], [])
+            return Exclusions([*self.full.keys], [], [])
         keys, partitions, groups = self.left_out
-        return Exclusions([*self.shut.keys, *keys], [*self.shut.partitions, *partitions], [*groups])
+        return Exclusions([*self.full.keys, *keys], [*self.full.partitions, *partitions], [*groups])
 
     @property
     def has_ended(self) -> bool:
         """Whether every row has been read, including the rows of excluded buckets."""
-        starts = [[self.cursor], *(out.values() for out in (*self.shut, *self.left_out))]
+        starts = [[self.cursor], *(out.values() for out in (*self.full, *self.left_out))]
         starts += [self.unread.values()] if self.unread is not None else []
         return all(place == END for places in starts for place in places)
 
@@ -93,11 +93,11 @@ class ReadProgress:
         for left_out, new in zip(self.left_out.by_kind, names.by_kind, strict=True):
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
-    def recount(self, shut: FullAtStart) -> None:
+    def recount(self, full: FullAtStart) -> None:
         """Update the full buckets; one that regained capacity stays excluded while the plan allows."""
-        self._shut_out(self.shut.keys, self.left_out.keys, shut.keys.keys())
+        self._exclude_full(self.full.keys, self.left_out.keys, full.keys.keys())
         if self.unread is None:
-            self._shut_out(self.shut.partitions, self.left_out.partitions, shut.partitions.keys())
+            self._exclude_full(self.full.partitions, self.left_out.partitions, full.partitions.keys())
 
     def lift(self, names: Exclusions) -> None:
         """Stop excluding these buckets, and start a new pass where the first of them was excluded."""
@@ -113,15 +113,15 @@ class ReadProgress:
         self._places.update(places)
         if complete and self.unread is None:
             self.unread = self._starts()
-            for left_out in (self.shut, self.left_out):
+            for left_out in (self.full, self.left_out):
                 left_out.partitions.clear()
                 left_out.groups.clear()
             self.cursor = END
-            self._pull_back_shut(min(self.unread.values(), default=END))
+            self._pull_back_full(min(self.unread.values(), default=END))
 
     def _starts(self) -> dict[str, Place]:
         groups = self.left_out.groups
-        partitions = {**self.left_out.partitions, **self.shut.partitions}
+        partitions = {**self.left_out.partitions, **self.full.partitions}
         cursor = self.cursor
         if not (groups or partitions):
             return {group: max(cursor, (rank, line - 1)) for group, (rank, line) in self._places.items()}
@@ -131,12 +131,12 @@ class ReadProgress:
             starts[group] = max(behind, _before(first))
         return starts
 
-    def _shut_out(self, shut: dict[Any, Place], left_out: dict[Any, Place], names: Any) -> None:
+    def _exclude_full(self, full: dict[Any, Place], left_out: dict[Any, Place], names: Any) -> None:
         start = self.cursor if self.unread is None else min(self.unread.values(), default=END)
-        for name in names - shut.keys():
-            shut[name] = min(left_out.pop(name, start), start)
-        for name in shut.keys() - names:
-            left_out[name] = shut.pop(name)
+        for name in names - full.keys():
+            full[name] = min(left_out.pop(name, start), start)
+        for name in full.keys() - names:
+            left_out[name] = full.pop(name)
 
     def _pull_back_windows(self, kind: int, place: Place) -> None:
         """Move the cursor back to the place, and treat buckets of other kinds as excluded from there.
@@ -145,7 +145,7 @@ class ReadProgress:
         of one kind share no row.
         """
         self.cursor = min(self.cursor, place)
-        for out in (self.left_out.by_kind, self.shut.by_kind):
+        for out in (self.left_out.by_kind, self.full.by_kind):
             for other in (*out[:kind], *out[kind + 1 :]):
                 _pull_back(other, place)
 
@@ -154,11 +154,11 @@ class ReadProgress:
             for group, start in unread.items():
                 if limit_key_of(group) == key or partition_of(group) is not None:
                     unread[group] = max(min(start, place), _before(self._places[group]))
-            self._pull_back_shut(place)
+            self._pull_back_full(place)
 
-    def _pull_back_shut(self, place: Place) -> None:
+    def _pull_back_full(self, place: Place) -> None:
         """Treat full keys as excluded from this place on, where the first read of a group starts."""
-        _pull_back(self.shut.keys, place)
+        _pull_back(self.full.keys, place)
 
 
 def _before(place: Place) -> Place:

@@ -15,7 +15,7 @@ from django.db import transaction
 from django_durable.database import routing
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.registry import workflows
-from django_durable.schedules.rows import set_schedule, why_not_opened
+from django_durable.schedules.rows import set_schedule, why_not_schedulable
 from django_durable.schedules.targets import Call, Target, target_of
 
 APP = "django_celery_beat"
@@ -72,7 +72,7 @@ def _target(row: Any, call: Call) -> Target:
             f'by @workflow(aliases=["{row.task}"], schedulable=True)'
         )
     if not workflows.get(row.task).schedulable:
-        raise InvalidOption(why_not_opened(row.task))
+        raise InvalidOption(why_not_schedulable(row.task))
     target = target_of(row.task, call)
     if row.expire_seconds is not None:
         target.options = target.options.changed(expires_in=timedelta(seconds=row.expire_seconds))

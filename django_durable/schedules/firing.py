@@ -84,7 +84,7 @@ class Scheduler:
         now = time.monotonic()
         self._put_off = {name: until for name, until in self._put_off.items() if until > now}
         skipped = [*self._put_off, *declared_elsewhere(self.using)]
-        return {"declared": list(declared), "opened": opened_names(), "put_off": skipped}
+        return {"declared": list(declared), "opened": schedulable_names(), "put_off": skipped}
 
     def run_once(self) -> int:
         """Fire one batch of due schedules and return their number; an error in one stops no other."""
@@ -121,7 +121,7 @@ class Scheduler:
             enqueue_runs(fired, self.using)
             if fired:
                 _note(fired, self.using)
-        _tell(fired)
+        _report(fired)
         return len(fired)
 
 
@@ -187,9 +187,9 @@ def _fills_keys(workflow: str) -> bool:
 
 
 def _run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:
-    told = occurrence.astimezone(UTC).isoformat().replace("+00:00", "Z")
+    timestamp = occurrence.astimezone(UTC).isoformat().replace("+00:00", "Z")
     starts_at = occurrence + row.jitter * random.random() if row.jitter else None
-    return ScheduledRun(f"sched-{row.name}-{told}", row.input, row.name, told, starts_at)
+    return ScheduledRun(f"sched-{row.name}-{timestamp}", row.input, row.name, timestamp, starts_at)
 
 
 def _options(workflow: str, queue: str | None, given: dict[str, Any]) -> Options:
@@ -198,7 +198,7 @@ def _options(workflow: str, queue: str | None, given: dict[str, Any]) -> Options
     return own.changed(**given, **({} if queue is None else {"queue": queue}), on_duplicate="return_existing")
 
 
-def opened_names() -> list[str]:
+def schedulable_names() -> list[str]:
     """Return the names of the workflows and tasks that have `schedulable=True`."""
     tasks = filter(workflows.knows, tuple(schedulable_tasks))
     declared_here = (
@@ -220,7 +220,7 @@ def _note(fired: Sequence[Fired], using: str) -> None:
     database.change("update_fired_schedules", noted, using)
 
 
-def _tell(fired: Sequence[Fired]) -> None:
+def _report(fired: Sequence[Fired]) -> None:
     for each in fired:
         if each.problem is not None:
             extra = {"event": "bad_schedule", "schedule": each.row.name}

@@ -1,4 +1,4 @@
-"""Tells a run for which time of its schedule it was started."""
+"""Returns the scheduled time for which the current run was started."""
 
 from __future__ import annotations
 
@@ -14,5 +14,5 @@ def occurrence() -> datetime | None:
     Returns None if no schedule started the run.
     """
     context = surrounding()
-    told = None if context is None else json.loads(context.run.headers).get("occurrence")
-    return None if told is None else datetime.fromisoformat(told)
+    timestamp = None if context is None else json.loads(context.run.headers).get("occurrence")
+    return None if timestamp is None else datetime.fromisoformat(timestamp)

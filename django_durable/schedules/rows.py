@@ -23,7 +23,7 @@ from django_durable.payloads import serializer as payloads
 from django_durable.registry import workflows
 from django_durable.schedule_times import between, time_zone
 from django_durable.schedules.declare import check_catch_up, declared
-from django_durable.schedules.firing import DueSchedule, Fired, enqueue_runs, opened_names
+from django_durable.schedules.firing import DueSchedule, Fired, enqueue_runs, schedulable_names
 from django_durable.schedules.sync import declared_elsewhere, encoded_call, own_options, own_queue, sync
 from django_durable.schedules.targets import Call, Target, target_of
 from django_durable.text import closest, did_you_mean, quoted
@@ -79,7 +79,7 @@ def check(row: Schedule) -> None:
     if not row.workflow:
         raise InvalidSchedule(row.name, "name the workflow that it starts")
     if not row.code_owned and not is_in_code(row):
-        raise InvalidSchedule(row.name, why_not_opened(row.workflow))
+        raise InvalidSchedule(row.name, why_not_schedulable(row.workflow))
     try:
         row.full_clean(validate_unique=False, validate_constraints=False)
     except ValidationError as error:
@@ -88,10 +88,10 @@ def check(row: Schedule) -> None:
 
 def is_in_code(row: Schedule) -> bool:
     """Whether workers of this release fire the schedule; another release may differ."""
-    return row.name in declared if row.code_owned else row.workflow in opened_names()
+    return row.name in declared if row.code_owned else row.workflow in schedulable_names()
 
 
-def why_not_opened(workflow: str) -> str:
+def why_not_schedulable(workflow: str) -> str:
     if not workflows.knows(workflow):
         return str(UnknownWorkflow(workflow, workflows.meant_by(workflow)))
     return f"the code has not opened {quoted(workflow)} for schedules; it does by schedulable=True"

@@ -51,9 +51,9 @@ def statements() -> dict[str, Traversable]:
 
 
 def _files() -> Iterator[Traversable]:
-    for room in files(__package__).iterdir():
-        if room.is_dir() and room.name not in NO_STATEMENTS:
-            yield from (path for path in room.iterdir() if path.name.endswith(".sql"))
+    for folder in files(__package__).iterdir():
+        if folder.is_dir() and folder.name not in NO_STATEMENTS:
+            yield from (path for path in folder.iterdir() if path.name.endswith(".sql"))
 
 
 def _without_header(path: Traversable) -> str:

@@ -61,7 +61,7 @@ class DurableBackend(BaseTaskBackend):
         from django_durable.tasks import enqueueing  # tasks are declared before the models are loaded
 
         self.validate_task(task)
-        call: enqueueing.Call = _plain(args), _plain(kwargs)
+        call: enqueueing.JsonCall = _plain(args), _plain(kwargs)
         options = self.options_of(task, *call)
         return perform("enqueue()", lambda: enqueueing.begin(self, task, call, options))
 
@@ -83,9 +83,9 @@ class DurableBackend(BaseTaskBackend):
     def check(self, **kwargs: Any) -> list[checks.CheckMessage]:
         problems = [_unknown_option(self.alias, name) for name in self.options if name not in OPTIONS]
         if not apps.is_installed("django_durable"):
-            told = f"TASKS[{self.alias!r}] keeps tasks in the tables of an app that is not installed."
+            message = f"TASKS[{self.alias!r}] keeps tasks in the tables of an app that is not installed."
             hint = "Add 'django_durable' to INSTALLED_APPS and run migrate."
-            problems.append(checks.Error(told, hint, id="durable.E020"))
+            problems.append(checks.Error(message, hint, id="durable.E020"))
         return problems
 
     def option(self, task: AnyTask, name: str) -> Any:

@@ -20,7 +20,7 @@ from django_durable.retry_policy import RetryOn, RetryPolicy
 from django_durable.tasks.contract import AnyTask, TaskResult
 from django_durable.tasks.scheduled_task import ScheduledTask
 
-BackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | float | None]
+TaskBackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | float | None]
 KEYS = ("limit_key", "partition_key", "unique")
 OWN = ("max_attempts", "backoff", "retry_on", "timeout", *KEYS)
 
@@ -38,7 +38,7 @@ class DurableTask(AnyTask):
     """
 
     max_attempts: int | None = None
-    backoff: float | BackOff | None = None
+    backoff: float | TaskBackOff | None = None
     retry_on: RetryOn | None = None
     timeout: timedelta | float | None = None
     limit_key: str | None = None
@@ -72,7 +72,7 @@ def check_options(task: AnyTask) -> None:
             raise InvalidOption(f"{name} must be a text; it is of type {type(template).__name__}")
 
 
-def retry_policy(backoff: float | BackOff | None, retry_on: RetryOn | None) -> RetryPolicy:
+def retry_policy(backoff: float | TaskBackOff | None, retry_on: RetryOn | None) -> RetryPolicy:
     """Build a task's retry policy; a callable `backoff` is left to the caller."""
     factor = 2.0 if backoff is None or callable(backoff) else backoff
     return RetryPolicy(backoff=factor, retry_on=retry_on)

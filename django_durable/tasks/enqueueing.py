@@ -25,17 +25,17 @@ from django_durable.workflows.replay import Operation, at_once, converted
 
 ENQUEUE = "durable.enqueue_task"
 
-Call = tuple[list[Any], dict[str, Any]]
+JsonCall = tuple[list[Any], dict[str, Any]]
 
 
-def begin(backend: BaseTaskBackend, task: AnyTask, call: Call, options: Options) -> Operation:
+def begin(backend: BaseTaskBackend, task: AnyTask, call: JsonCall, options: Options) -> Operation:
     """Enqueue a task: as a recorded step in a workflow body, and directly elsewhere, even in a task."""
     name, (args, kwargs) = task.module_path, call
     kept: dict[str, Any] = {"headers": header(task), "makes_queue": True}
 
     def put() -> TaskResult[..., Any]:
         given = enqueue.encoded(name, (tuple(args), kwargs))
-        return _told(backend, task, call, guarded(lambda: enqueue.put(name, options, given, **kept)))
+        return _task_result(backend, task, call, guarded(lambda: enqueue.put(name, options, given, **kept)))
 
     context = current()
     if context is None or isinstance(workflows.get(context.run.name), TaskDeclaration):
@@ -44,14 +44,14 @@ def begin(backend: BaseTaskBackend, task: AnyTask, call: Call, options: Options)
 
     def put_child(number: int) -> WriteResult:
         child = enqueue.enqueue_child(name, options, (tuple(args), kwargs), (workflow_id, number), **kept)
-        result = _told(backend, task, call, child)
+        result = _task_result(backend, task, call, child)
         return WriteResult(result.id, child=result.id)
 
     return converted(effect(context, ENQUEUE, put_child), backend.get_result)
 
 
-def _told(
-    backend: BaseTaskBackend, task: AnyTask, call: Call, enqueued: EnqueueResult
+def _task_result(
+    backend: BaseTaskBackend, task: AnyTask, call: JsonCall, enqueued: EnqueueResult
 ) -> TaskResult[..., Any]:
     """Return the TaskResult of a new run and send `task_enqueued`, or return that of the existing run."""
     if enqueued.created_at is None:

@@ -176,8 +176,8 @@ class TaskAttempt:
         if is_outage(error, statements.alias()):
             return  # the body is called again once the database is back
         path = f"{type(error).__module__}.{type(error).__qualname__}"
-        told = TaskError(exception_class_path=path, traceback="".join(format_exception(error)))
-        self.result.errors.append(told)
+        task_error = TaskError(exception_class_path=path, traceback="".join(format_exception(error)))
+        self.result.errors.append(task_error)
         delay = self._delay(error)
         if delay is None:
             self._set(status=TaskResultStatus.FAILED, finished_at=timezone.now())
@@ -197,10 +197,10 @@ class TaskAttempt:
             return None
         if not callable(backoff):
             return policy.delay(failures, error)
-        asked = backoff(error, self.result)
-        if asked is None:
+        custom = backoff(error, self.result)
+        if custom is None:
             return None
-        return RetryPolicy(backoff=lambda *_: asked, max_interval=LONGEST).delay(failures, error)
+        return RetryPolicy(backoff=lambda *_: custom, max_interval=LONGEST).delay(failures, error)
 
     def _option(self, name: str) -> Any:
         option = getattr(self.backend, "option", None)  # other backends have none

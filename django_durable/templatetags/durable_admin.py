@@ -1,4 +1,4 @@
-"""What the app's front page in the admin shows; Django's view of it has no other way to bring it."""
+"""Return the data of the app's admin index page, because Django's view has no hook for it."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Tools for the tests of a project that uses workflows. They work inside Django's plain TestCase.
 
-Each is imported when first asked for: pytest loads the plugin of this package before there are settings.
+Each is imported on first use: pytest loads the plugin of this package before there are settings.
 """
 
 from __future__ import annotations

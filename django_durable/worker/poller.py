@@ -258,7 +258,9 @@ class Poller:
             return True
         self._was_claimed(state, result, count)
         if state.stopped_by is not None:
-            seconds = claimer.seconds_to_room(state.queue.name, state.stopped_by, time.monotonic() - began)
+            seconds = claimer.seconds_to_next_start(
+                state.queue.name, state.stopped_by, time.monotonic() - began
+            )
             if seconds is not None:
                 state.poll_in(seconds)
         return bool(result.runs)

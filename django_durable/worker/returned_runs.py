@@ -64,7 +64,7 @@ class ReturnedRuns(Job):
     def tick(self) -> float:
         if self._keys:
             keys, self._keys = self._keys, set()
-            statements.fetch("notify_of_room", {"keys": list(keys)}, self.using)
+            statements.fetch("notify_of_capacity", {"keys": list(keys)}, self.using)
         ended = self._ended.copy()
         self._ended -= ended - free_places(ended, self.using)
         self._runs.extend(self._locked.take(time.monotonic()))

@@ -85,7 +85,7 @@ class TestFewRunsOfAQueueOrWorkflow:
 
     @pytest.fixture(autouse=True)
     def _two_are_looked_through(self, monkeypatch):
-        monkeypatch.setattr(chosen_runs, "LOOKED_THROUGH", 2)
+        monkeypatch.setattr(chosen_runs, "MOST_SCANNED", 2)
 
     def rows(self, client, **filters):
         response = client.get(LIST, filters)

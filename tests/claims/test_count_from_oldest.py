@@ -135,29 +135,29 @@ def test_a_transaction_that_only_reads_the_sequence_holds_nothing_back():
     with dump.cursor() as cursor:
         cursor.execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
         cursor.execute("SELECT last_value FROM durable_claim_seq")
-        assert known_of_ten().look().of("a") > FROM_NOTHING + 1
+        assert known_of_ten().refresh().of("a") > FROM_NOTHING + 1
     dump.close()
 
 
 def test_nothing_is_learned_inside_a_transaction_that_may_undo_what_ended():
     looked = ClaimNumbers("default")
     with transaction.atomic():
-        looked.look().note("a", None)
-        assert looked.look().of("a") == FROM_NOTHING
+        looked.refresh().note("a", None)
+        assert looked.refresh().of("a") == FROM_NOTHING
 
 
 def test_nothing_is_remembered_from_one_connection_to_the_next():
     known = known_of_ten()
-    assert known.look().of("a") > FROM_NOTHING
+    assert known.refresh().of("a") > FROM_NOTHING
     connection.close()
-    assert known.look().of("a") == FROM_NOTHING
+    assert known.refresh().of("a") == FROM_NOTHING
 
 
 def test_nothing_is_remembered_of_a_sequence_that_was_set_back():
     known = known_of_ten()
     with connection.cursor() as cursor:
         cursor.execute("SELECT setval('durable_claim_seq', last_value - 1) FROM durable_claim_seq")
-    assert known.look().of("a") == FROM_NOTHING
+    assert known.refresh().of("a") == FROM_NOTHING
 
 
 def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_later():
@@ -165,7 +165,7 @@ def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_lat
     with connection.cursor() as cursor:
         cursor.execute("ALTER SEQUENCE durable_claim_seq CACHE 5")
         try:
-            assert known.look().of("a") == FROM_NOTHING
+            assert known.refresh().of("a") == FROM_NOTHING
         finally:
             cursor.execute("ALTER SEQUENCE durable_claim_seq CACHE 1")
 
@@ -175,7 +175,7 @@ def test_a_look_is_made_once_a_while(monkeypatch):
     known = ClaimNumbers("default")
     with CaptureQueriesContext(connection) as sent:
         for _ in range(5):
-            known.look()
+            known.refresh()
     assert len(sent) == 2
 
 
@@ -248,7 +248,7 @@ def known_of_ten() -> ClaimNumbers:
     known = ClaimNumbers("default")
     with connection.cursor() as cursor:
         cursor.execute("SELECT nextval('durable_claim_seq') FROM generate_series(1, 10)")
-    known.look().note("a", None)
+    known.refresh().note("a", None)
     return known
 
 

@@ -61,7 +61,7 @@ def test_a_row_that_was_put_in_line_by_hand_is_found_by_the_next_pass(poll):
     poll()
     WorkflowStatus.objects.filter(pk=echo.enqueue().id).update(enqueued_xid=3)
     assert poll(INTERVAL) == []
-    assert len(poll(INTERVAL * skip_dead_rows.PASSES_SPARED)) == 1
+    assert len(poll(INTERVAL * skip_dead_rows.FULL_PASS_FACTOR)) == 1
 
 
 def test_an_interval_of_nothing_reads_all_each_time():

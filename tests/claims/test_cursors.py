@@ -174,8 +174,10 @@ class History:
             busy[group] = busy.get(group, 0) + 1
             if key in used:
                 used[key] += 1
-        rooms = FreeCapacity(slots, keys={key: most - used[key] for key, most in self.limits.items()})
-        return oracle.rank(self._candidates(), rooms, busy, self.queue.fair, held=self._held(), served=served)
+        capacity = FreeCapacity(slots, keys={key: most - used[key] for key, most in self.limits.items()})
+        return oracle.rank(
+            self._candidates(), capacity, busy, self.queue.fair, held=self._held(), served=served
+        )
 
     def _candidates(self) -> list[Candidate]:
         rows = WorkflowStatus.objects.filter(queue=self.queue.name, line__isnull=False)
@@ -306,7 +308,7 @@ def differences(seeds: range, length: int = 40, kind: type[History] = History) -
 
 def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
     """Make several windows, and a directory after some, happen in short lines too."""
-    sizes.setattr(skip_dead_rows, "LOOK_SERVES", 3600)
+    sizes.setattr(skip_dead_rows, "POLL_MAX_AGE", 3600)
     sizes.setattr(claim_plan, "FIRST_WINDOW", dice.choice([1, 2, 4]))
     sizes.setattr(cursor_positions, "FEWEST", dice.choice([1, 2]))
     sizes.setattr(read_from_cursor, "FEW_PLACES", dice.choice([0, 2, 500]))

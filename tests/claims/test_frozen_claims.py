@@ -26,7 +26,7 @@ ASKED = {
     "lock_planned_runs": {"ids": IDS[:1], "queue": QUEUE, **READY},
     "lock_queue": {"queue": QUEUE},
     "update_claimed_planned": {"ids": IDS[:1], **MINE},
-    "lock_behind_other_claims": {"queue": QUEUE, "patience": "1s"},
+    "lock_behind_other_claims": {"queue": QUEUE, "peer_timeout": "1s"},
 }
 
 

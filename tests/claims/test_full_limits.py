@@ -93,13 +93,13 @@ class TestKeys:
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
         oldest = OldestInFlight()
-        oldest.look(second, frozenset())
+        oldest.note_poll(second, frozenset())
         full_keys(oldest)
         assert oldest.of(limit_bucket("a")) == first
         WorkflowStatus.objects.filter(claim_seq=first).update(claim_seq=second - 1 + second)
         oldest.note(limit_bucket("a"), second)
         assert full_keys(oldest) == ["a"]
-        oldest.look(3 * second, frozenset())
+        oldest.note_poll(3 * second, frozenset())
         oldest.note(limit_bucket("a"), 3 * second)
         assert full_keys(oldest) == []
 

@@ -11,7 +11,7 @@ from _pytest.mark import ParameterSet
 
 from django_durable.queues import plan_is_final, priority_and_fairness, unread_rows
 from django_durable.queues.claim_plan import Planner
-from django_durable.queues.free_capacity import CapacityLeft, FreeCapacity, PartitionRoom
+from django_durable.queues.free_capacity import CapacityLeft, FreeCapacity, PartitionCapacity
 from django_durable.queues.priority_and_fairness import TURN, RankedLine, Ranking
 from django_durable.queues.unread_rows import Exclusions, ReadProgress
 from django_durable.queues.waiting_run import END
@@ -130,9 +130,9 @@ def a_new_count_lets_no_row_in_that_had_no_room(*_):
 
 
 @breaks(ReadProgress, "recount")
-def what_had_no_room_at_first_is_out_for_good(original, reading, shut):
-    if not reading.shut.keys and not reading.shut.partitions:
-        original(reading, shut)
+def what_had_no_room_at_first_is_out_for_good(original, reading, full):
+    if not reading.full.keys and not reading.full.partitions:
+        original(reading, full)
 
 
 @breaks(ReadProgress, "advance_group")
@@ -149,8 +149,8 @@ def a_directory_makes_known_what_was_left_out(_, reading):
 
 
 @breaks(RankedLine, "__init__")
-def rows_in_flight_are_no_load(original, line, rooms, busy, *more):
-    original(line, rooms, {}, *more)
+def rows_in_flight_are_no_load(original, line, capacity, busy, *more):
+    original(line, capacity, {}, *more)
 
 
 @breaks(priority_and_fairness, "group_of")
@@ -205,13 +205,13 @@ def the_null_partition_is_not_limited(original, ledger, partition, held):
 
 
 @breaks(FreeCapacity, "of_partition")
-def a_partition_is_not_limited_on_this_worker(original, rooms, partition):
-    return PartitionRoom(original(rooms, partition).fleet, None)
+def a_partition_is_not_limited_on_this_worker(original, capacity, partition):
+    return PartitionCapacity(original(capacity, partition).fleet, None)
 
 
 @breaks(FreeCapacity, "of_partition")
-def a_partition_is_not_limited_in_the_fleet(original, rooms, partition):
-    return PartitionRoom(None, original(rooms, partition).worker)
+def a_partition_is_not_limited_in_the_fleet(original, capacity, partition):
+    return PartitionCapacity(None, original(capacity, partition).worker)
 
 
 # The test

@@ -45,13 +45,16 @@ right_window, right_walk = FrontReader.next_window, FrontReader.walk
 
 MUTANTS = [
     Mutant("a rate has a window", in_sql("select_start_counts", WINDOW.format("%(period)s::interval"), "")),
-    Mutant("the rate of a key has a window", in_sql("select_room_of_limits", WINDOW.format("l.window"), "")),
     Mutant(
-        "what waits keeps its slot",
-        in_sql("select_room_of_limits", "w.claim_seq IS NOT NULL", "w.status = 'PENDING'"),
+        "the rate of a key has a window", in_sql("select_capacity_of_limits", WINDOW.format("l.window"), "")
     ),
     Mutant(
-        "a key is counted over all queues", in_sql("select_room_of_limits", "w.limit_key = l.key", "false")
+        "what waits keeps its slot",
+        in_sql("select_capacity_of_limits", "w.claim_seq IS NOT NULL", "w.status = 'PENDING'"),
+    ),
+    Mutant(
+        "a key is counted over all queues",
+        in_sql("select_capacity_of_limits", "w.limit_key = l.key", "false"),
     ),
     Mutant(
         "a key is full at its bound",
@@ -64,7 +67,7 @@ MUTANTS = [
         "a walk leaves out what is full alone",
         in_sql(
             "select_waiting_groups",
-            "SELECT unnest(string_to_array(%(shut)s, E'\\x1f'))",
+            "SELECT unnest(string_to_array(%(full)s, E'\\x1f'))",
             "SELECT group_key FROM walk",
         ),
     ),

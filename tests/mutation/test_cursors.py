@@ -82,13 +82,13 @@ def test_cursors_die_when_a_failed_claim_lets_them_rise(monkeypatch: pytest.Monk
 
 
 def test_cursors_die_when_a_look_serves_more_than_one_claim(monkeypatch: pytest.MonkeyPatch) -> None:
-    right = skip_dead_rows.Cursors._look_unless_just_done
+    right = skip_dead_rows.Cursors._poll_unless_fresh
 
     def look_once(self: skip_dead_rows.Cursors, queue: str) -> None:
-        if queue not in self._looked:
+        if queue not in self._polled_at:
             right(self, queue)
 
-    monkeypatch.setattr(skip_dead_rows.Cursors, "_look_unless_just_done", look_once)
+    monkeypatch.setattr(skip_dead_rows.Cursors, "_poll_unless_fresh", look_once)
     assert differences(range(120))
 
 

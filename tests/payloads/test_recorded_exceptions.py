@@ -25,8 +25,8 @@ from django_durable.payloads.recorded_exceptions import (
     MESSAGE,
     NOTES,
     RECORDED_TRACEBACK,
-    ROOM,
     SHORTER,
+    SIZE_BUDGET,
     TRACEBACK,
     Failure,
     describe,
@@ -281,7 +281,7 @@ def test_all_relatives_together_have_room_for_so_much():
         error.detail = "a" * 200_000
         error.__cause__ = cause
     text = describe(error)
-    assert ROOM // 2 < len(text) < 2 * ROOM
+    assert SIZE_BUDGET // 2 < len(text) < 2 * SIZE_BUDGET
     back = restore(text)
     nearest_first = [hasattr(error, "detail") for error in (back, *causes(back))]
     assert nearest_first == [True, True, *[False] * 8, True]  # the first of all took little room

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from django_durable.queues.claim_plan import Planner
-from django_durable.queues.free_capacity import FreeCapacity, PartitionRoom
+from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
 from django_durable.queues.waiting_run import END, HEAD, Candidate, Place
 
 
@@ -26,13 +26,15 @@ class TestSettling:
         planner = Planner(FreeCapacity(1))
         assert (planner.settled, planner.plan, planner.cursor) == (False, [], HEAD)
 
-    @pytest.mark.parametrize("rooms", [FreeCapacity(0), FreeCapacity(3, queue=0), FreeCapacity(3, queue=-2)])
-    def test_without_any_room_there_is_nothing_to_read(self, rooms):
-        assert Planner(rooms).settled
+    @pytest.mark.parametrize(
+        "capacity", [FreeCapacity(0), FreeCapacity(3, queue=0), FreeCapacity(3, queue=-2)]
+    )
+    def test_without_any_room_there_is_nothing_to_read(self, capacity):
+        assert Planner(capacity).settled
 
     def test_partitions_that_all_have_no_room_leave_nothing_to_read(self):
         assert Planner(
-            FreeCapacity(3, partition=PartitionRoom(worker=0), partitions={"a": PartitionRoom(0)})
+            FreeCapacity(3, partition=PartitionCapacity(worker=0), partitions={"a": PartitionCapacity(0)})
         ).settled
 
     def test_a_full_plan_in_default_order_is_settled(self):
@@ -93,7 +95,7 @@ class TestLeavingOut:
         assert planner.exclusions == ([], [], ["k:k"])
 
     def test_the_null_partition_is_left_out_by_the_name_none(self):
-        planner = Planner(FreeCapacity(3, partition=PartitionRoom(1)))
+        planner = Planner(FreeCapacity(3, partition=PartitionCapacity(1)))
         planner.read([row(1), row(2, "k"), row(3, None, "a")], ended=False)
         assert (planned(planner), planner.exclusions.partitions) == (["w1", "w3"], [None, "a"])
 
@@ -158,7 +160,7 @@ class TestLocking:
         assert (planned(planner), planner.to_lock) == (["w0", "w1"], ["w1"])
 
     def test_a_taken_row_is_planned_no_more_when_a_gone_one_lets_another_to_its_limit_key(self):
-        planner = Planner(FreeCapacity(3, keys={"j": 1}, partition=PartitionRoom(1)))
+        planner = Planner(FreeCapacity(3, keys={"j": 1}, partition=PartitionCapacity(1)))
         planner.read([row(1, "k", "a"), row(2, "j", "a"), row(3, "j", "b")], ended=True)
         assert planned(planner) == ["w1", "w3"]
         planner.taken(["w3"])
@@ -260,8 +262,8 @@ class TestDirectory:
 
 
 class TestStoppedBy:
-    def stop(self, rooms: FreeCapacity, rows: list[Candidate], ended: bool = True) -> dict[str, object]:
-        planner = Planner(rooms)
+    def stop(self, capacity: FreeCapacity, rows: list[Candidate], ended: bool = True) -> dict[str, object]:
+        planner = Planner(capacity)
         planner.read(rows, ended)
         return {name: value for name, value in planner.stopped_by._asdict().items() if value}
 
@@ -275,13 +277,13 @@ class TestStoppedBy:
         assert self.stop(FreeCapacity(3, queue=1), rows_of("a", "b")) == {"queue": True}
 
     def test_limit_keys_are_named_in_the_order_in_which_rows_wait_for_them(self):
-        rooms = FreeCapacity(9, keys={"a": 0, "b": 1, "c": 0, "d": 1})
-        assert self.stop(rooms, rows_of("c", "b", "b", "a", "d")) == {"limit_keys": ("c", "b", "a")}
+        capacity = FreeCapacity(9, keys={"a": 0, "b": 1, "c": 0, "d": 1})
+        assert self.stop(capacity, rows_of("c", "b", "b", "a", "d")) == {"limit_keys": ("c", "b", "a")}
 
     def test_partitions_are_named_the_null_partition_too(self):
-        rooms = FreeCapacity(9, partition=PartitionRoom(1))
+        capacity = FreeCapacity(9, partition=PartitionCapacity(1))
         rows = [row(1), row(2), row(3, None, "a"), row(4, None, "a"), row(5, None, "b")]
-        assert self.stop(rooms, rows) == {"partitions": (None, "a")}
+        assert self.stop(capacity, rows) == {"partitions": (None, "a")}
 
     def test_groups_known_from_the_directory_alone_are_named_as_well(self):
         planner = Planner(FreeCapacity(9, keys={"a": 0}))

@@ -44,21 +44,21 @@ def test_the_line_is_read_in_a_bounded_number_of_passes(block):
 def test_an_unsettled_plan_respects_every_room_as_well(block):
     for seed in worlds(block):
         world = random_world(seed)
-        planner = Planner(world.rooms, fair=world.fair, busy=world.busy, served=world.served)
+        planner = Planner(world.capacity, fair=world.fair, busy=world.busy, served=world.served)
         reader = Reader(world)
         for size in world.windows[:-1]:
             planner.read(*reader.window(planner.cursor, planner.exclusions, size))
-            assert not overrun(planner.plan, world.rooms), seed
+            assert not overrun(planner.plan, world.capacity), seed
 
 
-def overrun(plan: list[Candidate], rooms: FreeCapacity) -> list[str]:
+def overrun(plan: list[Candidate], capacity: FreeCapacity) -> list[str]:
     """Name the rooms that hold less than the plan."""
-    used = [("slots", rooms.slots, len(plan)), ("queue", rooms.queue, len(plan))]
+    used = [("slots", capacity.slots, len(plan)), ("queue", capacity.queue, len(plan))]
     keys = Counter(row.limit_key for row in plan)
-    used += [(f"key {key}", rooms.keys.get(key), count) for key, count in keys.items() if key is not None]
-    if rooms.partition is not None:
+    used += [(f"key {key}", capacity.keys.get(key), count) for key, count in keys.items() if key is not None]
+    if capacity.partition is not None:
         for name, count in Counter(row.partition for row in plan).items():
-            fleet, worker = rooms.partitions.get(name, rooms.partition)
+            fleet, worker = capacity.partitions.get(name, capacity.partition)
             used += [(f"partition {name}", fleet, count), (f"partition {name} here", worker, count)]
     return [name for name, room, count in used if count and room is not None and count > room]
 
@@ -67,7 +67,7 @@ def overrun(plan: list[Candidate], rooms: FreeCapacity) -> list[str]:
 def test_turns_grow(block):
     for seed in worlds(block):
         world = random_world(seed)
-        line = RankedLine(world.rooms, world.busy, world.fair, world.served)
+        line = RankedLine(world.capacity, world.busy, world.fair, world.served)
         line.add(world.rows)
         turns = Ranking(line, world.held).turns
         assert all(before < after for before, after in pairwise(turns)), seed
@@ -77,9 +77,9 @@ def test_turns_grow(block):
 def test_an_unsettled_plan_is_one_that_some_next_row_would_change(block):
     for seed in worlds(block):
         world = random_world(seed)
-        if world.rooms.partition is not None and world.rooms.partition.is_shut:
+        if world.capacity.partition is not None and world.capacity.partition.is_full:
             continue  # whatever has no name has no room, which no exclusion can say: read on to no avail
-        planner = Planner(world.rooms, fair=world.fair, busy=world.busy, served=world.served)
+        planner = Planner(world.capacity, fair=world.fair, busy=world.busy, served=world.served)
         size = random.Random(seed).randint(0, 9)
         read, ended, _ = Reader(world).window(planner.cursor, planner.exclusions, size)
         planner.read(read, ended)
@@ -96,4 +96,4 @@ def newcomers(read: list[Candidate]) -> list[Candidate]:
 
 
 def ranked(world: World, rows: list[Candidate]) -> list[str]:
-    return oracle.rank(rows, world.rooms, world.busy, world.fair, served=world.served)
+    return oracle.rank(rows, world.capacity, world.busy, world.fair, served=world.served)

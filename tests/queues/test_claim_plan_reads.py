@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from django_durable.queues.free_capacity import FreeCapacity, PartitionRoom
+from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
 from django_durable.queues.waiting_run import Candidate
 from tests.queues.test_random_worlds import Claim, World
 
@@ -97,8 +97,10 @@ def test_a_claim_reads_no_more_than_it_has_to(world, most):
 
 def test_partitions_that_are_busy_are_passed_over():
     rows = [Candidate(f"w{line}", 0, line, f"p{line % 300}") for line in range(ROWS)]
-    busy: dict[str | None, PartitionRoom] = {f"p{number}": PartitionRoom(0) for number in range(0, 300, 2)}
-    world = read_as_usual(World(rows, FreeCapacity(SLOTS, partition=PartitionRoom(1), partitions=busy)))
+    busy: dict[str | None, PartitionCapacity] = {
+        f"p{number}": PartitionCapacity(0) for number in range(0, 300, 2)
+    }
+    world = read_as_usual(World(rows, FreeCapacity(SLOTS, partition=PartitionCapacity(1), partitions=busy)))
     claim = Claim(world)
     assert claim.take() == world.expected()
     assert claim.reader.rows_read <= ONE_WINDOW

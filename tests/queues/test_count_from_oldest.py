@@ -59,7 +59,7 @@ class History:
     def look(self) -> None:
         last = self.last
         self.dice.choice([self.draw, self.commit, self.begin])()
-        self.oldest.look(last, {claim for claim, rows in self.open.items() if rows})
+        self.oldest.note_poll(last, {claim for claim, rows in self.open.items() if rows})
 
     def count(self) -> None:
         bucket = self.dice.choice(BUCKETS)
@@ -112,15 +112,15 @@ def looks_who_is_open_first(self):
     """What was drawn between the two looks is then taken for over."""
     under_way = {claim for claim, rows in self.open.items() if rows}
     self.draw()
-    self.oldest.look(self.last, under_way)
+    self.oldest.note_poll(self.last, under_way)
 
 
-right_look, right_note = OldestInFlight.look, OldestInFlight.note
+right_look, right_note = OldestInFlight.note_poll, OldestInFlight.note
 
 MUTANTS = [
-    (OldestInFlight, "look", looks_at_numbers_alone),
-    (OldestInFlight, "look", takes_open_claims_for_over),
-    (OldestInFlight, "look", overlooks_a_sequence_set_back),
+    (OldestInFlight, "note_poll", looks_at_numbers_alone),
+    (OldestInFlight, "note_poll", takes_open_claims_for_over),
+    (OldestInFlight, "note_poll", overlooks_a_sequence_set_back),
     (OldestInFlight, "note", goes_past_what_it_found),
     (OldestInFlight, "note", trusts_the_lowest_number_it_found),
     (History, "look", looks_who_is_open_first),
@@ -135,7 +135,7 @@ def test_a_broken_rule_is_noticed(owner, name, wrong, monkeypatch):
 
 def test_what_ended_is_left_behind_once_all_claims_before_are_over():
     oldest = OldestInFlight()
-    oldest.look(100, frozenset())
+    oldest.note_poll(100, frozenset())
     oldest.note("a", None)
     oldest.note("b", 70)
     assert (oldest.of("a"), oldest.of("b"), oldest.of("c")) == (101, 70, FROM_NOTHING)
@@ -145,16 +145,16 @@ def test_claims_that_never_cease_do_not_hold_the_oldest_back():
     """One of a busy fleet is always under way; it is enough that those of the look before are over."""
     oldest = OldestInFlight()
     for look in range(1, 10):
-        oldest.look(look * 10, {f"claim {look}"})
+        oldest.note_poll(look * 10, {f"claim {look}"})
         oldest.note("a", None)
     assert oldest.of("a") == 81
 
 
 def test_a_claim_that_stays_open_holds_back_no_more_than_its_own_look():
     oldest = OldestInFlight()
-    oldest.look(10, frozenset())
+    oldest.note_poll(10, frozenset())
     for look in range(2, 10):
-        oldest.look(look * 10, {"claim"})
+        oldest.note_poll(look * 10, {"claim"})
         oldest.note("a", None)
     assert oldest.of("a") == 11
 
@@ -162,7 +162,7 @@ def test_a_claim_that_stays_open_holds_back_no_more_than_its_own_look():
 def test_as_many_buckets_are_kept_as_fit(monkeypatch):
     monkeypatch.setattr(oldest_module, "MOST_BUCKETS", 3)
     oldest = OldestInFlight()
-    oldest.look(10, frozenset())
+    oldest.note_poll(10, frozenset())
     for bucket in "abcd":
         oldest.note(bucket, None)
     assert [oldest.of(bucket) for bucket in "abcd"] == [FROM_NOTHING] * 3 + [11]

@@ -7,7 +7,7 @@ from collections import Counter
 
 import pytest
 
-from django_durable.queues.free_capacity import FreeCapacity, PartitionRoom
+from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
 from django_durable.queues.waiting_run import Candidate
 from tests import oracle
 
@@ -44,16 +44,16 @@ def test_a_partition_and_a_limit_key_of_one_name_are_two_groups():
 
 def test_a_held_row_uses_the_rooms_of_the_fleet_and_not_those_of_the_worker():
     rows = [Candidate(f"w{at}", 0, at, "p") for at in range(4)]
-    rooms = FreeCapacity(2, queue=3, partition=PartitionRoom(fleet=3, worker=2))
-    assert oracle.rank(rows, rooms, {}, fair=False, held={"w0"}) == ["w1", "w2"]
+    capacity = FreeCapacity(2, queue=3, partition=PartitionCapacity(fleet=3, worker=2))
+    assert oracle.rank(rows, capacity, {}, fair=False, held={"w0"}) == ["w1", "w2"]
 
 
 def test_rows_without_a_partition_share_the_room_of_one():
     rows = [Candidate("w0", 0, 0), Candidate("w1", 0, 1, None, "k"), Candidate("w2", 0, 2, "p")]
-    assert oracle.rank(rows, FreeCapacity(3, partition=PartitionRoom(1)), {}, fair=False) == ["w0", "w2"]
+    assert oracle.rank(rows, FreeCapacity(3, partition=PartitionCapacity(1)), {}, fair=False) == ["w0", "w2"]
 
 
-def by_formula(rows: list[Candidate], rooms: FreeCapacity, busy: dict[str, int], fair: bool) -> list[str]:
+def by_formula(rows: list[Candidate], capacity: FreeCapacity, busy: dict[str, int], fair: bool) -> list[str]:
     """Rank without a loop over turns: a key takes its first rows, a turn is load + place in the group."""
     rows = sorted(rows, key=oracle.place)
     seen: Counter[str | None] = Counter()
@@ -61,12 +61,12 @@ def by_formula(rows: list[Candidate], rooms: FreeCapacity, busy: dict[str, int],
     ranked = []
     for row in rows:
         seen[row.limit_key] += 1
-        if row.limit_key is not None and seen[row.limit_key] > rooms.keys.get(row.limit_key, len(rows)):
+        if row.limit_key is not None and seen[row.limit_key] > capacity.keys.get(row.limit_key, len(rows)):
             continue
         places[row.rank, row.group] += 1
         turn = busy.get(row.group, 0) + places[row.rank, row.group] if fair else 0
         ranked.append((row.rank, turn, row.line, row.id))
-    return [id for *_, id in sorted(ranked)[: max(rooms.slots, 0)]]
+    return [id for *_, id in sorted(ranked)[: max(capacity.slots, 0)]]
 
 
 @pytest.mark.parametrize("fair", [False, True])
@@ -80,5 +80,5 @@ def test_the_oracle_agrees_with_the_closed_formula_where_a_row_has_one_key(fair)
         ]
         busy = {"" if key is None else f"k:{key}": rng.randint(0, 3) for key in keys}
         limits = {key: rng.randint(-1, 4) for key in keys if key is not None and rng.random() < 0.6}
-        rooms = FreeCapacity(rng.randint(0, 9), keys=limits)
-        assert oracle.rank(rows, rooms, busy, fair) == by_formula(rows, rooms, busy, fair), seed
+        capacity = FreeCapacity(rng.randint(0, 9), keys=limits)
+        assert oracle.rank(rows, capacity, busy, fair) == by_formula(rows, capacity, busy, fair), seed

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from itertools import islice
 
 from django_durable.queues.claim_plan import MAX_PASSES, Planner
-from django_durable.queues.free_capacity import FreeCapacity, PartitionRoom
+from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
 from django_durable.queues.unread_rows import Exclusions
 from django_durable.queues.waiting_run import HEAD, Candidate, Place
 from tests import oracle
@@ -24,7 +24,7 @@ class World:
     """One queue at one moment, and how its claim happens to read it."""
 
     rows: list[Candidate]
-    rooms: FreeCapacity
+    capacity: FreeCapacity
     busy: dict[str, int] = field(default_factory=dict)
     fair: bool = False
     held: set[str] = field(default_factory=set)
@@ -39,7 +39,7 @@ class World:
 
     def expected(self) -> list[str]:
         rows = [row for row in self.rows if row.id not in self.gone]
-        return oracle.rank(rows, self.rooms, self.busy, self.fair, held=self.held, served=self.served)
+        return oracle.rank(rows, self.capacity, self.busy, self.fair, held=self.held, served=self.served)
 
 
 class Reader:
@@ -93,13 +93,13 @@ class Claim:
     reads: int = 0
     walked: int = 0
     sought: int = 0
-    rooms: FreeCapacity = field(init=False)
+    capacity: FreeCapacity = field(init=False)
     keys_met: set[str | None] = field(default_factory=set)
     locked: set[str] = field(default_factory=set)
 
     def __post_init__(self) -> None:
         world = self.world
-        self.rooms = world.first_count or world.rooms
+        self.capacity = world.first_count or world.capacity
         self.planner = Planner(self._counted(), fair=world.fair, busy=world.busy, served=world.served)
         self.reader = Reader(world)
 
@@ -168,15 +168,15 @@ class Claim:
 
     def _counted(self) -> FreeCapacity:
         if not self.world.keys_counted_when_met:
-            return self.rooms
-        keys = {key: room for key, room in self.rooms.keys.items() if key in self.keys_met}
-        return replace(self.rooms, keys=keys)
+            return self.capacity
+        keys = {key: room for key, room in self.capacity.keys.items() if key in self.keys_met}
+        return replace(self.capacity, keys=keys)
 
     def _lock(self) -> bool:
         """Count again behind the locks of the limits, or lock what is planned; False if nothing was to do."""
         world, planner = self.world, self.planner
-        if self.rooms is not world.rooms:
-            self.rooms = world.rooms
+        if self.capacity is not world.capacity:
+            self.capacity = world.capacity
             planner.recount(self._counted())
             return True
         ids = planner.to_lock
@@ -192,10 +192,10 @@ def random_world(seed: int) -> World:
     rng = random.Random(seed)
     names = "abcdefgh"[: rng.choice([1, 2, 3, 5, 8])]
     rows = random_rows(rng, names)
-    rooms = random_rooms(rng, names, slots=rng.randint(0, 8), partitioned=rng.random() < 0.5)
+    capacity = random_capacity(rng, names, slots=rng.randint(0, 8), partitioned=rng.random() < 0.5)
     return World(
         rows=rows,
-        rooms=rooms,
+        capacity=capacity,
         busy=random_busy(rng, names),
         fair=rng.random() < 0.65,
         held=random_ids(rng, rows),
@@ -203,7 +203,7 @@ def random_world(seed: int) -> World:
         windows=[*(rng.randint(1, 8) for _ in range(rng.randint(1, 5))), rng.choice([1, 3, 10, 30])],
         directory_after=rng.choice([None, None, 0, 1, 3]),
         walk_step=rng.choice([1, 3, 100]),
-        first_count=other_count(rng, names, rooms) if rng.random() < 0.3 else None,
+        first_count=other_count(rng, names, capacity) if rng.random() < 0.3 else None,
         keys_counted_when_met=rng.random() < 0.5,
         stretch=rng.choice([None, 5, 20]),
         served=random_served(rng, names),
@@ -224,27 +224,27 @@ def random_rows(rng: random.Random, names: str) -> list[Candidate]:
     return rows
 
 
-def random_rooms(rng: random.Random, names: str, slots: int, partitioned: bool) -> FreeCapacity:
+def random_capacity(rng: random.Random, names: str, slots: int, partitioned: bool) -> FreeCapacity:
     keys = {key: rng.choice([-1, 0, 0, 1, 1, 2, 3, 5]) for key in names if rng.random() < 0.7}
     queue = rng.choice([None, None, None, rng.randint(-1, 8)])
     if not partitioned:
         return FreeCapacity(slots, queue, keys)
-    partitions: dict[str | None, PartitionRoom] = {
-        name: random_partition_room(rng, lowest=-1) for name in [*names, None] if rng.random() < 0.5
+    partitions: dict[str | None, PartitionCapacity] = {
+        name: random_partition_capacity(rng, lowest=-1) for name in [*names, None] if rng.random() < 0.5
     }
     return FreeCapacity(
-        slots, queue, keys, random_partition_room(rng, lowest=rng.choice([0, 1, 1, 1])), partitions
+        slots, queue, keys, random_partition_capacity(rng, lowest=rng.choice([0, 1, 1, 1])), partitions
     )
 
 
-def random_partition_room(rng: random.Random, lowest: int) -> PartitionRoom:
+def random_partition_capacity(rng: random.Random, lowest: int) -> PartitionCapacity:
     fleet, worker = (rng.choice([None, rng.randint(lowest, 3), rng.randint(lowest, 3)]) for _ in range(2))
-    return PartitionRoom(fleet, worker)
+    return PartitionCapacity(fleet, worker)
 
 
-def other_count(rng: random.Random, names: str, rooms: FreeCapacity) -> FreeCapacity:
+def other_count(rng: random.Random, names: str, capacity: FreeCapacity) -> FreeCapacity:
     """Count everything but this worker's own slots at another moment."""
-    return random_rooms(rng, names, rooms.slots, rooms.partition is not None)
+    return random_capacity(rng, names, capacity.slots, capacity.partition is not None)
 
 
 def random_busy(rng: random.Random, names: str) -> dict[str, int]:

@@ -35,7 +35,7 @@ def keyed_line(transactional_db) -> None:
 @pytest.fixture(autouse=True)
 def _no_wait_ends_by_itself(monkeypatch) -> None:
     StillClock(monkeypatch, "claims.meeting_peers")
-    monkeypatch.setattr(claiming, "PATIENCE", 30.0)
+    monkeypatch.setattr(claiming, "PEER_TIMEOUT", 30.0)
 
 
 @pytest.fixture
@@ -56,7 +56,7 @@ def other() -> Iterator[Side]:
 
 
 def wait_for_peers() -> None:
-    statements.fetch("lock_behind_other_claims", {"queue": HERE, "patience": "10s"}, "default")
+    statements.fetch("lock_behind_other_claims", {"queue": HERE, "peer_timeout": "10s"}, "default")
 
 
 def after_meeting(*held_elsewhere: object) -> Claimer:
@@ -82,11 +82,11 @@ def test_a_claim_that_met_nobody_does_not_wait(peer):
 
 
 def test_a_peer_that_does_not_end_is_waited_for_once_and_then_passed_by(peer, monkeypatch):
-    monkeypatch.setattr(claiming, "PATIENCE", 0.02)
+    monkeypatch.setattr(claiming, "PEER_TIMEOUT", 0.02)
     claimer = after_meeting(LOCK_LIMIT, "k")
     assert ids(claimer.claim(HERE, 1)) == ["w1"]
     assert not claimer.contention.waits(HERE)
-    monkeypatch.setattr(claiming, "PATIENCE", 3600.0)
+    monkeypatch.setattr(claiming, "PEER_TIMEOUT", 3600.0)
     assert ids(claimer.claim(HERE, 1)) == ["w2"]
 
 

@@ -69,7 +69,7 @@ class Account:
         rows = [row.candidate for row in world.ready() if row.id not in taken_by_others - held_rows]
         served = plan._line._served
         return oracle.rank(
-            rows, counter.rooms, counter.usage.busy, counter.limits.fair, held=held_rows, served=served
+            rows, counter.capacity, counter.usage.busy, counter.limits.fair, held=held_rows, served=served
         )
 
 
@@ -114,7 +114,7 @@ def peer(transactional_db) -> Iterator[Peer]:
 @pytest.fixture
 def crew(transactional_db, monkeypatch) -> Iterator[ThreadPoolExecutor]:
     monkeypatch.setattr(attempt_module, "WindowedClaim", Recorded)
-    monkeypatch.setattr(claimer_module, "PATIENCE", WAIT)
+    monkeypatch.setattr(claimer_module, "PEER_TIMEOUT", WAIT)
     with ThreadPoolExecutor(MOST_CLAIMERS) as crew:
         yield crew
         all_there = threading.Barrier(MOST_CLAIMERS)
@@ -206,7 +206,7 @@ def assert_right(world: QueueWorld, accounts: list[Account], seed: int) -> None:
 def assert_within_limits(world: QueueWorld, seed: int) -> None:
     """What runs now is no more than the limits, or than what ran before under no such limit."""
     running = WorkflowStatus.objects.filter(claim_seq__isnull=False)
-    before = world.rooms()
+    before = world.capacity()
     here = [row for row in running if row.queue == HERE and row.claims == 1 and row.id.startswith("w")]
     fleet = Counter(row.partition_key for row in here)
     keys = Counter(row.limit_key for row in here)

@@ -297,7 +297,9 @@ def beside() -> None:
 
 
 @pytest.mark.parametrize(
-    "body", [beside, lambda: fetch("select_is_writable", {}, "default")], ids=["one beside", "own statements"]
+    "body",
+    [beside, lambda: fetch("select_is_read_only", {}, "default")],
+    ids=["one beside", "own statements"],
 )
 def test_a_connection_is_kept_behind_what_changes_nothing_about_it(house, body):
     seen: list[int] = []

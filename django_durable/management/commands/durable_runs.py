@@ -14,7 +14,7 @@ from django_durable.management.choosing import SelectedRuns, add_filters, filter
 from django_durable.management.command import DurableCommand
 from django_durable.management.databases import add_database_option
 from django_durable.management.moments import ago
-from django_durable.management.one_run import facts, told
+from django_durable.management.one_run import describe, facts
 from django_durable.management.progress import ProgressBar
 from django_durable.management.run_document import read_document, run_document, write_run
 from django_durable.management.table import printable
@@ -90,7 +90,7 @@ class Command(DurableCommand):
         if options["format"] == "json":
             self.stdout.write(json.dumps(run_document(run)))
         else:
-            self.stdout.write("\n".join(told(run)))
+            self.stdout.write("\n".join(describe(run)))
 
     def _change(self, using: str, options: dict[str, Any]) -> None:
         verb, done = options["verb"], VERBS[options["verb"]][0]

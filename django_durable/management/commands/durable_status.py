@@ -62,7 +62,7 @@ class Command(DurableCommand):
         if options["format"] == "json":
             self.stdout.write(json.dumps(now))
             return
-        text = "\n".join(_told(now))
+        text = "\n".join(_lines(now))
         is_redrawn = options["watch"] is not None and self.stdout.isatty()
         self.stdout.write(f"{CLEAR}{text}" if is_redrawn else text)
 
@@ -122,7 +122,7 @@ def _next_schedule(using: str) -> dict[str, str] | None:
     return {"schedule": row.name, "at": aware(row.next_at).isoformat()}
 
 
-def _told(now: dict[str, Any]) -> Iterator[str]:
+def _lines(now: dict[str, Any]) -> Iterator[str]:
     count = len(now["workers"])
     yield f"{shown(datetime.now(UTC))}  {count or 'no'} worker{'' if count == 1 else 's'}"
     yield ""

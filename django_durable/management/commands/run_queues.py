@@ -1,4 +1,4 @@
-"""`manage.py run_queues`: work on the queues until told to stop."""
+"""`manage.py run_queues`: work on the queues until the process is stopped."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ class Command(BaseCommand):
         finally:
             undo()
             self.requests.restore()
-        _leave(exit_status)
+        _exit(exit_status)
 
     def _reloads(self, options: dict[str, Any]) -> bool:
         if options["child"] or options["burst"]:
@@ -105,10 +105,10 @@ class Command(BaseCommand):
         from django_durable.worker.connection_budget import TooFewConnections, within_budget
         from django_durable.worker.worker import Worker
 
-        told = _told(options)
-        self._require_databases(told.using, waits=not (options["child"] or options["burst"]))
+        parsed = _parse_options(options)
+        self._require_databases(parsed.using, waits=not (options["child"] or options["burst"]))
         try:
-            told = within_budget(told)
+            parsed = within_budget(parsed)
         except TooFewConnections as error:
             raise CommandError(str(error)) from None
         except OperationalError as error:  # the database is down; the worker waits for it
@@ -118,10 +118,10 @@ class Command(BaseCommand):
             child_processes.obey(self.requests)
         if options["metrics_port"] is not None:
             _serve_metrics(options["metrics_port"])
-        return Worker(told, self.requests).run()
+        return Worker(parsed, self.requests).run()
 
     def _parent(self, options: dict[str, Any]) -> ExitStatus:
-        using = _told(options).using
+        using = _parse_options(options).using
         self._require_databases(using, waits=not options["burst"])
         _close_idle_connections()
         commands = [
@@ -181,14 +181,14 @@ def _serve_metrics(port: int) -> None:
         raise CommandError(f"--metrics-port {port} cannot be served: {fault}") from fault
 
 
-def _told(options: dict[str, Any]) -> WorkerOptions:
+def _parse_options(options: dict[str, Any]) -> WorkerOptions:
     try:
-        told = worker_options(options)
+        parsed = worker_options(options)
     except ImproperlyConfigured as error:  # happens if the system checks were skipped
         raise CommandError(first_line(error)) from None
-    if told.serves_nothing:
-        raise CommandError(f"--exclude leaves out all that --queue names: {', '.join(told.queues)}")
-    return told
+    if parsed.serves_nothing:
+        raise CommandError(f"--exclude leaves out all that --queue names: {', '.join(parsed.queues)}")
+    return parsed
 
 
 def _require_driver() -> None:
@@ -196,7 +196,7 @@ def _require_driver() -> None:
         raise CommandError(f"{fault}. {REMEDY}")
 
 
-def _leave(exit_status: ExitStatus) -> None:
+def _exit(exit_status: ExitStatus) -> None:
     """Exit with the status code, by os._exit() if hung threads would block a normal exit."""
     if exit_status.is_hung:
         logging.shutdown()

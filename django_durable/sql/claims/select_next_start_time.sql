@@ -4,7 +4,7 @@
 --   rides on   durable_limit_pkey; durable_rate_window, read backwards over N starts per limit
 --   locks      nothing
 --   returns    seconds; null if none of the limits was exhausted
-WITH asked AS MATERIALIZED (
+WITH given AS MATERIALIZED (
     SELECT own.bucket, own.starts, own.seconds
     FROM unnest(%(buckets)s::text[], %(starts)s::int[], %(seconds)s::float8[]) AS own (bucket, starts, seconds)
     UNION ALL
@@ -13,13 +13,13 @@ WITH asked AS MATERIALIZED (
     JOIN durable_limit AS l ON l.key = met.key
     WHERE l.max_starts IS NOT NULL
 )
-SELECT min(asked.seconds - extract(epoch FROM statement_timestamp() - last.started_at)::float8)
-FROM asked
+SELECT min(given.seconds - extract(epoch FROM statement_timestamp() - last.started_at)::float8)
+FROM given
 CROSS JOIN LATERAL (
     SELECT s.started_at
     FROM durable_rate_start AS s
-    WHERE s.bucket = asked.bucket AND s.started_at > statement_timestamp() - make_interval(secs => asked.seconds + %(ago)s)
+    WHERE s.bucket = given.bucket AND s.started_at > statement_timestamp() - make_interval(secs => given.seconds + %(ago)s)
     ORDER BY s.started_at DESC
-    OFFSET asked.starts - 1
+    OFFSET given.starts - 1
     LIMIT 1
 ) AS last

@@ -4,14 +4,14 @@
 --   rides on   durable_wake, one seek per queue, and a second if the first run is due
 --   locks      nothing
 --   returns    queue, seconds to the first wake time, seconds to the next or null; omits queues without a wake time
-SELECT asked.name, extract(epoch FROM first.wake_at - statement_timestamp())::float8,
+SELECT given.name, extract(epoch FROM first.wake_at - statement_timestamp())::float8,
     extract(epoch FROM later.wake_at - statement_timestamp())::float8
-FROM unnest(%(queues)s::text[]) AS asked (name)
-JOIN durable_queue AS q ON q.name = asked.name AND q.paused_at IS NULL
+FROM unnest(%(queues)s::text[]) AS given (name)
+JOIN durable_queue AS q ON q.name = given.name AND q.paused_at IS NULL
 CROSS JOIN LATERAL (
     SELECT w.wake_at
     FROM durable_workflow_status AS w
-    WHERE w.queue = asked.name AND w.status = 'WAITING' AND w.wake_at IS NOT NULL
+    WHERE w.queue = given.name AND w.status = 'WAITING' AND w.wake_at IS NOT NULL
         AND w.claim_seq IS NOT NULL AND {{allowed_version}}
     ORDER BY w.wake_at
     LIMIT 1
@@ -20,7 +20,7 @@ LEFT JOIN LATERAL (
     SELECT w.wake_at
     FROM durable_workflow_status AS w
     WHERE first.wake_at <= statement_timestamp()
-        AND w.queue = asked.name AND w.status = 'WAITING' AND w.wake_at > statement_timestamp()
+        AND w.queue = given.name AND w.status = 'WAITING' AND w.wake_at > statement_timestamp()
         AND w.claim_seq IS NOT NULL AND {{allowed_version}}
     ORDER BY w.wake_at
     LIMIT 1

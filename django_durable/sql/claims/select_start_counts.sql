@@ -3,11 +3,11 @@
 --   rides on   durable_rate_window
 --   locks      nothing; exact only if the transaction has locked the row that defines the bucket's limit
 --   returns    bucket, starts
-SELECT asked.bucket, starts.count
-FROM unnest(%(buckets)s::text[]) AS asked (bucket)
+SELECT given.bucket, starts.count
+FROM unnest(%(buckets)s::text[]) AS given (bucket)
 CROSS JOIN LATERAL (
     SELECT count(*) AS count
     FROM durable_rate_start AS s
-    WHERE s.bucket = asked.bucket
+    WHERE s.bucket = given.bucket
         AND s.started_at > statement_timestamp() - make_interval(secs => extract(epoch FROM %(period)s::interval)::float8)
 ) AS starts

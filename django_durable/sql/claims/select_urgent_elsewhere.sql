@@ -2,8 +2,8 @@
 --   rides on   durable_line, one seek per queue; reads the first 20 runs of each of the first 100 queues
 --   locks      nothing
 --   returns    each key that such runs wait for, and their number
-SELECT asked.key, count(*)
-FROM unnest(string_to_array(%(keys)s, E'\x1f'), %(ranks)s::int[]) AS asked (key, rank)
+SELECT given.key, count(*)
+FROM unnest(string_to_array(%(keys)s, E'\x1f'), %(ranks)s::int[]) AS given (key, rank)
 JOIN (
     SELECT first.limit_key, first.rank
     FROM (
@@ -20,5 +20,5 @@ JOIN (
         ORDER BY w.rank, w.line
         LIMIT 20
     ) AS first
-) AS urgent ON urgent.limit_key = asked.key AND urgent.rank < asked.rank
-GROUP BY asked.key
+) AS urgent ON urgent.limit_key = given.key AND urgent.rank < given.rank
+GROUP BY given.key

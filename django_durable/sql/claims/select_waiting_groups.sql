@@ -3,7 +3,7 @@
 --   rides on   durable_group_line, index only, one seek per group
 --   locks      nothing
 --   returns    group_key, rank and line of each group's first run, and the step number; in group order. Groups in
---              `shut` are omitted, except at the last step, which shows where to continue
+--              `full` are omitted, except at the last step, which shows where to continue
 WITH RECURSIVE walk AS (
     (
         (
@@ -37,4 +37,4 @@ WITH RECURSIVE walk AS (
 SELECT walk.group_key, walk.rank, walk.group_line, walk.step
 FROM walk
 WHERE walk.step = %(groups)s
-    OR walk.group_key NOT IN (SELECT unnest(string_to_array(%(shut)s, E'\x1f')))
+    OR walk.group_key NOT IN (SELECT unnest(string_to_array(%(full)s, E'\x1f')))

@@ -18,7 +18,7 @@ WITH allowed AS MATERIALIZED (
         AND EXISTS (SELECT FROM allowed WHERE num_nonnulls(allowed.most, allowed.of_partition) > 0)
     GROUP BY coalesce(w.partition_key, '')
 ), worker AS MATERIALIZED (
-    SELECT greatest(least(%(slots)s, allowed.most - own.running), 0) AS room, allowed.of_partition
+    SELECT greatest(least(%(slots)s, allowed.most - own.running), 0) AS capacity, allowed.of_partition
     FROM allowed, (SELECT coalesce(sum(own.running), 0)::bigint AS running FROM own) AS own
 ), due AS MATERIALIZED (
     SELECT w.id
@@ -26,9 +26,9 @@ WITH allowed AS MATERIALIZED (
     WHERE w.queue = %(queue)s AND w.status = 'WAITING' AND w.wake_at <= statement_timestamp()
         AND w.claim_seq IS NOT NULL AND {{allowed_version}}
     ORDER BY w.wake_at
-    LIMIT coalesce((SELECT worker.room FROM worker WHERE worker.of_partition IS NULL), 0)
+    LIMIT coalesce((SELECT worker.capacity FROM worker WHERE worker.of_partition IS NULL), 0)
     FOR NO KEY UPDATE SKIP LOCKED
-), looked_at AS MATERIALIZED (
+), scanned AS MATERIALIZED (
     SELECT first.id, first.wake_at, first.partition
     FROM (
         SELECT w.id, w.wake_at, coalesce(w.partition_key, '') AS partition
@@ -36,20 +36,20 @@ WITH allowed AS MATERIALIZED (
         WHERE w.queue = %(queue)s AND w.status = 'WAITING' AND w.wake_at <= statement_timestamp()
             AND w.claim_seq IS NOT NULL AND {{allowed_version}}
         ORDER BY w.wake_at
-        LIMIT coalesce((SELECT 10000 FROM worker WHERE worker.of_partition IS NOT NULL AND worker.room > 0), 0)
+        LIMIT coalesce((SELECT 10000 FROM worker WHERE worker.of_partition IS NOT NULL AND worker.capacity > 0), 0)
     ) AS first
     WHERE first.partition <> ALL(ARRAY(SELECT own.partition FROM own, worker WHERE own.running >= worker.of_partition))
 ), fitting AS MATERIALIZED (
     SELECT ranked.id
     FROM (
-        SELECT looked_at.id, looked_at.wake_at, coalesce(own.running, 0)
-            + row_number() OVER (PARTITION BY looked_at.partition ORDER BY looked_at.wake_at, looked_at.id) AS nth
-        FROM looked_at
-        LEFT JOIN own ON own.partition = looked_at.partition
+        SELECT scanned.id, scanned.wake_at, coalesce(own.running, 0)
+            + row_number() OVER (PARTITION BY scanned.partition ORDER BY scanned.wake_at, scanned.id) AS nth
+        FROM scanned
+        LEFT JOIN own ON own.partition = scanned.partition
     ) AS ranked, worker
     WHERE ranked.nth <= worker.of_partition
     ORDER BY ranked.wake_at
-    LIMIT coalesce((SELECT worker.room FROM worker), 0)
+    LIMIT coalesce((SELECT worker.capacity FROM worker), 0)
 ), held AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w

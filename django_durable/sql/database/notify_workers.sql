@@ -1,5 +1,5 @@
--- Tell listening workers that a run was enqueued; the notice carries no data.
+-- Notify workers that a run was enqueued. The notice has no payload.
 --   rides on   nothing
 --   locks      the notice queue, at commit
---   returns    nothing of use
+--   returns    an unused value
 SELECT pg_notify('durable_line', '')

@@ -1,4 +1,4 @@
--- Let the session write lengths of time in the one style that the driver reads.
+-- Set the session's IntervalStyle to the only one that the driver can parse.
 --   rides on   nothing
 --   locks      nothing
 --   returns    nothing

@@ -1,7 +1,7 @@
--- Set again for this transaction what set_plans_general found.
+-- Restore the settings that set_plans_general saved in this transaction.
 --   rides on   nothing
 --   locks      nothing
---   returns    what is set now
+--   returns    the new settings
 SELECT
     set_config('plan_cache_mode', found.before[1], true),
     set_config('enable_seqscan', found.before[2], true),

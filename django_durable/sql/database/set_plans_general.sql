@@ -1,10 +1,10 @@
--- Set, for the package's own statements that follow in this transaction, how they are planned and how long they may take.
--- Plans serve any parameters, read no table from end to end and are not compiled: a scan counts as dear as can be.
--- A lock or statement timeout of the role is meant for users' statements: here a short one is raised, or replaced by
--- what set_short_lock_wait or set_statement_timeout said.
+-- Set the planner options and timeouts for the package's next statements in this transaction.
+-- Plans are generic and avoid sequential scans. JIT is off, because a disabled scan's high cost would trigger it.
+-- The role's lock and statement timeouts are meant for the project's queries. Short ones are raised here, or replaced
+-- by the values from set_short_lock_wait or set_statement_timeout.
 --   rides on   nothing
 --   locks      nothing
---   returns    what was set before, and what is set now
+--   returns    the old and the new settings
 SELECT
     set_config(
         'durable.before',

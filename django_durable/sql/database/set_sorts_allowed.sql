@@ -1,7 +1,7 @@
--- Set again for this transaction what set_sorts_forbidden found; nothing, if that was in another transaction.
+-- Restore the settings that set_sorts_forbidden saved. Do nothing if it ran in another transaction.
 --   rides on   nothing
 --   locks      nothing
---   returns    what is set now
+--   returns    the new settings
 SELECT
     set_config('enable_sort', coalesce(found.before[1], current_setting('enable_sort')), true),
     set_config('jit', coalesce(found.before[2], current_setting('jit')), true)

@@ -1,7 +1,7 @@
--- Bound how long the package's own statements of this transaction may take, and how long it may rest between them.
+-- Set the timeout of the package's statements in this transaction, and its idle timeout.
 --   rides on   nothing
 --   locks      nothing
---   returns    nothing of use
+--   returns    an unused value
 SELECT set_config('durable.statement_timeout', %(statement)s, true), set_config(
     'idle_in_transaction_session_timeout',
     coalesce(%(idle)s, current_setting('idle_in_transaction_session_timeout')), true

@@ -18,7 +18,7 @@ WITH RECURSIVE walk AS (
         SELECT s.bucket FROM durable_rate_start AS s WHERE s.bucket > walk.bucket ORDER BY s.bucket LIMIT 1
     ) AS next
     WHERE walk.step < %(buckets)s
-), looked_at AS MATERIALIZED (
+), scanned AS MATERIALIZED (
     SELECT walk.bucket, statement_timestamp() - make_interval(
         secs => coalesce(extract(epoch FROM CASE of.kind
             WHEN 'limit' THEN l.window WHEN 'queue' THEN q.rate_period ELSE q.partition_rate_period
@@ -33,11 +33,11 @@ WITH RECURSIVE walk AS (
     LEFT JOIN durable_queue AS q ON of.kind IN ('queue', 'partition') AND q.name = of.name
 ), outdated AS MATERIALIZED (
     SELECT old.id
-    FROM looked_at
+    FROM scanned
     CROSS JOIN LATERAL (
         SELECT s.id
         FROM durable_rate_start AS s
-        WHERE s.bucket = looked_at.bucket AND s.started_at < looked_at.since
+        WHERE s.bucket = scanned.bucket AND s.started_at < scanned.since
         LIMIT %(batch)s
         FOR UPDATE SKIP LOCKED
     ) AS old
@@ -45,4 +45,4 @@ WITH RECURSIVE walk AS (
 ), gone AS (
     DELETE FROM durable_rate_start AS s WHERE s.id = ANY(ARRAY(SELECT outdated.id FROM outdated)) RETURNING s.id
 )
-SELECT (SELECT count(*) FROM gone), count(*), max(looked_at.bucket) FROM looked_at
+SELECT (SELECT count(*) FROM gone), count(*), max(scanned.bucket) FROM scanned

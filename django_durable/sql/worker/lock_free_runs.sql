@@ -1,7 +1,7 @@
--- Hold those of the runs that nobody else holds, for the rest of a transaction.
+-- Lock the given runs until the transaction ends. Skip those that another transaction has locked.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED in id order
---   returns    their ids
+--   returns    the locked ids
 SELECT w.id
 FROM durable_workflow_status AS w
 WHERE w.id = ANY(%(ids)s::text[])

@@ -1,5 +1,5 @@
--- Send a notice that only its sender heeds, to learn whether notices arrive.
+-- Send a probe to check that notices arrive. Other workers ignore it.
 --   rides on   nothing
 --   locks      the notice queue, at commit
---   returns    nothing of use
+--   returns    an unused value
 SELECT pg_notify('durable_line', %(probe)s)

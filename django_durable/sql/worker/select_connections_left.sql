@@ -1,7 +1,7 @@
--- Count the connections that this role may still open beside the one that asks; a superuser's are not limited by role.
+-- Count how many more connections this role may open. The role's limit does not apply to a superuser.
 --   rides on   nothing; the views of roles, databases and sessions
 --   locks      nothing
---   returns    a number, below zero where reserved ones are in use
+--   returns    the count, which is negative if reserved connections are in use
 SELECT least(
     current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
         - count(*) FILTER (WHERE a.backend_type = 'client backend'),

@@ -1,8 +1,8 @@
--- Learn in how many seconds something is due by the clock; what is overdue is below zero.
+-- Read the seconds until each kind of timer is next due; negative if it is overdue.
 --   rides on   durable_due, durable_deadline, durable_expiry, the first entry of each; durable_wake_into_line;
 --              durable_schedule_due
 --   locks      nothing
---   returns    the next delayed row, deadline, expiry, wake of a row that goes queued again, and schedule; null: there is none
+--   returns    seconds to the next delayed run, deadline, expiry, wake that requeues a run, and schedule; null if none
 SELECT
     (SELECT extract(epoch FROM min(w.delay_until) - statement_timestamp())::float8
      FROM durable_workflow_status AS w

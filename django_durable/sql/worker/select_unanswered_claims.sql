@@ -1,4 +1,4 @@
--- Read the runs that an executor has claimed and does not know of: the answer of their claim was lost.
+-- Read the runs that an executor has claimed but never received, because the claim's response was lost.
 --   rides on   durable_owned
 --   locks      nothing
 --   returns    the whole rows

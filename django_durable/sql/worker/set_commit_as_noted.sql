@@ -1,5 +1,5 @@
--- Let this transaction's commit wait for what was noted: results are on the disk when it returns.
+-- Restore the synchronous_commit that set_commit_noted saved, so that results are committed durably.
 --   rides on   nothing
 --   locks      nothing
---   returns    nothing of use
+--   returns    an unused value
 SELECT set_config('synchronous_commit', current_setting('durable.commit'), true)

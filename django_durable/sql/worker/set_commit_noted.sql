@@ -1,5 +1,5 @@
--- Note for what a commit of this session waits, before a statement of the same transaction changes that.
+-- Save the session's synchronous_commit, before a later statement of this transaction changes it.
 --   rides on   nothing
 --   locks      nothing
---   returns    nothing of use
+--   returns    an unused value
 SELECT set_config('durable.commit', current_setting('synchronous_commit'), true)

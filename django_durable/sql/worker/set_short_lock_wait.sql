@@ -1,5 +1,5 @@
--- Let the package's own statements of this transaction wait for locks no longer than a commit of others takes.
+-- Set a short lock timeout for the package's statements in this transaction: enough for another commit to finish.
 --   rides on   nothing
 --   locks      nothing
---   returns    nothing of use
+--   returns    an unused value
 SELECT set_config('durable.lock_timeout', %(milliseconds)s, true)

@@ -1,8 +1,8 @@
--- Give claimed runs back, each guarded by its own token; they keep their place in the queue.
--- Where nothing is recorded yet it is as if the claim had not been, and the time by which to start still holds.
+-- Return claimed runs to their old queue positions, each guarded by its claim token.
+-- For a run without checkpoints this undoes the claim, so its expiry time still applies.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED in id order
---   returns    the ids given back; one that is missing was superseded or is locked elsewhere
+--   returns    the ids of the returned runs; no row if the run was superseded or is locked
 WITH given AS (
     SELECT * FROM unnest(%(ids)s::text[], %(tokens)s::uuid[]) AS given (id, token)
 ), place AS MATERIALIZED (

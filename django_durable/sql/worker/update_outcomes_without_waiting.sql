@@ -1,8 +1,8 @@
--- Write the outcomes of many runs, each guarded by the token of its own claim, and wait for nobody.
--- One that names a step of its run is written only if that is recorded: it may have been left for a lock.
+-- Write the outcomes of many runs, each guarded by its claim token. Skip runs that are locked.
+-- An outcome that names a step is written only if that checkpoint exists, because a lock may have delayed it.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED in id order
---   returns    place in the arrays from 0, whether its waiters are to be woken first; one that is missing was superseded or is locked elsewhere
+--   returns    array index from 0, whether waiters must be woken first; no row if the run was superseded or is locked
 WITH ended AS MATERIALIZED (
     SELECT *
     FROM unnest(

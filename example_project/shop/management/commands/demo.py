@@ -8,7 +8,7 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 from django.db import OperationalError
 
-from django_durable.management.reader import reader_may_leave
+from django_durable.management.reader import exit_on_broken_pipe
 from shop.demo import show
 from shop.demo.script import QUICK, Script
 
@@ -37,7 +37,7 @@ class Command(BaseCommand):
             raise CommandError("--orders, --rows, --slots and --patience take numbers above 0")
         script = Script(**{**(QUICK if options["quick"] else {}), **given})
         try:
-            with reader_may_leave():
+            with exit_on_broken_pipe():
                 is_proven = show.play(script, self.stdout)
         except KeyboardInterrupt:
             self.stderr.write("\nStopped. What was queued stays there: the next worker goes on with it.")

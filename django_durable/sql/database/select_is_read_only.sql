@@ -1,8 +1,7 @@
--- Ask whether nothing can be written in this session, or in another one that is opened now: by what the server is or
--- was told, not by what this session was told in a statement of its own.
+-- Check whether the server is a standby, or makes new sessions read-only. A SET in this session does not count.
 --   rides on   nothing
 --   locks      nothing
---   returns    one truth
+--   returns    true if it is read-only
 SELECT pg_is_in_recovery() OR EXISTS (
     SELECT FROM pg_settings AS s
     WHERE s.name = 'default_transaction_read_only' AND s.setting = 'on' AND s.source <> 'session'
