@@ -19,7 +19,6 @@ from django_durable.queues.limits import (
     USED_UP,
     KeyCapacity,
     QueueLimits,
-    ScopeLimits,
     Usage,
     Use,
     free_capacity,
@@ -57,9 +56,10 @@ def _likely_first(keys: list[str]) -> list[str]:
     return keys if len(keys) <= MOST_LIMITS else sorted(keys)[:MOST_LIMITS]
 
 
-def full_partitions(limits: ScopeLimits, counted: dict[str, Any], using: str) -> list[str | None]:
+def full_partitions(limits: QueueLimits, counted: dict[str, Any], using: str) -> list[str | None]:
     """Return the queue's partitions that are at their concurrency limit, overall or on this worker."""
-    params = {"of_fleet": limits.concurrency, "of_worker": limits.worker_concurrency}
+    partition = limits.of_partition
+    params = {"of_fleet": partition.concurrency, "of_worker": partition.worker_concurrency}
     ((joined,),) = statements.fetch("select_full_partitions", {**counted, **params}, using)
     return [] if joined is None else [name or None for name in joined.split(SEPARATOR)]
 
@@ -259,7 +259,7 @@ class UsageCounter:
         if sum(partition_capacity(self.limits, use).is_full for use in met) < MANY:
             return False
         self._knows_full_partitions = True
-        names = full_partitions(self.limits.of_partition, self._counted, self.using)
+        names = full_partitions(self.limits, self._counted, self.using)
         self.usage.partitions.update(dict.fromkeys(names, USED_UP))
         return True
 

@@ -136,7 +136,7 @@ class TestKeys:
             claims = claimer_of(world).claim(HERE, world.slots)
         assert [run.id for run in claims.runs] == ["free0", "free1"] == world.expected()
         assert times("AS full_key", sent) == 1
-        assert times("AS asked (key, oldest)", sent) == 3  # what the first window met, the free one, its lock
+        assert times("AS given (key, oldest)", sent) == 3  # what the first window met, the free one, its lock
         assert claims.stopped_by is not None
         assert not claims.stopped_by.line_ended
 
