@@ -191,7 +191,7 @@ def _long_intervals(lease: float) -> Iterator[CheckMessage]:
                 f"DURABLE['QUEUES'][{queue.name!r}]['polling_interval'] ({queue.polling_interval:g} s) is "
                 f"not below DURABLE['LEASE'] ({lease:g} s): a run given back or taken over waits longer than "
                 "it took to notice",
-                hint="Ask more often, or raise the lease.",
+                hint="Poll more often, or raise the lease.",
                 id="durable.W001",
             )
 

@@ -48,7 +48,7 @@ def place(row: Candidate) -> tuple[int, int]:
 
 
 class Left:
-    """What is left of every free, in four dictionaries."""
+    """What is left of every limit, in four dictionaries."""
 
     Of = dict[str | None, int | None]
 

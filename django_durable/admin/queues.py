@@ -127,7 +127,7 @@ class QueueAdmin(DurableAdmin):
             *named,
             (_("Limits"), {"fields": _form_rows(QUEUE_LIMITS), "description": described}),
             (_("Limits of each partition key"), {"fields": _form_rows(PARTITION_LIMITS)}),
-            (_("Habits"), {"fields": OPTIONS}),
+            (_("Options"), {"fields": OPTIONS}),
         ]
 
     def render_change_form(

@@ -14,6 +14,7 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.options import Options, duration
 from django_durable.registry import WorkflowDeclaration
 from django_durable.schedule_times import times_of
+from django_durable.schedules.targets import Call
 from django_durable.text import quoted
 
 LONGEST_NAME = 200  # bytes; a run's id must fit the name and a timestamp
@@ -40,7 +41,6 @@ class Source(Protocol):
     def function(self) -> Callable[..., Any]: ...
 
 
-Call = tuple[tuple[Any, ...], dict[str, Any]]
 S = TypeVar("S")
 
 

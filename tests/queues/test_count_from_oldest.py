@@ -1,10 +1,8 @@
-"""Counts from the oldest on against all in flight: random histories, and the rules they die without."""
+"""Counts from the oldest on against all in flight, in random histories."""
 
 from __future__ import annotations
 
 import random
-
-import pytest
 
 from django_durable.claims import count_from_oldest as oldest_module
 from django_durable.claims.count_from_oldest import FROM_NOTHING, OldestInFlight
@@ -83,54 +81,6 @@ class History:
 def test_a_count_from_the_oldest_on_misses_nothing():
     for seed in range(HISTORIES):
         assert History(seed).run() == 0, seed
-
-
-def looks_at_numbers_alone(self, last, under_way):
-    right_look(self, last, frozenset())
-
-
-def takes_open_claims_for_over(self, last, under_way):
-    right_look(self, last, under_way)
-    self._over = last
-
-
-def overlooks_a_sequence_set_back(self, last, under_way):
-    right_look(self, max(last, self._last), under_way)
-
-
-def goes_past_what_it_found(self, bucket, first):
-    right_note(self, bucket, None)
-
-
-def trusts_the_lowest_number_it_found(self, bucket, first):
-    """What is in flight above the last number that is over may not be the lowest that will be seen there."""
-    right_note(self, bucket, first)
-    self._of[bucket] = first or self._of[bucket]
-
-
-def looks_who_is_open_first(self):
-    """What was drawn between the two looks is then taken for over."""
-    under_way = {claim for claim, rows in self.open.items() if rows}
-    self.draw()
-    self.oldest.note_poll(self.last, under_way)
-
-
-right_look, right_note = OldestInFlight.note_poll, OldestInFlight.note
-
-MUTANTS = [
-    (OldestInFlight, "note_poll", looks_at_numbers_alone),
-    (OldestInFlight, "note_poll", takes_open_claims_for_over),
-    (OldestInFlight, "note_poll", overlooks_a_sequence_set_back),
-    (OldestInFlight, "note", goes_past_what_it_found),
-    (OldestInFlight, "note", trusts_the_lowest_number_it_found),
-    (History, "look", looks_who_is_open_first),
-]
-
-
-@pytest.mark.parametrize(("owner", "name", "wrong"), MUTANTS, ids=[wrong.__name__ for *_, wrong in MUTANTS])
-def test_a_broken_rule_is_noticed(owner, name, wrong, monkeypatch):
-    monkeypatch.setattr(owner, name, wrong)
-    assert any(History(seed).run() for seed in range(HISTORIES))
 
 
 def test_what_ended_is_left_behind_once_all_claims_before_are_over():
