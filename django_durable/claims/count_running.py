@@ -277,10 +277,11 @@ class UsageCounter:
         return {partition: Use(fleet, here) for partition, fleet, here in counted}
 
     def _starts_of(self, partitions: set[str | None]) -> dict[str | None, int]:
-        if self.limits.partition_rate_limit is None:
+        rate = self.limits.of_partition.rate
+        if rate is None:
             return {}
         buckets = {partition_bucket(self.queue, partition): partition for partition in partitions}
-        starts = self._starts(list(buckets), self.limits.partition_rate_period)
+        starts = self._starts(list(buckets), rate.period)
         return {buckets[bucket]: count for bucket, count in starts.items()}
 
     def _starts(self, buckets: Sequence[str], period: object) -> dict[str, int]:
