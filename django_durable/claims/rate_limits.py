@@ -1,4 +1,4 @@
-"""Counts starts under rate limits, and tells when the next run may start."""
+"""Counts starts under rate limits, and computes when the next run may start."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from django_durable.queues.limits_reached import StoppedBy
 MOST = 100  # partitions and keys checked, in queue order; the rest are retried after the queue's interval
 
 
-def seconds_to_room(
+def seconds_to_next_start(
     queue: str, limits: QueueLimits, stopped: StoppedBy, ago: float, using: str
 ) -> float | None:
     """Return the seconds until a rate limit that stopped a claim allows a start; None if none stopped it.
@@ -41,12 +41,10 @@ def seconds_to_room(
 
 def _rates(queue: str, limits: QueueLimits, stopped: StoppedBy) -> list[tuple[str, int, timedelta]]:
     rates = []
-    if stopped.queue and limits.rate_limit is not None and limits.rate_period is not None:
-        rates.append((queue_bucket(queue), limits.rate_limit, limits.rate_period))
-    starts, period = limits.partition_rate_limit, limits.partition_rate_period
-    if starts is not None and period is not None:
-        names = stopped.partitions[:MOST]
-        rates += [(partition_bucket(queue, name), starts, period) for name in names]
+    if stopped.queue and (rate := limits.of_queue.rate):
+        rates.append((queue_bucket(queue), *rate))
+    if rate := limits.of_partition.rate:
+        rates += [(partition_bucket(queue, name), *rate) for name in stopped.partitions[:MOST]]
     return rates
 
 

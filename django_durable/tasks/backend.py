@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from difflib import get_close_matches
 from functools import cached_property
 from typing import Any
 from uuid import uuid4
@@ -27,6 +26,7 @@ from django_durable.tasks.contract import (
     normalize_json,
 )
 from django_durable.tasks.durable_task import KEYS, OWN, DurableTask, check_options, filled_key, key_of_call
+from django_durable.text import closest, did_you_mean
 from django_durable.workflows.sync_and_async import perform, twin
 
 OPTIONS = ("id_function", *OWN)
@@ -61,7 +61,7 @@ class DurableBackend(BaseTaskBackend):
         from django_durable.tasks import enqueueing  # tasks are declared before the models are loaded
 
         self.validate_task(task)
-        call: enqueueing.Call = _plain(args), _plain(kwargs)
+        call: enqueueing.JsonCall = _plain(args), _plain(kwargs)
         options = self.options_of(task, *call)
         return perform("enqueue()", lambda: enqueueing.begin(self, task, call, options))
 
@@ -83,9 +83,9 @@ class DurableBackend(BaseTaskBackend):
     def check(self, **kwargs: Any) -> list[checks.CheckMessage]:
         problems = [_unknown_option(self.alias, name) for name in self.options if name not in OPTIONS]
         if not apps.is_installed("django_durable"):
-            told = f"TASKS[{self.alias!r}] keeps tasks in the tables of an app that is not installed."
+            message = f"TASKS[{self.alias!r}] keeps tasks in the tables of an app that is not installed."
             hint = "Add 'django_durable' to INSTALLED_APPS and run migrate."
-            problems.append(checks.Error(told, hint, id="durable.E020"))
+            problems.append(checks.Error(message, hint, id="durable.E020"))
         return problems
 
     def option(self, task: AnyTask, name: str) -> Any:
@@ -145,6 +145,5 @@ def _may_be_an_id(given: object) -> bool:
 
 
 def _unknown_option(alias: str, name: str) -> checks.CheckMessage:
-    close = get_close_matches(name, OPTIONS, n=1)
-    hint = f"Did you mean {close[0]!r}?" if close else f"Known options: {', '.join(OPTIONS)}."
+    hint = did_you_mean(closest(name, OPTIONS), as_sentence=True) or f"Known options: {', '.join(OPTIONS)}."
     return checks.Error(f"TASKS[{alias!r}]['OPTIONS'] has no option {name!r}.", hint, id="durable.E021")

@@ -93,13 +93,13 @@ class TestKeys:
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
         oldest = OldestInFlight()
-        oldest.look(second, frozenset())
+        oldest.note_poll(second, frozenset())
         full_keys(oldest)
         assert oldest.of(limit_bucket("a")) == first
         WorkflowStatus.objects.filter(claim_seq=first).update(claim_seq=second - 1 + second)
         oldest.note(limit_bucket("a"), second)
         assert full_keys(oldest) == ["a"]
-        oldest.look(3 * second, frozenset())
+        oldest.note_poll(3 * second, frozenset())
         oldest.note(limit_bucket("a"), 3 * second)
         assert full_keys(oldest) == []
 
@@ -136,7 +136,7 @@ class TestKeys:
             claims = claimer_of(world).claim(HERE, world.slots)
         assert [run.id for run in claims.runs] == ["free0", "free1"] == world.expected()
         assert times("AS full_key", sent) == 1
-        assert times("AS asked (key, oldest)", sent) == 3  # what the first window met, the free one, its lock
+        assert times("AS given (key, oldest)", sent) == 3  # what the first window met, the free one, its lock
         assert claims.stopped_by is not None
         assert not claims.stopped_by.line_ended
 
