@@ -133,6 +133,7 @@ LINE = {
     "select_queues_with_work": Wanted({"queues": [QUEUE, "other"], **READY}, walks_graves=True),
     "insert_run": Wanted({**ENQUEUED, "id": COPIES[0], "input": "[]"}, inserts=True),
     "insert_runs": Wanted(ENQUEUED, 900, inserts=True, sorts=True),
+    "insert_runs_with_new_ids": Wanted(ENQUEUED, 900, inserts=True, sorts=True),
     "update_delayed_now_due": Wanted({"batch": 100, "refused": []}, 500, sorts=True),
     "select_next_due_times": Wanted(SCHEDULABLE, 50),
     "update_debounce_begun": Wanted({"id": IDS[0], "max_wait": timedelta(1)}, 50),

@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
+import os
+import random
 from dataclasses import dataclass
 from typing import Any
-from uuid import UUID, uuid4
+from uuid import UUID
 
 from django_durable.conf import settings
 from django_durable.models import AppVersion
+
+# A token must be unique, not secret. uuid4() releases the GIL, so each claim would wait behind all slots.
+_tokens = random.Random()
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_tokens.seed)
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,4 +50,4 @@ class WorkerIdentity:
 
     def new_claim(self) -> dict[str, Any]:
         """Return the SQL parameters of a new claim, with a new token."""
-        return {"executor": self.executor, "token": uuid4(), **self.ready}
+        return {"executor": self.executor, "token": UUID(int=_tokens.getrandbits(128)), **self.ready}

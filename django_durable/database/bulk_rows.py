@@ -5,8 +5,7 @@ The driver would inspect the type of each element, which takes most of a batch's
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
-from typing import TypeVar
+from collections.abc import Iterable, Iterator, Sequence
 from uuid import UUID
 
 
@@ -39,18 +38,12 @@ ROWS_A_STATEMENT = 1000
 # a character may take four bytes in the statement, and PostgreSQL disconnects above 1 GiB
 CHARACTERS_A_STATEMENT = 4 * 1024 * 1024
 
-T = TypeVar("T")
 
-
-def portions(rows: Iterable[T], size: Callable[[T], int]) -> Iterator[list[T]]:
-    """Split rows into batches, in order. A batch's last row may exceed the limit; `size` is characters."""
-    portion: list[T] = []
-    characters = 0
-    for row in rows:
-        portion.append(row)
-        characters += size(row)
-        if len(portion) == ROWS_A_STATEMENT or characters >= CHARACTERS_A_STATEMENT:
-            yield portion
-            portion, characters = [], 0
-    if portion:
-        yield portion
+def batch_slices(sizes: Sequence[int]) -> Iterator[slice]:
+    """Split rows of so many characters into batches, in order. A batch's last row may exceed the limit."""
+    start = characters = 0
+    for end, size in enumerate(sizes, 1):
+        characters += size
+        if end - start == ROWS_A_STATEMENT or characters >= CHARACTERS_A_STATEMENT or end == len(sizes):
+            yield slice(start, end)
+            start, characters = end, 0

@@ -50,6 +50,14 @@ def to_json(value: Any) -> str:
     return text if text is not None else storable(_encode_tree(value))
 
 
+def flat_call_to_json(args: tuple[Any, ...], kwargs: dict[str, Any]) -> str | None:
+    """Serialize the arguments of a call if none is a container, as is usual; otherwise return None."""
+    if kwargs and (MARK in kwargs or not TEXT.issuperset(map(type, kwargs))):
+        return None
+    is_flat = SINGLE.issuperset(map(type, (*args, *kwargs.values())))
+    return _encode_plain({"args": args, "kwargs": kwargs}) if is_flat else None
+
+
 def from_json(text: str) -> Any:
     """Deserialize JSON text; raise PayloadUnreadable on failure."""
     if text == "null":

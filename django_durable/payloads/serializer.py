@@ -82,6 +82,9 @@ def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[s
     """Serialize a run's arguments; an error names the bad one, using `names` if it is positional."""
     serializer = own()
     try:
+        if serializer is json_serializer and (text := json_fast_path.flat_call_to_json(args, kwargs)):
+            _check_size(text, "the arguments", serializer)
+            return text
         return _written({"args": list(args), "kwargs": kwargs}, "the arguments", ROOT, serializer)
     except NotSerializable:
         for where, root, value in _arguments(args, kwargs, names):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import logging
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple, NoReturn
@@ -14,7 +14,7 @@ from django.db import connections, transaction
 from django_durable.claimed_run import from_microseconds
 from django_durable.conf import settings
 from django_durable.database import routing, statements
-from django_durable.database.bulk_rows import portions, text_array
+from django_durable.database.bulk_rows import batch_slices, text_array
 from django_durable.database.notices import is_notice_due
 from django_durable.exceptions.errors import (
     ConflictingWorkflow,
@@ -29,7 +29,7 @@ from django_durable.options import Options, given_duration
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
 from django_durable.runs import duplicates, request_context
-from django_durable.runs.new_ids import free_ids, own_id, uuid7
+from django_durable.runs.new_ids import free_ids, own_id, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
 
 NO_COLUMNS = dict.fromkeys(
@@ -122,11 +122,11 @@ def put(
     )
 
 
-def enqueue_many(name: str, options: Options, calls: Iterable[Call]) -> list[str]:
+def enqueue_many(name: str, options: Options, calls: Sequence[Call]) -> list[str]:
     """Insert many runs, 1000 per statement. They share all options, so unique ones are refused."""
     if options.id is not None or options.deduplication_id is not None:
         refuse_shared_identity()
-    return insert_many(name, options, [(uuid7(), call) for call in calls], NO_PARENT)
+    return insert_many(name, options, uuid7s(len(calls)), calls, NO_PARENT)
 
 
 def enqueue_scheduled(
@@ -137,7 +137,8 @@ def enqueue_scheduled(
     marks = {"schedules": schedules, "occurrences": occurrences, "starts": starts}
     headers = workflows.get(name).headers if name in workflows else NO_HEADERS
     params = {**_params(name, options, NO_PARENT, headers), **marks, "serialization": serialization}
-    return list(_insert("insert_runs", _columns(ids, inputs) | params, using, makes_queue=True))
+    columns = {**NO_COLUMNS, "ids": text_array(ids), "inputs": text_array(inputs)}
+    return list(_insert("insert_runs", columns | params, using, makes_queue=True))
 
 
 def enqueue_children(
@@ -149,39 +150,41 @@ def enqueue_children(
         ids = free_ids(parent, range(1, len(calls) + 1), using)
         try:
             with transaction.atomic(using=using):
-                return insert_many(name, options, list(zip(ids, calls, strict=True)), parent)
+                return insert_many(name, options, ids, calls, parent)
         except WorkflowIDInUse:  # another transaction took an id since the check
             continue
 
 
-def insert_many(name: str, options: Options, calls: Sequence[tuple[str, Call]], parent: Parent) -> list[str]:
-    """Insert runs with these ids, all or none; raises WorkflowIDInUse if one of them is taken."""
+def insert_many(
+    name: str, options: Options, ids: list[str], calls: Sequence[Call], parent: Parent
+) -> list[str]:
+    """Insert runs with these ids, all or none; raises WorkflowIDInUse if a child's id is taken."""
     using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     params = _params(name, options, parent)
     known = workflows.get(name) if name in workflows else None
     names = known.parameters if known else ()
-    fill_keys = known.options_of if known and known.fills_keys else None
-    rows = [
-        (
-            workflow_id,
-            serializer.encode_call(*call, names),
-            fill_keys(options, *call) if fill_keys else options,
-        )
-        for workflow_id, call in calls
-    ]
-    batches = list(portions(rows, lambda row: len(row[1])))
+    columns: dict[str, Sequence[Any]] = {
+        "ids": ids,
+        "inputs": [serializer.encode_call(*call, names) for call in calls],
+    }
+    if known and known.fills_keys:
+        own = [known.options_of(options, *call) for call in calls]
+        columns["limit_keys"] = [each.limit_key for each in own]
+        columns["partition_keys"] = [each.partition_key for each in own]
+    batches = list(batch_slices(list(map(len, columns["inputs"]))))
     with transaction.atomic(using=using, savepoint=False) if len(batches) > 1 else nullcontext():
         for batch in batches:
-            ids, inputs, own = zip(*batch, strict=True)
-            columns = _columns(ids, inputs)
-            if fill_keys:
-                columns["limit_keys"] = text_array(each.limit_key for each in own)
-                columns["partition_keys"] = text_array(each.partition_key for each in own)
-            inserted = _insert("insert_runs", columns | params, using)
-            for workflow_id in ids:
-                if workflow_id not in inserted:
-                    raise WorkflowIDInUse(workflow_id)
-    return [row[0] for row in rows]
+            arrays = {column: text_array(values[batch]) for column, values in columns.items()}
+            _insert_all(ids[batch], NO_COLUMNS | arrays | params, using)
+    return ids
+
+
+def _insert_all(ids: list[str], params: dict[str, Any], using: str) -> None:
+    if params["parent"] is None:
+        answer = statements.fetch("insert_runs_with_new_ids", {**params, "notify": is_notice_due()}, using)
+        _announce(ids, params, queue_exists=answer[0][0])
+    elif taken := set(ids) - _insert("insert_runs", params, using).keys():
+        raise WorkflowIDInUse(min(taken))
 
 
 def encoded(name: str, call: Call) -> str:
@@ -191,10 +194,6 @@ def encoded(name: str, call: Call) -> str:
 
 def refuse_shared_identity() -> NoReturn:
     raise InvalidOption("enqueue_many() makes many runs, so they cannot share an id or a deduplication_id")
-
-
-def _columns(ids: Iterable[str], inputs: Iterable[str]) -> dict[str, Any]:
-    return {**NO_COLUMNS, "ids": text_array(ids), "inputs": text_array(inputs)}
 
 
 def _insert(
@@ -207,13 +206,15 @@ def _insert(
     if not queue_exists and makes_queue:
         make_missing(using)  # with its limits, if the settings declare it
         Queue.objects.using(using).get_or_create(name=params["queue"])
-    elif not queue_exists:
-        logger.warning(NO_QUEUE, params["queue"])
     if inserted:
-        workflow_enqueued.send_robust(
-            WorkflowStatus, ids=list(inserted), name=params["name"], queue=params["queue"]
-        )
+        _announce(list(inserted), params, queue_exists=queue_exists or makes_queue)
     return inserted
+
+
+def _announce(ids: list[str], params: dict[str, Any], *, queue_exists: bool) -> None:
+    if not queue_exists:
+        logger.warning(NO_QUEUE, params["queue"])
+    workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=params["name"], queue=params["queue"])
 
 
 def _params(

@@ -19,6 +19,8 @@ from django_durable.models import WorkflowStatus
 
 NANOSECONDS = 1_000_000  # in a millisecond
 STEPS = 1 << 12  # fractions of a millisecond, stored in the 12 bits after the version
+IDS_PER_STAMP = 100
+VARIANTS = dict(zip("0123456789abcdef", "89ab" * 4, strict=True))  # a hex digit with its first two bits fixed
 
 # The highest stamp given out. `heappushpop` keeps the higher of two in one uninterruptible step; a lock would
 # have to survive forks and OS signals.
@@ -27,12 +29,20 @@ _highest = [0]
 
 def uuid7() -> str:
     """Return a UUIDv7 greater than all earlier ones of this process, even if the clock is set back."""
-    stamp = _next_stamp()
-    milliseconds, step = divmod(stamp, STEPS)
-    chance = int.from_bytes(os.urandom(8), "big") >> 2
-    number = milliseconds << 80 | 0x7 << 76 | step << 64 | 0b10 << 62 | chance
-    text = f"{number:032x}"
-    return f"{text[:8]}-{text[8:12]}-{text[12:16]}-{text[16:20]}-{text[20:]}"
+    return _with_one_stamp(1)[0]
+
+
+def uuid7s(total: int) -> list[str]:
+    """Return ascending UUIDv7s. Up to 100 share a time stamp, and are ordered by their 62 random bits."""
+    sizes = (min(left, IDS_PER_STAMP) for left in range(total, 0, -IDS_PER_STAMP))
+    return [each for size in sizes for each in _with_one_stamp(size)]
+
+
+def _with_one_stamp(size: int) -> list[str]:
+    stamp = f"{_next_stamp():015x}"
+    start = f"{stamp[:8]}-{stamp[8:12]}-7{stamp[12:]}-"
+    randoms = os.urandom(8 * size).hex(" ", 8).split()
+    return sorted([f"{start}{VARIANTS[digits[0]]}{digits[1:4]}-{digits[4:]}" for digits in randoms])
 
 
 def _next_stamp() -> int:
@@ -43,34 +53,34 @@ def _next_stamp() -> int:
     return stamp
 
 
-Place = int | None  # a child's index within one call, from 1; None for a single child
-IDS_A_LOOK = 1000
-TIMES_A_LOOK = 100
+ChildIndex = int | None  # a child's index within one call, from 1; None for a single child
+IDS_PER_QUERY = 1000
+TIMES_PER_QUERY = 100
 
 
-def own_id(parent: tuple[str, int], place: Place = None, *, time: int = 1) -> str:
-    """Build a child's id, `parent-number[.time][-place]`. A parent id that is too long is hashed."""
+def own_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) -> str:
+    """Build a child's id, `parent-number[.time][-index]`. A parent id that is too long is hashed."""
     starter, number = parent
-    tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{place}" if place else "")
+    tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{index}" if index else "")
     if len(starter.encode()) + len(tail) <= MAX_BYTES:
         return f"{starter}{tail}"
     return f"{sha256(starter.encode()).hexdigest()}{tail}"
 
 
-def free_ids(parent: tuple[str, int], places: Sequence[Place], using: str) -> list[str]:
-    """Return an id for each place, using the lowest `time` at which all of them are free."""
+def free_ids(parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str) -> list[str]:
+    """Return an id for each index, using the lowest `time` at which all of them are free."""
     time = 1
     while True:
-        ids = [own_id(parent, place, time=time) for place in places]
+        ids = [own_id(parent, index, time=time) for index in indexes]
         if not _taken(ids, using):
             return ids
-        time = _next_time(parent, places[0], time, using)
+        time = _next_time(parent, indexes[0], time, using)
 
 
-def _next_time(parent: tuple[str, int], first: Place, time: int, using: str) -> int:
+def _next_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
     """Return the next `time` whose first id is free, checking many in each query."""
-    for start in count(time + 1, TIMES_A_LOOK):
-        ids = {own_id(parent, first, time=each): each for each in range(start, start + TIMES_A_LOOK)}
+    for start in count(time + 1, TIMES_PER_QUERY):
+        ids = {own_id(parent, first, time=each): each for each in range(start, start + TIMES_PER_QUERY)}
         free = [ids[each] for each in ids.keys() - _taken(list(ids), using)]
         if free:
             return min(free)
@@ -80,6 +90,6 @@ def _next_time(parent: tuple[str, int], first: Place, time: int, using: str) -> 
 def _taken(ids: Sequence[str], using: str) -> set[str]:
     runs = WorkflowStatus.objects.using(using)
     found: set[str] = set()
-    for start in range(0, len(ids), IDS_A_LOOK):
-        found.update(runs.filter(pk__in=ids[start : start + IDS_A_LOOK]).values_list("pk", flat=True))
+    for start in range(0, len(ids), IDS_PER_QUERY):
+        found.update(runs.filter(pk__in=ids[start : start + IDS_PER_QUERY]).values_list("pk", flat=True))
     return found

@@ -93,7 +93,7 @@ class WriteAndClaim(Job):
         if self.slots.most != math.inf:
             return 0
         batch = min(int(self._throughput.per_second * BATCH), LARGEST_BATCH)
-        return max(0, min(batch, BATCHES_AHEAD * batch - self.slots.unbegun))
+        return batch if self.slots.unbegun <= (BATCHES_AHEAD - 1) * batch else 0
 
     def _give_back_stalled(self) -> float:
         """Release runs claimed ahead if the slots have slowed. Returns the seconds to the next check."""

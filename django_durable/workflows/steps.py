@@ -56,10 +56,11 @@ def call_step(
         begin = partial(_begin, context, step, args, kwargs)
         return perform(step.title, begin, is_async=step.is_async, instead=step.async_call)
     try:
-        return context.unwrap(_call(context, step, args, kwargs))
+        result = _call(context, step, args, kwargs)
     except LOST as loss:
         context.broken_by = context.broken_by or loss
         raise
+    return context.unwrap(result)
 
 
 def _call(

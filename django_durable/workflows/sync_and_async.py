@@ -191,11 +191,12 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
     except LOST as loss:
         _note(loss, context)
         raise
+    else:
+        return context.unwrap(result)
     finally:
         branches.running -= 1
         if branches.waits:
             suspend_soon(context)
-    return context.unwrap(result)
 
 
 async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:

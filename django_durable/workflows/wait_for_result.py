@@ -5,11 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import timedelta
 from functools import partial
-from operator import attrgetter
 from typing import Any, NamedTuple
 
 from django_durable.claimed_run import Wait
-from django_durable.database.bulk_rows import portions
+from django_durable.database.bulk_rows import batch_slices
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import (
     ChildCancelled,
@@ -166,9 +165,10 @@ def result_checkpoint(
 
 def write_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> list[Any]:
     """Record results, in one statement if they are not too large; returns them as a replay would."""
-    for portion in portions(checkpoints, attrgetter("size")):
-        held = through_outages(partial(write_checkpoints, portion, context.using), context.using)
-        if len(held) < len(portion):
+    for rows in batch_slices([checkpoint.size for checkpoint in checkpoints]):
+        batch = checkpoints[rows]
+        held = through_outages(partial(write_checkpoints, batch, context.using), context.using)
+        if len(held) < len(batch):
             raise Superseded(context.fence)
     return [
         Raised(serializer.decode_error(checkpoint.error, in_body=True), (checkpoint.step,))

@@ -18,8 +18,3 @@ FROM (
     SELECT given.*, CASE WHEN given.due > statement_timestamp() THEN NULL ELSE nextval('durable_line_seq') END AS place
     FROM given
 ) AS placed
-ON CONFLICT DO NOTHING
-RETURNING
-    id, (SELECT (extract(epoch FROM statement_timestamp()) * 1000000)::bigint),
-    EXISTS (SELECT FROM durable_queue AS q WHERE q.name = %(queue)s),
-    (SELECT pg_notify('durable_line', '') WHERE %(notify)s::boolean)

@@ -9,3 +9,4 @@ WITH given AS (
         coalesce(%(run_at)s::timestamptz, statement_timestamp() + %(delay)s::interval) AS due
 )
 {{insert_new_runs}}
+{{unless_taken}}

@@ -19,3 +19,4 @@ WITH given AS (
     ORDER BY item.position
 )
 {{insert_new_runs}}
+{{unless_taken}}
