@@ -8,7 +8,6 @@ times out continues without it.
 
 from __future__ import annotations
 
-import time
 from collections.abc import Sequence
 from uuid import UUID
 
@@ -26,6 +25,7 @@ from django_durable.claims.queues_with_work import QueueHints
 from django_durable.claims.rate_limits import seconds_to_next_start
 from django_durable.claims.read_from_cursor import CursorReader
 from django_durable.claims.skip_dead_rows import Cursors
+from django_durable.claims.stopwatch import Stopwatch
 from django_durable.claims.unlimited_queue import (
     PlainClaim,
     commits_by_itself,
@@ -143,11 +143,11 @@ class Claimer:
             oldest=self.numbers.refresh() if self.memory.counts(queue) else OldestInFlight(),
             peer_timeout=peer_timeout,
         )
-        started = time.monotonic()
+        stopwatch = Stopwatch()
         claims = attempt.take(slots)
         if attempt.peer_timeout is None:  # otherwise the time includes the wait for peers
             note = self.cursors.note_cold if cursor_reader is None else self.cursors.note_warm
-            note(queue, (time.monotonic() - started) / max(1.0, len(claims.runs) / FEW))
+            note(queue, stopwatch.seconds / max(1.0, len(claims.runs) / FEW))
         if cursor_reader is not None:
             cursor_reader.rise(run.id for run in claims.runs)
         if self.memory.is_paused(queue):

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from django_durable.claims.skip_dead_rows import Cursors
+from django_durable.claims.stopwatch import Stopwatch
 from django_durable.claims.urgent_elsewhere import UrgentElsewhere
 from django_durable.database import statements
 from django_durable.queues.limits import QueueLimits
@@ -105,11 +105,11 @@ def poll(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, usin
     ]
     if cold:
         queries.append(("select_queues_with_work", {"queues": cold, **ready}))
-    started = time.monotonic()
+    stopwatch = Stopwatch()
     wakes, *answers = statements.fetch_all(queries, using)
     lines = answers.pop() if cold else []
     for queue in cold:
-        cursors.note_cold(queue, (time.monotonic() - started) / len(cold), "poll")
+        cursors.note_cold(queue, stopwatch.seconds / len(cold), "poll")
     known = cursors.note_poll(answers) if warm else set()
     return PollResult(
         wakes={queue: (seconds, later) for queue, seconds, later in wakes},

@@ -24,19 +24,19 @@ class ClockReading(NamedTuple):
 
 
 NEVER = ClockReading(0.0, -math.inf)
-_looks: dict[str, ClockReading] = {}
-_one_looks = threading.Lock()  # runs that go to sleep at the same time share one query
+_readings: dict[str, ClockReading] = {}
+_lock = threading.Lock()  # runs that go to sleep at the same time share one query
 
 
 def now(using: str) -> float:
     """Return the database's Unix time. It errs on the late side, so that no sleep is set too short."""
-    look = _looks.get(using, NEVER)
-    if look.is_old:
-        with _one_looks:
-            look = _looks.get(using, NEVER)
-            if look.is_old:
-                look = _looks[using] = through_outages(lambda: _look(using), using)
-    return look.ahead + time.monotonic()
+    reading = _readings.get(using, NEVER)
+    if reading.is_old:
+        with _lock:
+            reading = _readings.get(using, NEVER)
+            if reading.is_old:
+                reading = _readings[using] = through_outages(lambda: _take_reading(using), using)
+    return reading.ahead + time.monotonic()
 
 
 def read(using: str) -> float:
@@ -45,6 +45,6 @@ def read(using: str) -> float:
     return instant.timestamp()
 
 
-def _look(using: str) -> ClockReading:
+def _take_reading(using: str) -> ClockReading:
     began = time.monotonic()
     return ClockReading(read(using) - began, began)

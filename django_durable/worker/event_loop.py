@@ -36,10 +36,10 @@ class AsyncRuns:
         self.load = LoopLoad(self._busy, on_room)
         self._is_called = False
 
-    def submit(self, execution: Execution) -> None:
-        """Begin the run soon."""
-        self._busy.add(execution)
-        self._new.append(execution)
+    def submit(self, *executions: Execution) -> None:
+        """Begin the runs soon."""
+        self._busy.update(executions)
+        self._new.extend(executions)
         if not self._is_called:  # one callback starts all runs submitted meanwhile
             self._is_called = True
             self._loop.call(self._begin)

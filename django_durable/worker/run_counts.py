@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections import Counter
+from collections.abc import Sequence
 
 from django_durable.claimed_run import (
     Cancelled,
@@ -34,10 +35,10 @@ class RunCounts:
         self._queues: Counter[str] = Counter()
         self._lock = threading.Lock()
 
-    def take(self, run: Run) -> None:
+    def take(self, runs: Sequence[Run]) -> None:
         with self._lock:
-            self._queues[run.queue] += 1
-            self.done["claimed"] += 1
+            self._queues.update([run.queue for run in runs])
+            self.done["claimed"] += len(runs)
 
     def give_back(self, run: Run, what_became: str) -> None:
         with self._lock:

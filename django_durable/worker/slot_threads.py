@@ -27,7 +27,7 @@ class SlotThreads:
     def __init__(self, most: int, execute: Callable[[Execution], object]) -> None:
         self.most = most
         self._execute = execute
-        self._line: deque[Execution] = deque()
+        self._waiting: deque[Execution] = deque()
         self._threads: list[threading.Thread] = []
         self._resting = 0
         self._wakes: SimpleQueue[None] = SimpleQueue()
@@ -37,15 +37,15 @@ class SlotThreads:
 
     def __len__(self) -> int:
         """How many runs no thread has begun."""
-        return len(self._line)
+        return len(self._waiting)
 
-    def add(self, run: Execution) -> bool:
-        """Queue the run for a thread. Returns False if no thread exists or can be started."""
-        self._line.append(run)
+    def add(self, runs: list[Execution]) -> bool:
+        """Queue the runs for the threads. Returns False if no thread exists or can be started."""
+        self._waiting.extend(runs)
         self._wake_another()
         if self._threads:
             return True
-        self._line.remove(run)
+        self._waiting.clear()
         return False
 
     def take_back(self) -> list[Execution]:
@@ -69,7 +69,7 @@ class SlotThreads:
 
     def _next(self) -> Execution | None:
         try:
-            return self._line.popleft()
+            return self._waiting.popleft()
         except IndexError:
             return None
 
@@ -104,7 +104,7 @@ class SlotThreads:
             while True:
                 self._is_one_waking = False
                 while (run := self._next()) is not None:
-                    if self._line:
+                    if self._waiting:
                         self._wake_another()
                     self._execute(run)
                 if not self._is_open:
@@ -118,7 +118,7 @@ class SlotThreads:
         with self._lock:
             self._resting += 1
         try:
-            while not self._line:
+            while not self._waiting:
                 try:
                     self._wakes.get(timeout=connection_reset.patience())
                 except Empty:

@@ -101,16 +101,13 @@ class Slots:
         A run finds no slot if its queue had only runs of the other kind before: it is given back.
         """
         free = {True: self.free_async_slots, False: max(self.free_slots, ahead)}
-        refused: list[Run] = []
-        histories = self._histories([run.id for run in runs if run.has_history])
         kinds = {name: is_async(name) for name in {run.name for run in runs}}
         for queue, kind in {(run.queue, kinds[run.name]) for run in runs}:
             self._async_queues.note(queue, kind)
-        for run in runs:
-            kind = kinds[run.name]
-            if free[kind] <= 0 or not self.submit(run, histories.get(run.id)):
-                refused.append(run)
-            free[kind] -= 1
+        refused: list[Run] = []
+        for kind in set(kinds.values()):
+            alike, count = [run for run in runs if kinds[run.name] == kind], max(free[kind], 0)
+            refused += alike[count:] if count and self.submit(*alike[:count]) else alike
         if refused:
             self.returns.hand_over(refused)
 
@@ -146,22 +143,26 @@ class Slots:
         """The sync runs whose body has not ended."""
         return {execution.fence: execution.run for execution in self._busy.copy()}
 
-    def submit(self, run: Run, history: dict[int, Recorded] | None = None) -> bool:
-        """Execute the run. Returns False if closed or without a thread; the caller must release it."""
+    def submit(self, *runs: Run) -> bool:
+        """Execute runs that are all sync or all async.
+
+        Returns False if closed or without a thread; the caller must then release them.
+        """
+        histories = self._histories([run.id for run in runs if run.has_history])
+        executions = [Execution(run, self._written, histories.get(run.id)) for run in runs]
         with self._lock:
             if not self._is_open:
                 return False
-            execution = Execution(run, self._written, history)
-            self.counts.take(run)
-            self._owned[execution] = run
-            if is_async(run.name):
-                self._async_owned.add(execution)
-                self._async_runs.submit(execution)
+            self.counts.take(runs)
+            self._owned.update(zip(executions, runs, strict=True))
+            if is_async(runs[0].name):
+                self._async_owned.update(executions)
+                self._async_runs.submit(*executions)
                 return True
-            self._busy.add(execution)
-        if self._threads.add(execution):
+            self._busy.update(executions)
+        if self._threads.add(executions):
             return True
-        self._without([execution])
+        self._without(executions)
         return False
 
     def close(self) -> list[Run]:

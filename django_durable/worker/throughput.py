@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 
 SAMPLE = 0.1  # the least seconds of a sample, as runs end in batches
+ENOUGH = 100  # so many runs are a sample too while the rate is unknown
 
 
 class Throughput:
@@ -21,7 +22,8 @@ class Throughput:
         if ended > self._ended:
             self._ended = ended
             self.last_end = now
-        if now - self._sampled_at >= SAMPLE:
+        is_enough = not self.per_second and ended - self._sampled >= ENOUGH and now > self._sampled_at
+        if is_enough or now - self._sampled_at >= SAMPLE:
             rate = (ended - self._sampled) / (now - self._sampled_at)
             self.per_second = min(self._last_rate, rate)
             self._last_rate, self._sampled, self._sampled_at = rate, ended, now

@@ -13,4 +13,17 @@ WITH ended AS MATERIALIZED (
     WHERE w.id = ANY(%(ids)s::text[])
     ORDER BY w.id
     FOR NO KEY UPDATE
-), {{update_owned_outcomes}}
+), settled AS (
+    UPDATE durable_workflow_status AS w
+    SET {{outcome_columns}}
+    FROM ended
+    JOIN owned USING (id)
+    WHERE w.id = ended.id AND w.claim_token = ended.token AND NOT owned.is_left
+    RETURNING ended.place
+)
+SELECT settled.place::int - 1, false FROM settled
+UNION ALL
+SELECT ended.place::int - 1, true
+FROM ended
+JOIN owned ON owned.id = ended.id AND owned.claim_token = ended.token
+WHERE owned.is_left
