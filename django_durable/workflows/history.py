@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Sequence
 from functools import partial
+from typing import Any, NamedTuple
 
 from django_durable.database import statements
 from django_durable.database.bulk_rows import text_array
@@ -12,19 +14,80 @@ from django_durable.runs.step_record import Recorded
 
 LARGE = 100_000  # bytes; larger results are loaded on demand
 FEW_STEPS, SMALL = 20, 2_000  # a short history has at most so many checkpoints, of so many bytes each
+START = -(1 << 31)  # before all step numbers; failed attempts have negative ones
+UNSETTLED = 100  # the last checkpoints are not cached, as waits among them may have yet to be recorded
+CACHE_SIZE = 32 * 1024 * 1024  # about so many bytes
+CACHED_RUNS = 500
+CHECKPOINT_SIZE = 400  # bytes, without its payloads
+
+Rows = Sequence[tuple[Any, ...]]
 
 
 def read_history(workflow_id: str, using: str) -> dict[int, Recorded]:
     """Return all checkpoints of a run, by step number."""
-    rows = statements.fetch("select_steps", {"id": workflow_id, "large": LARGE}, using)
+    return _checkpoints(_rows_after(START, workflow_id, using), workflow_id, using)
 
+
+def _rows_after(mark: int, workflow_id: str, using: str) -> Rows:
+    return statements.fetch("select_steps", {"id": workflow_id, "mark": mark, "large": LARGE}, using)
+
+
+def _checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, Recorded]:
     def later(step: int) -> Recorded:
         return through_outages(lambda: read_step(workflow_id, step, using), using)
 
-    return {
-        step: Recorded._make([step, *rest, partial(later, step) if is_large else None])
-        for step, *rest, is_large in rows
-    }
+    return {row[0]: Recorded._make((*row[:-2], partial(later, row[0]) if row[-2] else None)) for row in rows}
+
+
+class CachedHistory(NamedTuple):
+    """The checkpoints of a run up to the step `mark`."""
+
+    checkpoints: dict[int, Recorded]
+    mark: int = START
+    checksum: int = 0
+    size: int = 0
+
+
+class HistoryCache:
+    """Keeps the long histories that were read last, so that a run that wakes again reads only what is new.
+
+    Other workers, a rewind or a retry may have changed them since, so the server compares a checksum first.
+    """
+
+    def __init__(self, using: str) -> None:
+        self.using = using
+        self._histories: dict[str, CachedHistory] = {}  # the least recently used first
+        self._lock = threading.Lock()
+
+    def read(self, workflow_id: str) -> dict[int, Recorded]:
+        """Return all checkpoints of a run, by step number."""
+        cached = self._take(workflow_id)
+        rows = _rows_after(cached.mark, workflow_id, self.using)
+        if settled := rows[:-UNSETTLED]:
+            new = _checkpoints(settled, workflow_id, self.using)
+            size = sum(CHECKPOINT_SIZE + len(row.output or row.error or "") for row in new.values())
+            checksum = cached.checksum + sum(row[-1] for row in settled)
+            cached = CachedHistory(cached.checkpoints | new, max(new), checksum, cached.size + size)
+        if 0 < cached.size <= CACHE_SIZE:
+            self._keep(workflow_id, cached)
+        return cached.checkpoints | _checkpoints(rows[-UNSETTLED:], workflow_id, self.using)
+
+    def _take(self, workflow_id: str) -> CachedHistory:
+        """Remove and return what is cached of a run; nothing if it is out of date."""
+        with self._lock:
+            cached = self._histories.pop(workflow_id, None)
+        if cached is not None:
+            params = {"id": workflow_id, "mark": cached.mark}
+            if statements.fetch("select_steps_checksum", params, self.using) == [(cached.checksum,)]:
+                return cached
+        return CachedHistory({})
+
+    def _keep(self, workflow_id: str, cached: CachedHistory) -> None:
+        with self._lock:
+            self._histories[workflow_id] = cached
+            size = sum(each.size for each in self._histories.values())
+            while size > CACHE_SIZE or len(self._histories) > CACHED_RUNS:
+                size -= self._histories.pop(next(iter(self._histories))).size
 
 
 def read_short_histories(workflow_ids: Sequence[str], using: str) -> dict[str, dict[int, Recorded]]:

@@ -77,8 +77,11 @@ class ResultOrder:
         only_started = bool(numbers) and numbers[0] in self._starts and numbers[1] not in self._places
         own = LAST if only_started or not places else places.pop()
         for place in places:
-            self._left.pop(place, None)
+            self.delivered(place)
         return own
+
+    def delivered(self, place: int) -> None:
+        self._left.pop(place, None)
 
     @contextmanager
     def until_given_up(self, place: int) -> Iterator[None]:
@@ -88,13 +91,13 @@ class ResultOrder:
             yield
         finally:
             self._to_be_given_up.discard(place)
-            self._left.pop(place, None)
+            self.delivered(place)
             self._look_again()
 
     async def turn(self, place: int = LAST) -> None:
         """Wait until all earlier results are delivered to the body."""
         if not self._numbering.body.tasks:  # without tasks, calls are sequential
-            self._left.pop(place, None)
+            self.delivered(place)
             return
         if place >= LAST and not self._is_turning and not self._waiters and not self._left:
             self._look_again()
@@ -105,7 +108,7 @@ class ResultOrder:
         try:
             await waiter.is_next
         finally:
-            self._left.pop(place, None)
+            self.delivered(place)
 
     @property
     def _first_left(self) -> int:

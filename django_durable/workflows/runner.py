@@ -35,21 +35,9 @@ from django_durable.workflows.calls_that_write import depth
 from django_durable.workflows.context import EventLoop, WorkflowContext
 from django_durable.workflows.execute_once import aexecute_once, execute_once
 from django_durable.workflows.executions import Execution, Executions
-from django_durable.workflows.history import read_history, read_topics
+from django_durable.workflows.history import HistoryCache, read_topics
 from django_durable.workflows.missing_code import Deferrals
 from django_durable.workflows.steps import call_step
-
-
-def _history_and_topics(
-    run: Run, using: str, known: dict[int, Recorded] | None = None
-) -> tuple[dict[int, Recorded], frozenset[str]]:
-    # read the topics last: a later message wakes the run, and an earlier one is in this result
-    return known or _history(run, using), through_outages(lambda: read_topics(run.id, using), using)
-
-
-def _history(run: Run, using: str) -> dict[int, Recorded]:
-    return through_outages(lambda: read_history(run.id, using), using)
-
 
 SET_ASIDE = 5.0  # seconds to defer a run whose execution crashed without an outcome
 SHORTEST_DEFERRAL = 5.0
@@ -68,6 +56,7 @@ class Runner:
         self.using = using
         self._event_loop = event_loop
         self._deferrals = Deferrals()
+        self._histories = HistoryCache(using)
         self.executions = Executions()
 
     def run(self, run: Run) -> Outcome:
@@ -126,7 +115,7 @@ class Runner:
         note_connection(self.using)
         if declaration.is_async:
             return async_to_sync(self._acall)(execution, declaration)
-        history = _history(run, self.using) if execution.history is None else execution.history
+        history = self._history(run) if execution.history is None else execution.history
         context = None
         while not execution.is_stopped:
             context = self._context(execution, history, context)
@@ -136,13 +125,13 @@ class Runner:
             outcome = execute_once(context, declaration, execution)
             if outcome is not None:
                 return outcome
-            history = _history(run, self.using)
+            history = self._history(run)
         return Overtaken()
 
     async def _acall(self, execution: Execution, declaration: WorkflowDeclaration) -> Outcome:
         """Call an async body until it has an outcome. Database work runs on a thread."""
         run = execution.run
-        read = partial(_history_and_topics, run, self.using)
+        read = partial(self._history_and_topics, run)
         history, topics = await in_thread(partial(read, execution.history)) if run.has_history else ({}, None)
         context = None
         while not execution.is_stopped:
@@ -153,6 +142,16 @@ class Runner:
                 return outcome
             history, topics = await in_thread(read)
         return Overtaken()
+
+    def _history(self, run: Run) -> dict[int, Recorded]:
+        return through_outages(lambda: self._histories.read(run.id), self.using)
+
+    def _history_and_topics(
+        self, run: Run, known: dict[int, Recorded] | None = None
+    ) -> tuple[dict[int, Recorded], frozenset[str]]:
+        history = known or self._history(run)
+        # read the topics last: a later message wakes the run, and an earlier one is in this result
+        return history, through_outages(lambda: read_topics(run.id, self.using), self.using)
 
     def _context(
         self, execution: Execution, history: dict[int, Recorded], last: WorkflowContext | None

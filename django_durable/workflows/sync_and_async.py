@@ -177,7 +177,10 @@ def _raising(error: BaseException) -> Operation:
 
 
 async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall | None) -> Any:
-    """Run a call of an async body. Keep this name: it is part of the recorded keys of calls in tasks."""
+    """Run a call of an async body."""
+    if isinstance(begun, FromRecord) and call is not None and not context.numbering.has_tasks:
+        context.deliveries.delivered(call.place)
+        return context.unwrap(replayed(begun.recorded))
     branches = context.branches
     branches.running += 1
     try:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import os
+import time
 
-from django_durable import sleep, step, workflow
+from django_durable import arecv, recv, sleep, step, workflow
 
 STEPS = 5
 ASKS = os.environ.get("BENCH_ORM") == "1"  # whether the steps of an agent use the ORM
@@ -28,6 +29,26 @@ def tick() -> None: ...
 @workflow(name="benchmarks.sleeper")
 def sleeper(seconds: float) -> None:
     sleep(seconds)
+
+
+@step
+def since(instant: float) -> float:
+    return time.time() - instant
+
+
+@workflow(name="benchmarks.long_lived")
+def long_lived(count: int, wakes: int) -> list[float]:
+    """Record `count` steps, then return how late each message was received."""
+    for number in range(count):
+        nothing(number)
+    return [since(recv()) for _ in range(wakes)]
+
+
+@workflow(name="benchmarks.long_lived_async")
+async def long_lived_async(count: int, wakes: int) -> list[float]:
+    for number in range(count):
+        await nothing.acall(number)
+    return [await since.acall(await arecv()) for _ in range(wakes)]
 
 
 @workflow(name="benchmarks.parent")

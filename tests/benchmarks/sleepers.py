@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
+from statistics import median
+from typing import Any
 
 from django.db import connection
 
+from django_durable import send
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.statuses import Status
-from tests.benchmarks.bodies import parent, sleeper
+from tests.benchmarks.bodies import long_lived, long_lived_async, parent, sleeper
 from tests.benchmarks.crew import rest, rss_mb, until, workers
 from tests.benchmarks.report import Report
 
@@ -16,6 +20,7 @@ SLEEPERS = 100_000
 ON_TIME = 200
 SLOTS = 20
 IDLE = 10.0
+WAKES = 9
 
 
 def run(quick: bool, only: Sequence[str]) -> Report:
@@ -24,6 +29,8 @@ def run(quick: bool, only: Sequence[str]) -> Report:
         _asleep(report, SLEEPERS // (20 if quick else 1))
     if not only or "parents" in only:
         _parents(report)
+    if not only or "histories" in only:
+        _histories(report, 1_000 if quick else 10_000)
     return report
 
 
@@ -68,6 +75,24 @@ def _parents(report: Report) -> None:
         run = parent.enqueue(20)
         seconds = until(lambda: run.status == Status.SUCCESS, 60)
     report.add("parents_on_one_slot", seconds, "s", depth=20, slots=1)
+
+
+def _histories(report: Report, most: int) -> None:
+    """The time from a message to the next step of a run that has recorded few or many steps."""
+    _empty()
+    with workers(1):
+        for kind, body in (("sync", long_lived), ("async", long_lived_async)):
+            for count in (10, most):
+                report.add("wake_ms", _wake_seconds(body, count) * 1000, "ms", body=kind, steps=count)
+
+
+def _wake_seconds(body: Any, count: int) -> float:
+    run = body.enqueue(count, WAKES)
+    asleep = WorkflowStatus.objects.filter(pk=run.id, status=Status.WAITING, wake_at=None)
+    for _ in range(WAKES):
+        until(asleep.exists, 300, 0.3)
+        send(run, time.time())
+    return float(median(run.result(60)))
 
 
 def _empty() -> None:

@@ -14,7 +14,7 @@ from tests.still_clock import StillClock
 
 @pytest.fixture(autouse=True)
 def forgotten(monkeypatch):
-    monkeypatch.setattr(clock, "_looks", {})
+    monkeypatch.setattr(clock, "_readings", {})
 
 
 @pytest.fixture(autouse=True)

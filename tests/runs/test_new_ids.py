@@ -11,7 +11,7 @@ import pytest
 
 from django_durable.ids_and_keys import check_identifier
 from django_durable.runs import new_ids as module
-from django_durable.runs.new_ids import uuid7
+from django_durable.runs.new_ids import uuid7, uuid7s
 
 
 @pytest.fixture(autouse=True)
@@ -68,3 +68,11 @@ def test_no_two_threads_get_the_same_stamp(monkeypatch):
     for own in made:
         assert own == sorted(own)
     assert len({text[:18] for own in made for text in own}) == 12_000
+
+
+@pytest.mark.parametrize("count", [0, 1, 100, 2345])
+def test_ids_drawn_together_are_valid_and_ascend_between_single_ones(count):
+    made = [uuid7(), *uuid7s(count), uuid7()]
+    assert (len(made), made) == (count + 2, sorted(set(made)))
+    assert {(each.version, each.variant) for each in map(uuid.UUID, made)} == {(7, uuid.RFC_4122)}
+    assert made == [str(uuid.UUID(each)) for each in made]
