@@ -45,13 +45,13 @@ class Lease:
 class StillPool(Slots):
     """Slots that are taken and never run anything, until they are told that it ended."""
 
-    def submit(self, run: Run, history=None) -> bool:
+    def submit(self, *runs: Run) -> bool:
         if not self._is_open:
             return False
-        self.counts.take(run)
-        execution = Execution(run)
-        self._owned[execution] = run
-        self._busy.add(execution)
+        self.counts.take(runs)
+        for execution in map(Execution, runs):
+            self._owned[execution] = execution.run
+            self._busy.add(execution)
         return True
 
     def end(self, run: Run) -> None:

@@ -70,7 +70,7 @@ def test_a_burst_goes_on_after_a_run_that_began_and_ended_between_two_glances():
     poller, counts = supervisor.threads.poller, supervisor.threads.slots.counts
     run = running()
     assert not supervisor._burst_is_over()
-    counts.take(run)
+    counts.take([run])
     poller.last_full_poll = FullPoll(
         1, found=False
     )  # it looked while the run was about to put another in line
