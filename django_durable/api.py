@@ -221,7 +221,7 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
             f"the options of enqueue_by_name() must be an Options; it is {quoted(options)}. "
             "What is meant for a parameter `options` of the workflow's has to be given by position"
         )
-    return children.enqueue(checked, options or Options(), (args, kwargs), door="enqueue_by_name()")
+    return children.enqueue(checked, options or Options(), (args, kwargs), title="enqueue_by_name()")
 
 
 def retrieve(workflow_id: str | Handle) -> Handle:

@@ -158,7 +158,7 @@ class Deferred:
     cause: BaseException | None = field(default=None, compare=False, repr=False)  # for the log
 
     @property
-    def is_unbegun(self) -> bool:
+    def is_unstarted(self) -> bool:
         """Whether the run never started here, because this worker lacks its code."""
         return self.keeps_place and self.forgiven > 0
 

@@ -118,7 +118,7 @@ class Settings:
                 problems.append(f"DURABLE['RETENTION'] knows {allowed}, and not {status!r}")
             elif seconds is not None and not _is_seconds(seconds, 0.0):
                 problems.append(
-                    f"DURABLE['RETENTION'][{status!r}] must be None, to keep them for ever, "
+                    f"DURABLE['RETENTION'][{status!r}] must be None, to keep them forever, "
                     f"or a number of seconds; it is {seconds!r}"
                 )
         return problems

@@ -33,7 +33,7 @@ def _of_database(using: str, max_age: timedelta | None, app_version: str | None)
         workers = AbleWorkers(using)
         return [*_of_workers(workers, app_version, using), *_of_queues(workers, max_age, using)]
     except DatabaseError as error:
-        return [f"the database cannot be asked: {error}".strip()]
+        return [f"the database cannot be queried: {error}".strip()]
 
 
 def _of_workers(workers: AbleWorkers, app_version: str | None, using: str) -> Iterator[str]:

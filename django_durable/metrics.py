@@ -48,7 +48,7 @@ class Fleet(Collector):
                 found[using] = [*self._of_database(using), _database_up(1)]
             except Error as error:
                 extra = {"event": "scrape_failed", "database": using}
-                logger.warning("database %r cannot be asked for metrics: %s", using, error, extra=extra)
+                logger.warning("database %r cannot be queried for metrics: %s", using, error, extra=extra)
                 found[using] = [_database_up(0)]
                 errors.append(error)
         if len(errors) == len(found):

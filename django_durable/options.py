@@ -54,7 +54,7 @@ class Options:
         for name in ("delay", "expires_in", "timeout"):
             object.__setattr__(self, name, duration(name, getattr(self, name)))
         if self.timeout == timedelta(0):
-            raise InvalidOption("timeout must be longer than nothing; None is no timeout")
+            raise InvalidOption("timeout must be longer than zero; None is no timeout")
         for name in ("run_at", "expires_at", "deadline"):
             object.__setattr__(self, name, _instant(name, getattr(self, name)))
         self._check_pairs()

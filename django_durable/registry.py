@@ -164,7 +164,7 @@ class StepDeclaration:
 def _seconds(name: str, given: timedelta | float | None) -> float | None:
     length = duration(name, given)
     if length == timedelta(0):
-        raise InvalidOption(f"{name} must be longer than nothing")
+        raise InvalidOption(f"{name} must be longer than zero")
     return None if length is None else length.total_seconds()
 
 

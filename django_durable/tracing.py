@@ -49,7 +49,7 @@ class TraceContext:
     def restored(self, value: dict[str, str]) -> Iterator[None]:
         """Open the span of one execution; a run that is suspended has several."""
         context = surrounding()
-        if context is None or context.is_rehearsal:
+        if context is None or context.is_dry_run:
             yield
             return
         run = context.run

@@ -61,6 +61,6 @@ def test_by_the_name_of_the_function():
 
 
 @pytest.mark.parametrize("options", [3, {"queue": "other"}, "later", False])
-def test_what_a_call_by_name_takes_for_its_options_is_told(options):
+def test_what_a_call_by_name_takes_for_its_options_is_reported(options):
     with pytest.raises(InvalidOption, match="by position"):
         enqueue_by_name("odd.names", options=options)

@@ -50,7 +50,7 @@ UNKNOWN = {
 
 
 @pytest.mark.parametrize("name", UNKNOWN)
-def test_an_unknown_option_is_told_with_the_nearest_known(name):
+def test_an_unknown_option_is_reported_with_the_nearest_known(name):
     refused(InvalidOption, lambda: echo.using(**{name: 1}).enqueue(), repr(name), UNKNOWN[name])
 
 
@@ -278,7 +278,7 @@ def test_an_argument_among_many_is_named_by_its_number_alone():
 
 
 @pytest.mark.parametrize("calls", [[1, 2], "ab", [((1,), {}), ((1,),)]])
-def test_calls_of_the_wrong_shape_are_told_by_their_number(calls):
+def test_calls_of_the_wrong_shape_are_reported_by_their_number(calls):
     with pytest.raises(InvalidOption, match=r"call [01] of enqueue_many\(\) has to be a pair"):
         echo.enqueue_many(calls)
     assert not WorkflowStatus.objects.exists()

@@ -76,7 +76,7 @@ def test_a_callable_says_the_delay_itself(asked, delay):
     assert RetryPolicy(backoff=lambda attempt, error: asked).delay(1, ValueError()) == delay
 
 
-def test_a_callable_is_told_attempt_and_error():
+def test_a_callable_is_reported_attempt_and_error():
     told = []
     error = ValueError()
 

@@ -73,7 +73,7 @@ def test_no_exception_outlives_its_door(place):
     assert READS_NOTHING[place] | WITHOUT_A_TWIN.get(place, set()) <= doors(place) | {"step", "workflow"}
 
 
-def test_a_missing_twin_is_told(monkeypatch):
+def test_a_missing_twin_is_reported(monkeypatch):
     monkeypatch.delattr(control, "apause")
     monkeypatch.delattr(Handle, "astatus")
     assert (lacking(control), lacking(Handle)) == ({"pause"}, {"status"})

@@ -32,7 +32,7 @@ class Approvals(HandleDeferredToolCalls[Any]):
 
     def __init__(self, *, timeout: timedelta | None = None) -> None:
         super().__init__(handler=self._ask)
-        self._patience = timeout
+        self._answer_timeout = timeout
 
     async def _ask(self, ctx: RunContext[Any], requests: DeferredToolRequests) -> DeferredToolResults | None:
         workflow = current()
@@ -52,7 +52,7 @@ class Approvals(HandleDeferredToolCalls[Any]):
     async def _decided(self, call: ToolCallPart, waiting: dict[str, object]) -> tuple[str, bool | ToolDenied]:
         topic = f"{EVENT} {call.tool_call_id}"
         with calls_of(topic):
-            answer = await arecv(topic, timeout=self._patience)
+            answer = await arecv(topic, timeout=self._answer_timeout)
         del waiting[call.tool_call_id]
         await _publish(waiting)
         if answer is None:

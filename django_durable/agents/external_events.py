@@ -32,11 +32,11 @@ class MessageWaiter(ExternalEventWaiter):
             return {"topic": topic, "answer": await ask(f"{workflow_id()}/{topic}")}
 
         title = f"{self.agent_name}__external_event.{name}"
-        asked = await run_as_step(title, hand_out)
-        if asked["answer"] is not None:
-            return asked["answer"]
+        request = await run_as_step(title, hand_out)
+        if request["answer"] is not None:
+            return request["answer"]
         with calls_of(f"{title}.answer"):
-            message = await arecv(asked["topic"], timeout=timeout)
+            message = await arecv(request["topic"], timeout=timeout)
         if message is None:
             raise ExternalEventError(f"No answer arrived within {timeout}.")
         if "error" in message:

@@ -42,8 +42,8 @@ class StepOptions:
     timeout: float | None = None
 
     def delay(self, attempt: int, error: BaseException | None) -> float:
-        asked = None if error is None else model_error_retry_after(error, maximum=LONGEST_DELAY)
-        return self.interval * 2 ** (attempt - 1) if asked is None else asked
+        retry_after = None if error is None else model_error_retry_after(error, maximum=LONGEST_DELAY)
+        return self.interval * 2 ** (attempt - 1) if retry_after is None else retry_after
 
 
 ONCE = StepOptions()

@@ -13,7 +13,7 @@ from pydantic_ai.concurrency import AbstractConcurrencyLimiter
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.step_context import untimed
 
-LOOKS = 5.0  # the most seconds until a changed limit is noticed
+REFRESH = 5.0  # the most seconds until a changed limit is noticed
 
 
 @dataclass(slots=True)
@@ -29,8 +29,8 @@ class WaitingRequests:
             return True
         seconds = await in_thread(lambda: _take_start(provider))
         if seconds is None:
-            self.unlimited_until = time.monotonic() + LOOKS
-        await asyncio.sleep(min(seconds or 0, LOOKS))
+            self.unlimited_until = time.monotonic() + REFRESH
+        await asyncio.sleep(min(seconds or 0, REFRESH))
         return not seconds
 
 
@@ -42,7 +42,7 @@ def _take_start(provider: str) -> float | None:
     return take_start(provider, statements.alias())
 
 
-_lines: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, WaitingRequests]] = WeakKeyDictionary()
+_waiting: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, WaitingRequests]] = WeakKeyDictionary()
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,12 +52,14 @@ class ProviderLimit(AbstractConcurrencyLimiter):
     provider: str
 
     async def acquire(self, source: str) -> None:
-        line = _lines.setdefault(asyncio.get_running_loop(), {}).setdefault(self.provider, WaitingRequests())
-        if time.monotonic() < line.unlimited_until:
+        waiting = _waiting.setdefault(asyncio.get_running_loop(), {}).setdefault(
+            self.provider, WaitingRequests()
+        )
+        if time.monotonic() < waiting.unlimited_until:
             return
         with untimed():
-            async with line.front:
-                while not await line.is_open(self.provider):
+            async with waiting.front:
+                while not await waiting.is_open(self.provider):
                     pass
 
     def release(self) -> None:

@@ -40,7 +40,7 @@ _used: WeakKeyDictionary[Numbering, UsageTotals] = WeakKeyDictionary()
 async def keep_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
     """Save the usage periodically, and at once with `has_ended`: the agent finished or is suspended."""
     workflow = current()
-    if workflow is None or workflow.is_rehearsal:
+    if workflow is None or workflow.is_dry_run:
         return
     used = _used.setdefault(workflow.numbering, UsageTotals())
     used.by_agents[id(usage)] = usage

@@ -126,7 +126,7 @@ class Claimer:
         except OperationalError as error:
             if peer_timeout is None or not isinstance(error.__cause__, LockNotAvailable):
                 raise
-            self.contention.waited_in_vain(queue)
+            self.contention.wait_timed_out(queue)
             claims = self._claim_once(queue, slots, None)
         if claims.met_peers:
             self.contention.met_peers(queue)

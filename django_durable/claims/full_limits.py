@@ -24,7 +24,7 @@ MOST_HOLDERS = 5  # the most runs that a reason names as holding a limit
 MOST_EXAMINED = 200  # a limit with more holders is not checked for whether they block each other
 MANY_SLOTS = 100
 NOBODY = UUID(int=0)
-NOTHING_STOPPED = StoppedBy(line_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
+NOTHING_STOPPED = StoppedBy(queue_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
 
 
 class Bucket(NamedTuple):

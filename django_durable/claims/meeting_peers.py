@@ -24,5 +24,5 @@ class Contention:
         """Note that a claim found rows or limits held by others."""
         self._waits_until[queue] = time.monotonic() + WAITS_FOR
 
-    def waited_in_vain(self, queue: str) -> None:
+    def wait_timed_out(self, queue: str) -> None:
         self._hurries_until[queue] = time.monotonic() + WAITS_FOR

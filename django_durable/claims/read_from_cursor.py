@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from django_durable.claims.read_from_front import GroupHeads, Window
 from django_durable.database import statements
 from django_durable.queues.claim_plan import Planner, Seek, window_size
-from django_durable.queues.cursor_positions import WHOLE_LINE, Cursor, QueueCursors
+from django_durable.queues.cursor_positions import WHOLE_QUEUE, Cursor, QueueCursors
 from django_durable.queues.waiting_run import END, HEAD, Candidate, Place, limit_key_of, partition_of
 
 FEW_PLACES = 1200  # comparing this many cursors takes about a millisecond
@@ -73,7 +73,7 @@ class CursorReader:
         """
         if self.queue_cursors.by_group:
             return None
-        cursors = self.queue_cursors.cursors_of(WHOLE_LINE, HEAD, slots * HELD)
+        cursors = self.queue_cursors.cursors_of(WHOLE_QUEUE, HEAD, slots * HELD)
         return cursors[0] if len(cursors) == 1 else None
 
     def saw(self, cursor: Cursor, rows: list[Candidate]) -> None:

@@ -18,7 +18,7 @@ from django_durable.claims.new_arrivals import NewArrivals, ResultSets
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.instrumentation import instrument
-from django_durable.queues.cursor_positions import WHOLE_LINE, Arrival, QueueCursors
+from django_durable.queues.cursor_positions import WHOLE_QUEUE, Arrival, QueueCursors
 from django_durable.queues.limits import QueueLimits
 
 COSTLY = 0.003  # seconds; cursors are worth their upkeep when a read takes longer
@@ -154,7 +154,7 @@ class Cursors:
 
     def _walk_ranks(self, queue: str) -> list[Arrival]:
         rows = statements.fetch("select_waiting_priorities", {"queue": queue}, self.using)
-        return [Arrival(queue, WHOLE_LINE, rank, line) for rank, line in rows]
+        return [Arrival(queue, WHOLE_QUEUE, rank, line) for rank, line in rows]
 
     def _fold(self, arrivals: list[Arrival]) -> None:
         by_queue = defaultdict(list)

@@ -18,13 +18,13 @@ from django_durable.claims.read_from_cursor import CursorReader
 from django_durable.claims.skip_dead_rows import Cursors
 from django_durable.database import statements
 from django_durable.models import WorkflowStatus
-from django_durable.models.transition_signal import hears_of_claims
+from django_durable.models.transition_signal import has_claim_receivers
 from django_durable.queues.cursor_positions import Cursor
 from django_durable.queues.waiting_run import Candidate
 
 Rows = list[tuple[Any, ...]]
 
-_in_line = itemgetter(1, 2)
+_queue_order = itemgetter(1, 2)
 _rank = attrgetter("rank", "seq")
 
 
@@ -33,7 +33,7 @@ class PlainClaim(NamedTuple):
 
     queue: str
     slots: int
-    asked: Sequence[statements.Statement]
+    queries: Sequence[statements.Statement]
     take: Callable[[Sequence[Rows]], list[Run]]
     only_woken: bool = False
 
@@ -42,7 +42,7 @@ def commits_by_itself(using: str) -> bool:
     """Return whether a statement sent now is its own transaction, with no signal receiver taking part."""
     connection = connections[using]
     is_open = connection.in_atomic_block or not connection.get_autocommit()
-    return not is_open and statements.sends_together(using) and not hears_of_claims()
+    return not is_open and statements.sends_together(using) and not has_claim_receivers()
 
 
 def take_head(queue: str, slots: int, mine: Mapping[str, Any], using: str) -> list[Run]:
@@ -62,8 +62,8 @@ def take_behind(reader: CursorReader, slots: int, mine: Mapping[str, Any]) -> li
 
 def from_front(queue: str, slots: int, mine: Mapping[str, Any]) -> PlainClaim:
     """Prepare a claim from the front of the queue, to be sent with other writes."""
-    asked = ("update_claimed_from_front", {"queue": queue, "slots": slots, **mine})
-    return PlainClaim(queue, slots, [asked], lambda answers: in_rank_order([Run(*row) for row in answers[0]]))
+    query = ("update_claimed_from_front", {"queue": queue, "slots": slots, **mine})
+    return PlainClaim(queue, slots, [query], lambda answers: in_rank_order([Run(*row) for row in answers[0]]))
 
 
 def of_woken(queue: str, slots: int, mine: Mapping[str, Any], hints: QueueHints) -> PlainClaim:
@@ -74,8 +74,8 @@ def of_woken(queue: str, slots: int, mine: Mapping[str, Any], hints: QueueHints)
             hints.forget_woken(queue)
         return [Run(*row) for row in answers[0]]
 
-    asked = ("update_claimed_woken", {"queue": queue, "ahead": True, "slots": slots, **mine})
-    return PlainClaim(queue, slots, [asked], take, only_woken=True)
+    query = ("update_claimed_woken", {"queue": queue, "ahead": True, "slots": slots, **mine})
+    return PlainClaim(queue, slots, [query], take, only_woken=True)
 
 
 def from_cursor(
@@ -103,7 +103,7 @@ def _behind(
 
 
 def _taken_behind(cursor: Cursor, reader: CursorReader, rows: Rows) -> list[Run]:
-    rows.sort(key=_in_line)
+    rows.sort(key=_queue_order)
     runs = [Run(*row[3:]) for row in rows if row[3] is not None]
     if runs:
         left = next((row for row in rows if row[3] is None), None)  # the cursor stops before it

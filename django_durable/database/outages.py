@@ -84,11 +84,11 @@ def note_outage(error: BaseException, using: str) -> None:
 
 def _is_of_another_server(error: BaseException, connection: BaseDatabaseWrapper) -> bool:
     """Whether the error comes from an attempt to connect to another server or database."""
-    line = getattr(error.__cause__, "pgconn", None)
-    if line is None:
+    pgconn = getattr(error.__cause__, "pgconn", None)
+    if pgconn is None:
         return False
     ours = connection.get_connection_params()
-    tried = {"host": line.host, "port": line.port, "dbname": line.db}
+    tried = {"host": pgconn.host, "port": pgconn.port, "dbname": pgconn.db}
     return any(
         value and name in ours and value.decode() not in str(ours[name]).split(",")  # several hosts, maybe
         for name, value in tried.items()

@@ -94,7 +94,7 @@ class Plans:
         needs_none = names == ("insert_run",) and not self._has_time_limits  # it has only one possible plan
         return StatementTexts(texts, () if needs_none else self._settings, uses_plans=True)
 
-    def begin_anew(self, error: Error) -> bool:
+    def forget_all(self, error: Error) -> bool:
         """Forget all plans after one was lost. Returns whether to resend: no transaction is open."""
         is_gone = code_of(error) == GONE
         self._left = [] if is_gone else [*self._left, *(self._prepared(name).drop for name in self._made)]

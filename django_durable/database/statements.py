@@ -58,13 +58,13 @@ def fetch(name: str, params: Mapping[str, Any], using: str) -> list[tuple[Any, .
     return fetch_all([(name, params)], using)[0]
 
 
-def fetch_all(asked: Sequence[Statement], using: str) -> list[list[tuple[Any, ...]]]:
+def fetch_all(queries: Sequence[Statement], using: str) -> list[list[tuple[Any, ...]]]:
     """Run statements in order, each with its own snapshot, in one round trip if possible."""
     connection = connections[using]
     with connection.cursor() as cursor, marks_own_errors():
         if _binds_on_the_server(connection):
-            return [rows for rows, _ in _send_one_by_one(asked, cursor, connection)]
-        answers = _send(asked, cursor, connection)
+            return [rows for rows, _ in _send_one_by_one(queries, cursor, connection)]
+        answers = _send(queries, cursor, connection)
         with connection.wrap_database_errors:
             return list(_rows(cursor.cursor, answers))
 
@@ -93,11 +93,11 @@ def setting_once(using: str) -> Iterator[None]:
         known.keeps_settings = known.has_settings = False
 
 
-def _send(asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper) -> tuple[int, ...]:
+def _send(queries: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper) -> tuple[int, ...]:
     """Send statements as one query, prepared if possible. Returns the indexes of their result sets."""
     known = plans(connection)
-    names = tuple(name for name, _ in asked)
-    params = parameters([params for _, params in asked])
+    names = tuple(name for name, _ in queries)
+    params = parameters([params for _, params in queries])
     is_open = not connection.get_autocommit()
     joined = partial(compose, names, sets=not known.has_settings, keeps=known.keeps_settings, is_open=is_open)
     known.has_settings = known.keeps_settings
@@ -109,7 +109,7 @@ def _send(asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapp
         sending = joined(texts)
         cursor.execute(sending.text, params)
     except Error as error:
-        if not (uses_plans and says_lost(error)) or not known.begin_anew(error):
+        if not (uses_plans and says_lost(error)) or not known.forget_all(error):
             raise
         sending = joined(unplanned(names))
         cursor.execute(sending.text, params)
@@ -117,13 +117,13 @@ def _send(asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapp
 
 
 def _send_one_by_one(
-    asked: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper
+    queries: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper
 ) -> list[tuple[list[tuple[Any, ...]], int]]:
     """Return each statement's rows and row count. Uses a transaction, which the planner settings need."""
     is_within = connection.in_atomic_block
     with nullcontext() if is_within else transaction.atomic(using=connection.alias):
         cursor.execute(sql.load("set_plans_general"))
-        answers = [_send_alone(name, params, cursor) for name, params in asked]
+        answers = [_send_alone(name, params, cursor) for name, params in queries]
         if is_within:
             cursor.execute(sql.load("set_plans_as_before"))
     return answers

@@ -38,7 +38,7 @@ class read_committed:
 R = TypeVar("R")
 
 MOST = 30
-TOLD = 5  # conflicts until a warning is logged, after about 0.1 s
+WARN_AFTER = 5  # conflicts until a warning is logged, after about 0.1 s
 SHORTEST = 0.002  # seconds
 LONGEST = 0.5
 
@@ -60,7 +60,7 @@ class Conflicts:
         if not is_conflict(error):
             return None
         self.count += 1
-        if self.count == TOLD:
+        if self.count == WARN_AFTER:
             self._warn(error)
         if self.count > MOST:
             logger.error("a transaction conflicted %d times and is given up: %s", self.count, error)

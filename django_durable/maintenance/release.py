@@ -11,19 +11,21 @@ from django_durable.database.notices import give_notice
 from django_durable.models.transition_signal import announce, skipping_refused_runs
 
 
-def release(runs: Sequence[Run], using: str, unbegun: Collection[Run] = ()) -> set[str]:
+def release(runs: Sequence[Run], using: str, unstarted: Collection[Run] = ()) -> set[str]:
     """Requeue the runs without counting their claims; return the ids of those the worker still owned.
 
-    The starts of the `unbegun` runs no longer count toward rate limits either.
+    The starts of the `unstarted` runs no longer count toward rate limits either.
     """
     if not runs:
         return set()
-    return skipping_refused_runs(lambda refused: _release(runs, refused, unbegun, using), using)
+    return skipping_refused_runs(lambda refused: _release(runs, refused, unstarted, using), using)
 
 
-def _release(runs: Sequence[Run], refused: Collection[str], unbegun: Collection[Run], using: str) -> set[str]:
+def _release(
+    runs: Sequence[Run], refused: Collection[str], unstarted: Collection[Run], using: str
+) -> set[str]:
     given = [run for run in runs if run.id not in refused]
-    uncount_starts([run.fence for run in unbegun if run.id not in refused], using)
+    uncount_starts([run.fence for run in unstarted if run.id not in refused], using)
     params = {"ids": [run.id for run in given], "tokens": [run.token for run in given], "forgiven": 1}
     released = {workflow_id for (workflow_id,) in statements.fetch("update_given_back", params, using)}
     announce("release", released, using)

@@ -75,7 +75,7 @@ def announce(verb: str, ids: Collection[str], using: str) -> None:
 def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
     """Send `transition` for runs claimed in the open transaction; return the refused runs."""
     refused: list[Run] = []
-    for run in runs if hears_of_claims() else ():
+    for run in runs if has_claim_receivers() else ():
         try:
             _announce_claim(run, using)
         except Refused as refusal:
@@ -95,5 +95,5 @@ def _announce_claim(run: Run, using: str) -> None:
         raise Refused(run.id, CLAIM) from error
 
 
-def hears_of_claims() -> bool:
+def has_claim_receivers() -> bool:
     return bool(transition.has_listeners(Run))

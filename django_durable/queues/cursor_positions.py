@@ -34,7 +34,7 @@ from typing import NamedTuple
 
 from django_durable.queues.waiting_run import END, Candidate, Place
 
-WHOLE_LINE = ""
+WHOLE_QUEUE = ""
 FEWEST = 2  # rows to read after a cursor; a single row would say nothing about the queue beyond it
 
 
@@ -69,7 +69,7 @@ class QueueCursors:
         self.fair = fair
         self._cursors: dict[str, dict[int, int]] = {}
         for _, group, rank, line in arrivals:
-            ranks = self._cursors.setdefault(group if by_group else WHOLE_LINE, {})
+            ranks = self._cursors.setdefault(group if by_group else WHOLE_QUEUE, {})
             ranks[rank] = min(ranks.get(rank, line), line - 1)
         self._in_order = sorted(
             (rank, line, group) for group, ranks in self._cursors.items() for rank, line in ranks.items()
@@ -81,7 +81,7 @@ class QueueCursors:
     def fold(self, arrivals: Iterable[Arrival]) -> None:
         """Move the cursors back to just before the new rows."""
         for _, group, rank, line in arrivals:
-            self._fall(group if self.by_group else WHOLE_LINE, rank, line - 1)
+            self._fall(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
 
     def places(self) -> dict[str, Place]:
         """Return, for each group that may have rows, a place with no unread row before it."""

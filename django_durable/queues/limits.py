@@ -252,7 +252,7 @@ def faults_of_limit(max_running: int | None, max_starts: int | None, window: tim
 def fault_of_period(period: timedelta) -> str | None:
     """Return why a rate's period is invalid, or None; PostgreSQL must be able to subtract it from now."""
     if period <= timedelta(0):
-        return "must be longer than nothing"
+        return "must be longer than zero"
     return None if period <= LONGEST else f"must be at most {LONGEST.days} days long"
 
 

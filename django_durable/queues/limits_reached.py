@@ -15,12 +15,12 @@ _by_place = attrgetter("rank", "line")
 
 
 class StoppedBy(NamedTuple):
-    """The limits that stopped a plan; only `line_ended` is set if it took every run with capacity to spare.
+    """The limits that stopped a plan; only `queue_ended` is set if it took every run with capacity to spare.
 
     `partitions` and `limit_keys` list the full ones that known rows are waiting for, in queue order.
     """
 
-    line_ended: bool
+    queue_ended: bool
     slots: bool
     queue: bool
     partitions: tuple[str | None, ...]
@@ -29,7 +29,7 @@ class StoppedBy(NamedTuple):
     @property
     def in_words(self) -> str:
         """A readable list of the limits that held runs back; empty if none did."""
-        if self.line_ended:
+        if self.queue_ended:
             return ""
         words = ["the slots of the worker"] if self.slots else []
         words += ["the limits of the queue"] if self.queue else []
@@ -57,7 +57,7 @@ def stopped_by(
     ledger = ranking.ledger
     keys = (key for _, key in buckets if key is not None and key in ledger.closed_keys)
     return StoppedBy(
-        line_ended=ended and not waiting,
+        queue_ended=ended and not waiting,
         slots=ledger.slots <= 0,
         queue=ledger.queue <= 0,
         partitions=tuple(dict.fromkeys(name for name, _ in buckets if ledger.is_closed_to(name))),

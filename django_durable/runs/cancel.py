@@ -22,11 +22,11 @@ def cancel(
     `cascade` cancels all descendants in later transactions; after a crash, calling it again finishes the job.
     `own` is the caller's run: if it is affected, its id is returned, but it is left to end itself.
     """
-    changed = _cancel(ids, reason, using, own, is_asked=not cascade)
+    changed = _cancel(ids, reason, using, own, raises_if_refused=not cascade)
     met = set(ids)
     while cascade and (found := _descendants(ids, using) - met):
         met |= found
-        changed += _cancel(sorted(found), reason or HEIR, using, own, is_asked=False)
+        changed += _cancel(sorted(found), reason or HEIR, using, own, raises_if_refused=False)
     if len(ids) == 1 and not changed:
         raise refusal_of("cancel", ids[0], using)
     return list(dict.fromkeys(changed))
@@ -41,11 +41,13 @@ def _descendants(ids: Sequence[str], using: str) -> set[str]:
 
 
 def _cancel(
-    ids: Sequence[str], reason: str, using: str, own: str | None, *, is_asked: bool = True
+    ids: Sequence[str], reason: str, using: str, own: str | None, *, raises_if_refused: bool = True
 ) -> list[str]:
     error = recorded_exceptions.describe(WorkflowCancelled(ids[0] if len(ids) == 1 else "", reason))
     others = [each for each in ids if each != own]
-    is_asked = is_asked and len(others) == len(ids)
-    write = partial(end_runs, "cancel", others, {"error": error}, using=using, is_asked=is_asked)
+    raises_if_refused = raises_if_refused and len(others) == len(ids)
+    write = partial(
+        end_runs, "cancel", others, {"error": error}, using=using, raises_if_refused=raises_if_refused
+    )
     changed = in_transaction(write, using)
     return changed if own is None or own not in ids else [*changed, own]

@@ -20,8 +20,8 @@ from django_durable.database.transactions import is_locked, read_committed
 from django_durable.exceptions import Refused
 from django_durable.models.transition_signal import has_receivers
 from django_durable.runs.ownership import still_owned
-from django_durable.runs.save_results import defer, settle_params, settle_waking, step_params
-from django_durable.runs.step_record import Checkpoint, Ending
+from django_durable.runs.save_results import defer, settle_params, settle_waking
+from django_durable.runs.step_record import Checkpoint, Ending, step_params
 from django_durable.runs.suspend_and_wake import suspend_all
 
 WriteSome = Callable[[Sequence[Ending], str], set[Fence]]
@@ -51,18 +51,18 @@ def record_and_settle(
 
     If an execution has both in the batch, its outcome is written only if its checkpoint is.
     """
-    asked: list[tuple[str, dict[str, Any]]] = []
+    queries: list[tuple[str, dict[str, Any]]] = []
     if checkpoints:
-        asked.append(("insert_steps_without_waiting", step_params(checkpoints)))
+        queries.append(("insert_steps_without_waiting", step_params(checkpoints)))
     if endings:
         behind = {each.fence: each.step for each in checkpoints}
-        asked.append(
+        queries.append(
             ("update_outcomes_without_waiting", settle_params(endings, behind) | {"wakes_waiters": False})
         )
-    along = [] if claim is None else [("set_commit_noted", {}), *claim.asked, ("set_commit_as_noted", {})]
-    answers = statements.fetch_all([*asked, *along], using)
-    claimed = None if claim is None else claim.take(answers[len(asked) + 1 : -1])
-    del answers[len(asked) :]
+    along = [] if claim is None else [("set_commit_noted", {}), *claim.queries, ("set_commit_as_noted", {})]
+    answers = statements.fetch_all([*queries, *along], using)
+    claimed = None if claim is None else claim.take(answers[len(queries) + 1 : -1])
+    del answers[len(queries) :]
     steps: dict[int, bool] = dict(answers[0]) if checkpoints else {}
     settled = answers[-1] if endings else []
     ended = {endings[place].fence for place, is_left in settled if not is_left}
@@ -79,9 +79,9 @@ def settle_awaited(endings: Sequence[Ending], using: str) -> BatchResult:
     return _together(_settle, endings, using)
 
 
-def set_aside(endings: Sequence[Ending], using: str) -> BatchResult:
+def suspend_or_defer(endings: Sequence[Ending], using: str) -> BatchResult:
     """Write the outcomes of runs that sleep or are deferred."""
-    return _together(_set_aside, endings, using)
+    return _together(_suspend_or_defer, endings, using)
 
 
 def _together(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchResult:
@@ -121,7 +121,7 @@ def _settle(endings: Sequence[Ending], using: str) -> set[Fence]:
         return settle_waking(endings, "update_outcomes_without_waiting", using)
 
 
-def _set_aside(endings: Sequence[Ending], using: str) -> set[Fence]:
+def _suspend_or_defer(endings: Sequence[Ending], using: str) -> set[Fence]:
     with read_committed(using), transaction.atomic(using=using):
         ids = text_array(ending.fence.workflow_id for ending in endings)
         free = {workflow_id for (workflow_id,) in statements.fetch("lock_free_runs", {"ids": ids}, using)}

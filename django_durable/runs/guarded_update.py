@@ -38,10 +38,10 @@ def change_status(verb: str, ids: Sequence[str], *rest: Any, **options: Any) -> 
 
 
 def end_runs(
-    verb: str, ids: Sequence[str], params: Mapping[str, object], *, using: str, is_asked: bool
+    verb: str, ids: Sequence[str], params: Mapping[str, object], *, using: str, raises_if_refused: bool
 ) -> list[str]:
     """Apply a command that ends runs, and wake the runs that wait for them. Needs a transaction."""
-    changed = change_status(verb, ids, params, using=using, is_asked=is_asked)
+    changed = change_status(verb, ids, params, using=using, raises_if_refused=raises_if_refused)
     wake_waiters(changed, using)
     return changed
 
@@ -53,14 +53,14 @@ def changed_rows(
     statement: str | None = None,
     *,
     using: str,
-    is_asked: bool = True,
+    raises_if_refused: bool = True,
 ) -> list[tuple[Any, ...]]:
     given = {"ids": storable_ids(ids), "sources": sources(verb), **params}
     with together(using):
         changed = statements.fetch(statement or STATEMENTS[verb], given, using)
         if verb in TRANSITIONS:
             announce(verb, [row[0] for row in changed], using)
-    if is_asked and len(ids) == 1 and not changed:
+    if raises_if_refused and len(ids) == 1 and not changed:
         raise refusal_of(verb, ids[0], using)
     return changed
 

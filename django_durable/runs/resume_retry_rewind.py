@@ -41,7 +41,7 @@ def go_on(origins: Origins, using: str, *, delay: timedelta | None = None) -> No
     """
     while origins:
         cuts = [statements.fetch("delete_history", _cuts(part), using) for part in _parts(origins)]
-        origins = _put_in_line([child for found in cuts for (child,) in found], delay, using)
+        origins = _enqueue_again([child for found in cuts for (child,) in found], delay, using)
 
 
 def _parts(origins: Origins) -> Iterator[Origins]:
@@ -61,7 +61,7 @@ def _cuts(origins: Origins) -> dict[str, object]:
     }
 
 
-def _put_in_line(children: list[str], delay: timedelta | None, using: str) -> Origins:
+def _enqueue_again(children: list[str], delay: timedelta | None, using: str) -> Origins:
     if not children:
         return {}
     params = {"ids": children, "queue": None, "of_parents": True, "sources": sources("retry")}

@@ -25,13 +25,13 @@ from django_durable.claimed_run import (
 )
 from django_durable.claims.rate_limits import uncount_starts
 from django_durable.database import statements
-from django_durable.database.bulk_rows import nullable_array, plain_array, text_array, uuid_array
+from django_durable.database.bulk_rows import nullable_array, text_array, uuid_array
 from django_durable.database.outages import through_outages
 from django_durable.database.transactions import read_committed
 from django_durable.exceptions import Superseded
 from django_durable.models.transition_signal import SETTLE, announce, has_receivers, together
 from django_durable.runs.ownership import free_places
-from django_durable.runs.step_record import Checkpoint, Ended, Ending, Receipt
+from django_durable.runs.step_record import Checkpoint, Ended, Ending, Receipt, step_params
 from django_durable.runs.suspend_and_wake import suspend_all, wake_waiters
 from django_durable.statuses import PARKED, Status
 
@@ -88,24 +88,6 @@ def write_checkpoints(checkpoints: Sequence[Checkpoint], using: str) -> dict[int
     Returns a dict from index to whether the checkpoint is new, only for runs that are still owned.
     """
     return dict(statements.fetch("insert_steps", step_params(checkpoints), using))
-
-
-def step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
-    """Build the parameters of the statements that insert checkpoints."""
-    column = dict(zip(Checkpoint._fields, zip(*checkpoints, strict=True), strict=True))
-    return {
-        "ids": text_array(column["workflow_id"]),
-        "tokens": uuid_array(column["token"]),
-        "steps": plain_array(column["step"]),
-        "names": text_array(column["name"]),
-        "outputs": text_array(column["output"]),
-        "errors": text_array(column["error"]),
-        "serializations": text_array(column["serialization"]),
-        "children": text_array(column["child"]),
-        "attempts": plain_array(column["attempts"]),
-        "seconds": plain_array([f"{seconds:.6f}" for seconds in column["seconds"]]),
-        "keys": text_array([checkpoint.key for checkpoint in checkpoints]),
-    }
 
 
 def write_endings(endings: Iterable[Ending], using: str) -> set[Fence]:
@@ -186,7 +168,7 @@ def defer(fence: Fence, outcome: Deferred, using: str) -> set[Fence]:
         "error": outcome.error,
     }
     with together(using):
-        if outcome.is_unbegun:
+        if outcome.is_unstarted:
             uncount_starts([fence], using)
         deferred = [workflow_id for (workflow_id,) in statements.fetch("update_retry_later", params, using)]
         announce("defer", deferred, using)

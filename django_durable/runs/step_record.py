@@ -6,11 +6,12 @@ the caller's connection; a worker's `ResultWriter` batches the writes of many sl
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import NamedTuple, Protocol
 from uuid import UUID
 
 from django_durable.claimed_run import Fence, Outcome, Run
+from django_durable.database.bulk_rows import plain_array, text_array, uuid_array
 
 
 class StepNumber(int):
@@ -83,6 +84,24 @@ class Checkpoint(NamedTuple):
     def size(self) -> int:
         """The size of the payload in characters."""
         return len(self.output or "") + len(self.error or "")
+
+
+def step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
+    """Build the parameters of the statements that insert checkpoints."""
+    column = dict(zip(Checkpoint._fields, zip(*checkpoints, strict=True), strict=True))
+    return {
+        "ids": text_array(column["workflow_id"]),
+        "tokens": uuid_array(column["token"]),
+        "steps": plain_array(column["step"]),
+        "names": text_array(column["name"]),
+        "outputs": text_array(column["output"]),
+        "errors": text_array(column["error"]),
+        "serializations": text_array(column["serialization"]),
+        "children": text_array(column["child"]),
+        "attempts": plain_array(column["attempts"]),
+        "seconds": plain_array([f"{seconds:.6f}" for seconds in column["seconds"]]),
+        "keys": text_array([checkpoint.key for checkpoint in checkpoints]),
+    }
 
 
 class Ending(NamedTuple):

@@ -25,7 +25,7 @@ from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.transition_signal import announce, together
 
 logger = logging.getLogger("django_durable.enqueue")
-_told: set[tuple[str, str]] = set()  # the database and the limit
+_logged: set[tuple[str, str]] = set()  # the database and the limit
 
 
 def warn_of_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
@@ -37,14 +37,14 @@ def warn_of_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
 
 def _warn_of_limit(run: Run, awaited: Sequence[str], using: str) -> None:
     """Warn if waiting runs, including this one, fill a key's limit, so that none can continue."""
-    if run.limit_key is None or (using, f"limit {run.limit_key}") in _told:
+    if run.limit_key is None or (using, f"limit {run.limit_key}") in _logged:
         return
     same_key = WorkflowStatus.objects.using(using).filter(pk__in=awaited, limit_key=run.limit_key)
     for workflow_id in same_key.filter(claim_seq=None, completed_at=None).values_list("pk", flat=True)[:1]:
         if any(reason.cause is Cause.LIMIT_BLOCKS_ITSELF for reason in why_waiting(workflow_id, using)):
-            _told.add((using, f"limit {run.limit_key}"))
+            _logged.add((using, f"limit {run.limit_key}"))
             logger.warning(
-                "workflow %r waits for ever for %r: both have the limit key %r, and runs that wait take all "
+                "workflow %r waits forever for %r: both have the limit key %r, and runs that wait take all "
                 "its places; raise that limit, or start what is waited for without this key",
                 run.id,
                 workflow_id,
@@ -55,16 +55,16 @@ def _warn_of_limit(run: Run, awaited: Sequence[str], using: str) -> None:
 
 def _warn_of_queue(queue: str, awaited: Sequence[str], using: str) -> None:
     """Warn of a wait within a queue that counts waiting runs: enough such parents deadlock it."""
-    if (using, f"queue {queue}") in _told:
+    if (using, f"queue {queue}") in _logged:
         return
     concurrency = _counting_those_that_wait(queue, using)
     if concurrency is None:
         return
     if WorkflowStatus.objects.using(using).filter(pk__in=awaited, queue=queue).exists():
-        _told.add((using, f"queue {queue}"))
+        _logged.add((using, f"queue {queue}"))
         logger.warning(
             "in queue %r runs that wait count toward its concurrency of %s, so that many parents that wait "
-            "for children in it wait for ever: start the children in another queue, or set "
+            "for children in it wait forever: start the children in another queue, or set "
             "waiting_holds_slot=False",
             queue,
             concurrency,

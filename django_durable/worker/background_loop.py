@@ -51,7 +51,7 @@ class JobTimer:
         """Whether the job should run now. A wake-up does not shorten the back-off after a failure."""
         return now >= self.due or (self.woken and not self.failure_log.failures)
 
-    def rest(self, now: float) -> float:
+    def due_in(self, now: float) -> float:
         return 0.0 if self.is_due(now) else self.due - now
 
 
@@ -113,14 +113,14 @@ class JobThread:
     def ask_to_stop(self) -> None:
         with self._lock:
             self._stopping = True
-        self._interrupt_rest()
+        self._interrupt_sleep()
 
     def wake(self, job: Job | None = None) -> None:
         """Wake one job, or all jobs."""
         for timer in self._timers:
             if job is None or timer.job is job:
                 timer.woken = True
-        self._interrupt_rest()
+        self._interrupt_sleep()
 
     @property
     def is_alive(self) -> bool:
@@ -140,8 +140,8 @@ class JobThread:
     def cut_connection(self) -> None:
         """Shut down the database socket, so that a query that hangs in a tick fails."""
         if self._socket is not None:
-            with suppress(OSError, Error), socket.socket(fileno=self._socket()) as line:
-                line.shutdown(socket.SHUT_RDWR)
+            with suppress(OSError, Error), socket.socket(fileno=self._socket()) as duplicate:
+                duplicate.shutdown(socket.SHUT_RDWR)
 
     def _begin(self, ended: threading.Thread | None) -> None:
         self._stopping = False
@@ -153,7 +153,7 @@ class JobThread:
         self._thread = threading.Thread(target=self._run, name=f"durable-{self.name}")
         self._thread.start()
 
-    def _interrupt_rest(self) -> None:
+    def _interrupt_sleep(self) -> None:
         self._wakeup.set()
         if self._interrupt is not None:
             self._interrupt()
@@ -164,7 +164,7 @@ class JobThread:
             while not self._stopping:
                 self._round()
                 if not self._stopping:
-                    self._wakeup.wait(self._rest())
+                    self._wakeup.wait(self._next_due_in())
         finally:
             self._finish()
 
@@ -182,17 +182,17 @@ class JobThread:
         timer.woken = False
         self._ticking_since = time.monotonic()
         try:
-            rest = timer.job.tick()
+            due_in = timer.job.tick()
         except BaseException as error:  # a thread has no caller that could handle it
-            rest = self._failed(timer, error)
+            due_in = self._failed(timer, error)
         else:
             self._succeeded(timer)
         self._ticking_since = None
-        timer.due = time.monotonic() + rest * random.uniform(1 - self.jitter, 1 + self.jitter)
+        timer.due = time.monotonic() + due_in * random.uniform(1 - self.jitter, 1 + self.jitter)
 
-    def _rest(self) -> float:
+    def _next_due_in(self) -> float:
         now = time.monotonic()
-        return min((timer.rest(now) for timer in self._timers), default=math.inf)
+        return min((timer.due_in(now) for timer in self._timers), default=math.inf)
 
     def _succeeded(self, timer: JobTimer) -> None:
         if timer.failure_log.failures:

@@ -115,7 +115,7 @@ class ProcessSupervisor:
             elif not self.requests.wants_stop:
                 waits = self.changes is not None and code == FAILED
                 place.starts_at = math.inf if waits else place.starts_at
-                _tell(pid, code, "when the code changes, another" if waits else "another")
+                _log_exit(pid, code, "when the code changes, another" if waits else "another")
 
     def _start_changed_code(self) -> None:
         path = None if self.changes is None else self.changes.next()
@@ -158,12 +158,12 @@ class ProcessSupervisor:
                 pull(place.child, word)
 
 
-def _tell(pid: int, code: int, heir: str) -> None:
+def _log_exit(pid: int, code: int, successor: str) -> None:
     extra = {"event": "child_ended", "pid": pid, "exit_code": code}
     if code == 0:
-        logger.info("worker %d ended as it should; %s takes its place", pid, heir, extra=extra)
+        logger.info("worker %d ended as it should; %s takes its place", pid, successor, extra=extra)
     else:
-        logger.error("worker %d died (%d); %s takes its place", pid, code, heir, extra=extra)
+        logger.error("worker %d died (%d); %s takes its place", pid, code, successor, extra=extra)
 
 
 STOP = b"."

@@ -21,14 +21,14 @@ class CodeChanges:
             if INSTALLED not in Path(app.path).parts:
                 self._reloader.watch_dir(app.path, "**/*.py")
         self._seen = self._times()
-        self._looks_at = time.monotonic() + INTERVAL
+        self._next_check_at = time.monotonic() + INTERVAL
 
     def next(self) -> Path | None:
         """Return a file that changed since the last poll, or None."""
-        if time.monotonic() < self._looks_at:
+        if time.monotonic() < self._next_check_at:
             return None
         before, self._seen = self._seen, self._times()
-        self._looks_at = time.monotonic() + INTERVAL
+        self._next_check_at = time.monotonic() + INTERVAL
         return next((path for path, at in self._seen.items() if before.get(path) != at), None)
 
     def _times(self) -> dict[Path, float]:

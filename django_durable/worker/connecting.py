@@ -63,4 +63,4 @@ def _is_lasting(error: BaseException, driver: Any) -> bool:
     """Whether every host that was tried gave a permanent error."""
     if isinstance(error, driver.errors.ConnectionTimeout):
         return False
-    return all(LASTING.search(told) for told in ATTEMPT.findall(str(error)) or [str(error)])
+    return all(LASTING.search(message) for message in ATTEMPT.findall(str(error)) or [str(error)])

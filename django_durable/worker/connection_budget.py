@@ -38,7 +38,7 @@ class TooFewConnections(Exception):
 
 def within_budget(options: WorkerOptions) -> WorkerOptions:
     """Adapt the options to the connections that are available now; raises TooFewConnections."""
-    room, limit = room_for_connections(options.using)
+    room, limit = connections_left(options.using)
     if room < LEAST:
         raise TooFewConnections(TOO_FEW.format(LEAST, options.using, max(room, 0), limit))
     needed = connections_needed(options)
@@ -54,7 +54,7 @@ def connections_needed(options: WorkerOptions) -> int:
     return 2 + options.maintains + options.listens + options.slots + shared
 
 
-def room_for_connections(using: str) -> tuple[int, str]:
+def connections_left(using: str) -> tuple[int, str]:
     """How many connections this process can open, and what limits them."""
     ((left,),) = statements.fetch("select_connections_left", {}, using)
     room = int(left) + 1  # this query's connection is closed before the worker starts

@@ -50,7 +50,7 @@ def refresh() -> None:
         connection.close_if_unusable_or_obsolete()
 
 
-def rest() -> None:
+def close_idle() -> None:
     """Close the connections that an idle slot must not keep."""
     refresh()
     wanted = _mine.opened if is_connection_wanted() else _mine.brief
@@ -59,8 +59,8 @@ def rest() -> None:
     _mine.brief.clear()
 
 
-def patience() -> float:
-    """Return how many seconds a slot waits for its next run before it calls `rest`."""
+def idle_timeout() -> float:
+    """Return how many seconds a slot waits for its next run before it calls `close_idle`."""
     if _mine.brief:
         return BRIEF
     return HOLDS if any(each.connection for each in _mine.opened.values()) else IDLE

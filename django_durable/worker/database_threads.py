@@ -72,9 +72,9 @@ class DatabaseThreads:
         try:
             while True:
                 try:
-                    call = self._calls.get(timeout=connection_reset.patience())
+                    call = self._calls.get(timeout=connection_reset.idle_timeout())
                 except Empty:
-                    connection_reset.rest()
+                    connection_reset.close_idle()
                     continue
                 if call is None:
                     return

@@ -28,12 +28,14 @@ GRACE = 1.0  # seconds for the `finally` blocks of bodies that a shutdown stops
 class AsyncRuns:
     """Executes async runs as tasks."""
 
-    def __init__(self, runner: Runner, loop: EventLoop, on_room: Callable[[], None] = lambda: None) -> None:
+    def __init__(
+        self, runner: Runner, loop: EventLoop, on_capacity: Callable[[], None] = lambda: None
+    ) -> None:
         self._runner = runner
         self._loop = loop
         self._busy: set[Execution] = set()  # those whose body has not ended
         self._new: deque[Execution] = deque()
-        self.load = LoopLoad(self._busy, on_room)
+        self.load = LoopLoad(self._busy, on_capacity)
         self._is_called = False
 
     def submit(self, *executions: Execution) -> None:
@@ -62,7 +64,7 @@ class AsyncRuns:
         try:
             await self._runner.aexecute(execution)
         except BaseException as error:  # the loop outlives whatever a body does
-            self._runner.set_aside(execution, error)
+            self._runner.defer_crashed(execution, error)
         finally:
             self._busy.discard(execution)
             self.load.ended += 1

@@ -20,12 +20,12 @@ from django_durable.database.error_codes import hang_up
 from django_durable.database.outages import is_connection_wanted
 from django_durable.worker.background_loop import Job
 
-PATIENCE = 3.0  # seconds for a probe to come back
+PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
 QUIET = 4.0  # seconds per wait; a longer tick would count as stuck
 PROBE_AFTER = 20.0  # seconds without a notice, after which the connection is probed again
-RETRY_WHEN_DEAF = 600.0
+RETRY_WITHOUT_NOTICES = 600.0
 RETRY_WHEN_FULL = 10.0  # seconds without listening when a run waits for a connection
-DEAF = (
+NO_NOTICES = (
     "notices do not arrive over the database %r: new work is found by polling only. If a transaction pooler "
     "is between, name a direct connection in DURABLE['LISTEN_DATABASE'] or give --no-listen"
 )
@@ -42,11 +42,11 @@ class Listener(Job):
         self.using = using
         self.on_notice = on_notice
         self.is_listening = False
-        self._heard: list[str] = []
+        self._received: list[str] = []
         self._interrupt_reader: socket.socket | None = None
         self._interrupt_writer: socket.socket | None = None
-        self._last_heard = 0.0
-        self._is_deafness_told = False
+        self._last_received = 0.0
+        self._has_warned = False
 
     def interrupt(self) -> None:
         """End the wait for notices."""
@@ -69,9 +69,9 @@ class Listener(Job):
             return RETRY_WHEN_FULL
         if not self.is_listening:
             return self._connect()
-        if self._heard or self._wait(QUIET):
+        if self._received or self._wait(QUIET):
             self._pass_on()
-        elif time.monotonic() - self._last_heard > PROBE_AFTER and not self._comes_back(self._send):
+        elif time.monotonic() - self._last_received > PROBE_AFTER and not self._comes_back(self._send):
             raise OperationalError("notices do not arrive any more") from psycopg.OperationalError()
         return 0.0
 
@@ -79,17 +79,17 @@ class Listener(Job):
         self._disconnect()
         self._open_interrupt_pair()
         statements.fetch("listen", {}, self.using)
-        self._raw.add_notify_handler(self._hear)
+        self._raw.add_notify_handler(self._receive)
         self.is_listening = self._comes_back(self._send_from_elsewhere)
         self.on_notice()
         if self.is_listening:
             return 0.0
-        self._tell_deafness()
+        self._warn_of_no_notices()
         self._disconnect()
-        return RETRY_WHEN_DEAF
+        return RETRY_WITHOUT_NOTICES
 
-    def _hear(self, notice: Any) -> None:
-        self._heard.append(notice.payload)
+    def _receive(self, notice: Any) -> None:
+        self._received.append(notice.payload)
 
     @property
     def _raw(self) -> Any:
@@ -100,7 +100,7 @@ class Listener(Job):
         """Close for good: a pool must not hand a listening connection to others."""
         self.is_listening = False
         hang_up(self.using)
-        self._heard.clear()
+        self._received.clear()
         for end in (self._interrupt_writer, self._interrupt_reader):
             if end is not None:
                 end.close()
@@ -110,13 +110,13 @@ class Listener(Job):
         """Send a probe with `send`, and return whether it arrives."""
         probe = uuid4().hex
         send(probe)
-        until = time.monotonic() + PATIENCE
-        while probe not in self._heard:
+        until = time.monotonic() + PROBE_TIMEOUT
+        while probe not in self._received:
             left = until - time.monotonic()
             if left <= 0:
                 return False
             self._wait(left)
-        self._heard = [payload for payload in self._heard if payload != probe]
+        self._received = [payload for payload in self._received if payload != probe]
         self._pass_on()
         return True
 
@@ -135,23 +135,23 @@ class Listener(Job):
 
     def _pass_on(self) -> None:
         """Call `on_notice` if a notice arrived. Notices have an empty payload, unlike probes."""
-        self._last_heard = time.monotonic()
-        heard, self._heard = self._heard, []
-        if "" in heard:
+        self._last_received = time.monotonic()
+        received, self._received = self._received, []
+        if "" in received:
             self.on_notice()
 
     def _wait(self, seconds: float) -> bool:
         """Collect notices. Returns False if none arrived before the timeout or an interrupt."""
-        raw, ear = self._raw, self._open_interrupt_pair()
+        raw, interrupt = self._raw, self._open_interrupt_pair()
         poll = select.poll()
-        for end in (raw, ear):
+        for end in (raw, interrupt):
             poll.register(end.fileno(), select.POLLIN)
         poll.poll(seconds * 1000)
         with suppress(BlockingIOError):
-            ear.recv(64)
+            interrupt.recv(64)
         with connections[self.using].wrap_database_errors:
             arrived = list(_arrived(raw.pgconn))
-        self._heard += arrived
+        self._received += arrived
         return bool(arrived)
 
     def _open_interrupt_pair(self) -> socket.socket:
@@ -162,11 +162,11 @@ class Listener(Job):
             self._interrupt_writer.setblocking(False)
         return self._interrupt_reader
 
-    def _tell_deafness(self) -> None:
-        if not self._is_deafness_told:
-            self._is_deafness_told = True
+    def _warn_of_no_notices(self) -> None:
+        if not self._has_warned:
+            self._has_warned = True
             extra = {"event": "deaf", "database": self.using}
-            logger.warning(DEAF, self.using, extra=extra)
+            logger.warning(NO_NOTICES, self.using, extra=extra)
 
 
 def _arrived(pgconn: Any) -> Iterator[str]:

@@ -23,11 +23,11 @@ MEMORY = 5.0  # seconds that a sample counts: runs that began together also wait
 
 
 class LoopLoad:
-    """Limits how many `runs` a loop has, and calls `on_room` when it can take more."""
+    """Limits how many `runs` a loop has, and calls `on_capacity` when it can take more."""
 
-    def __init__(self, runs: Sized, on_room: Callable[[], None]) -> None:
+    def __init__(self, runs: Sized, on_capacity: Callable[[], None]) -> None:
         self._runs = runs
-        self._on_room = on_room
+        self._on_capacity = on_capacity
         self.ended = 0  # how many bodies have ended on the loop
         self._throughput = Throughput()
         self._allowed = 0
@@ -36,7 +36,7 @@ class LoopLoad:
         self._is_sampling = False
 
     @property
-    def room(self) -> int:
+    def capacity(self) -> int:
         count = len(self._runs)
         least = ALWAYS + int(self._throughput.per_second * BRIEF)
         return max(min(least - count, LARGEST_BATCH), min(self._allowed - count, MORE), 0)
@@ -44,7 +44,7 @@ class LoopLoad:
     def watch(self) -> None:
         """Take samples for as long as there is little room. Call it on the loop, when runs have begun."""
         self._throughput.note(self.ended, time.monotonic())
-        if not self._is_sampling and self.room < MORE // 3:
+        if not self._is_sampling and self.capacity < MORE // 3:
             self._is_sampling = True
             asyncio.get_running_loop().call_later(SAMPLE, self._sample, time.monotonic(), time.thread_time())
 
@@ -57,6 +57,6 @@ class LoopLoad:
         self._sampled_at, self._is_sampling = now, False
         spare = 1 - self._worked / (BUSY * self._passed)
         self._allowed = len(self._runs) + math.ceil(MORE * spare) if spare > 0 else 0
-        if self.room:
-            self._on_room()
+        if self.capacity:
+            self._on_capacity()
         self.watch()

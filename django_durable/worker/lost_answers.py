@@ -28,7 +28,7 @@ class UnansweredClaims:
         self._pause = SOON
         self.due = time.monotonic() + SOON
 
-    def look(self, executor: UUID, known: Iterable[Run]) -> list[Run]:
+    def find(self, executor: UUID, known: Iterable[Run]) -> list[Run]:
         """Return the executor's runs that are not in `known`, if a check is due."""
         if time.monotonic() < self.due:
             return []

@@ -20,7 +20,7 @@ from django_durable.schedules.sync import sync
 from django_durable.worker.background_loop import Job
 from django_durable.worker.when_to_poll import LISTENING_INTERVAL, Backoff
 
-LONGEST_REST = 1.0
+LONGEST_SLEEP = 1.0
 HELD_ELSEWHERE = 0.1  # seconds until rows that another worker has locked are checked again
 
 
@@ -62,7 +62,7 @@ class MaintenanceTimer(Job):
         self._notice_backoff = Backoff()
         self._due_backoff = Backoff()
         self._is_noticed = False
-        self._looks_at = 0.0
+        self._next_check_at = 0.0
 
     def set_worker_count(self, workers: int) -> None:
         """Scale the back-offs to the number of workers, including this one."""
@@ -76,18 +76,18 @@ class MaintenanceTimer(Job):
 
     def expect(self, seconds: float) -> None:
         """Wake the job if work that is due in `seconds` comes before its next poll."""
-        if time.monotonic() + seconds < self._looks_at:
+        if time.monotonic() + seconds < self._next_check_at:
             self.wake()
 
     def tick(self) -> float:
         now = time.monotonic()
-        rest = self._put_off(now)
-        if rest <= 0:
+        due_in = self._put_off(now)
+        if due_in <= 0:
             self._notice_backoff.take(now)
             self._due_backoff.take(now)
-            rest = self._look()
-            self._looks_at = time.monotonic() + rest
-        return rest
+            due_in = self._poll()
+            self._next_check_at = time.monotonic() + due_in
+        return due_in
 
     def _put_off(self, now: float) -> float:
         """Return the seconds of back-off left after a notice; 0 or less means poll now."""
@@ -95,15 +95,15 @@ class MaintenanceTimer(Job):
             return 0.0
         self._is_noticed = False
         self._notice_backoff.begin(now)
-        return min(self._notice_backoff.ends_at, self._looks_at) - now
+        return min(self._notice_backoff.ends_at, self._next_check_at) - now
 
-    def _look(self) -> float:
+    def _poll(self) -> float:
         due = self.next_due()
         overdue = [seconds for seconds in due if seconds is not None and seconds <= 0]
         if not overdue:
             return self._until_due(min((seconds for seconds in due if seconds is not None), default=math.inf))
         self._notice_backoff.reset()
-        done = self._into_line(due)
+        done = self._enqueue_due(due)
         if _is_past(due.deadline) or _is_past(due.expiry):
             done += self._end_overdue()
         if done:
@@ -112,7 +112,7 @@ class MaintenanceTimer(Job):
 
     def _until_due(self, seconds: float) -> float:
         """Return the seconds until the next poll, with a back-off if another worker was first before."""
-        longest = LISTENING_INTERVAL if self.is_listening() else LONGEST_REST
+        longest = LISTENING_INTERVAL if self.is_listening() else LONGEST_SLEEP
         if seconds >= longest:
             self._due_backoff.ends_at = math.inf
             return longest
@@ -125,7 +125,7 @@ class MaintenanceTimer(Job):
         (row,) = statements.fetch("select_next_due_times", may_fire, self.using)
         return DueTimes(*row)
 
-    def _into_line(self, due: DueTimes) -> int:
+    def _enqueue_due(self, due: DueTimes) -> int:
         done = self.delayed_runs.run_once().queues.total() if _is_past(due.promotion) else 0
         done += self.woken_runs.run_once().queues.total() if _is_past(due.waking) else 0
         if self.scheduler is not None and _is_past(due.schedule):

@@ -110,17 +110,17 @@ class Poller:
         if not self.may_begin():
             return SOON
         self._is_short_of_slots = True  # set before the check, so that no wake-up is lost
-        if not (self._has_room or self.slots.unbegun):  # runs claimed ahead must not hide other queues
+        if not (self._has_capacity or self.slots.unstarted):  # runs claimed ahead must not hide other queues
             return math.inf
         wanted = self._wanted_full_poll
         is_full_poll = wanted > self.last_full_poll.number and self.served_queues.is_read
         self._follow_served_queues()
-        self._dispatch(self.unanswered.look(executor, self.slots.owned))
+        self._dispatch(self.unanswered.find(executor, self.slots.owned))
         claimer = self._claimer_of(executor)
         found = self._claim_at_notice(claimer) or self._claim_each(self._poll(is_full_poll, claimer), claimer)
         if is_full_poll:
             self.last_full_poll = FullPoll(wanted, found or bool(self._backlogged))
-        return self._rest()
+        return self._until_next_tick()
 
     def plain_claim(self, ahead: int) -> PlainClaim | None:
         """Return a claim for the free slots and `ahead` more, if a queue has a backlog and no limits."""
@@ -130,7 +130,7 @@ class Poller:
         backlogged = self._backlogged
         if not backlogged or backlogged[0].overdue <= time.monotonic():
             return None
-        queue, count = backlogged[0].queue.name, max(self._room(backlogged[0], len(backlogged)), 0)
+        queue, count = backlogged[0].queue.name, max(self._capacity(backlogged[0], len(backlogged)), 0)
         count += 0 if self.slots.has_only_async_runs(queue) else ahead
         return self._claimer_of(executor).plain_claim(queue, count) if count > 0 else None
 
@@ -150,12 +150,12 @@ class Poller:
     @property
     def has_backlog(self) -> bool:
         """Whether a queue has work for a slot that is free."""
-        return any(self.slots.room(state.queue.name) > 0 for state in self._backlogged)
+        return any(self.slots.capacity(state.queue.name) > 0 for state in self._backlogged)
 
     @property
-    def _has_room(self) -> bool:
+    def _has_capacity(self) -> bool:
         queues = self.served_queues.queues  # without any, a burst still needs its empty poll to end
-        return not queues or any(self.slots.room(name) > 0 for name in queues)
+        return not queues or any(self.slots.capacity(name) > 0 for name in queues)
 
     @property
     def _backlogged(self) -> list[QueueState]:
@@ -185,7 +185,7 @@ class Poller:
         if len(self._queues) != 1 or self.timer.backoff.length or not self._notices.wait(0):
             return False
         (state,) = self._queues.values()
-        free = 0 if state.has_backlog or state.is_limited else self._room(state, 1)
+        free = 0 if state.has_backlog or state.is_limited else self._capacity(state, 1)
         if free > 0 and self._claim(state, free, claimer):
             return True
         self._notices.set()  # it was for something else, which a poll finds
@@ -225,13 +225,13 @@ class Poller:
         """Divide the free slots among these queues, and claim. Returns whether there was work."""
         found = False
         for position, state in enumerate(with_work):
-            free = self._room(state, len(with_work) - position)
+            free = self._capacity(state, len(with_work) - position)
             if free > 0 and not self._is_closed:
                 found |= self._claim(state, free, claimer)
         return found
 
-    def _room(self, state: QueueState, sharers: int) -> int:
-        free = self.slots.room(state.queue.name)
+    def _capacity(self, state: QueueState, sharers: int) -> int:
+        free = self.slots.capacity(state.queue.name)
         if free <= 0:
             state.has_backlog = True
             return 0
@@ -278,8 +278,8 @@ class Poller:
             self.slots.start(runs, ahead)  # first: if the next line raises, the runs must not be left behind
             self.on_claimed(runs)
 
-    def _rest(self) -> float:
-        if not self._has_room:
+    def _until_next_tick(self) -> float:
+        if not self._has_capacity:
             return math.inf
         if self.has_backlog:
             return 0.0

@@ -81,7 +81,7 @@ class QueueState:
         self.has_backlog = len(result.runs) >= slots
         if not self.has_backlog:
             stopped = result.stopped_by
-            self.stopped_by = None if stopped is None or stopped.line_ended else stopped
+            self.stopped_by = None if stopped is None or stopped.queue_ended else stopped
             self.is_limited = self.stopped_by is not None or result.leaves_woken
         self._log_limit(self.stopped_by.in_words if self.stopped_by else "")
 

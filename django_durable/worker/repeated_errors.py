@@ -26,29 +26,29 @@ class FailureLog:
         self.what = what
         self.failures = 0
         self._since = 0.0
-        self._told: set[Hashable] = set()
+        self._logged: set[Hashable] = set()
 
     def failed(self, error: BaseException) -> None:
         if not self.failures:
             self._since = time.monotonic()
         self.failures += 1
         kind = (type(error), code_of(error))
-        if kind not in self._told:
-            self._told.add(kind)
+        if kind not in self._logged:
+            self._logged.add(kind)
             extra = {"event": "failure", "duty": self.what, "sqlstate": kind[1]}
             logger.error("%s failed; it is tried again: %s", self.what, error, exc_info=error, extra=extra)
 
     def succeeded(self) -> None:
         if not self.failures:
             return
-        if self._told:
+        if self._logged:
             seconds = time.monotonic() - self._since
             extra = {"event": "recovered", "duty": self.what, "seconds": seconds, "failures": self.failures}
             logger.info(
                 "%s works again after %d failures, %.1f s", self.what, self.failures, seconds, extra=extra
             )
         self.failures = 0
-        self._told.clear()
+        self._logged.clear()
 
     def excused(self) -> None:
         """Count a failure that is logged elsewhere."""

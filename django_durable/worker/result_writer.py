@@ -21,7 +21,7 @@ from django_durable.database.error_codes import hang_up
 from django_durable.exceptions import Superseded
 from django_durable.models.transition_signal import has_receivers
 from django_durable.payloads import serializer
-from django_durable.runs.group_commit import BatchResult, record_and_settle, set_aside, settle_awaited
+from django_durable.runs.group_commit import BatchResult, record_and_settle, settle_awaited, suspend_or_defer
 from django_durable.runs.step_record import Checkpoint, Ended, Ending, Receipt
 from django_durable.worker.background_loop import Job
 from django_durable.worker.unwritten_results import (
@@ -87,12 +87,12 @@ class ResultWriter(Job):
 
     def tick(self) -> float:
         self.write()
-        return self.rest
+        return self.due_in
 
     @property
-    def rest(self) -> float:
+    def due_in(self) -> float:
         """Seconds until there is something to write."""
-        return 0.0 if self._writes else self._locked.rest(time.monotonic())
+        return 0.0 if self._writes else self._locked.due_in(time.monotonic())
 
     def write(self, claim: PlainClaim | None = None) -> list[Run] | None:
         """Write all pending results, and send `claim` with the first batch.
@@ -120,15 +120,15 @@ class ResultWriter(Job):
                 hang_up(self.using)
                 time.sleep(PAUSE_AT_THE_END)
             else:
-                self._rest_at_the_end()
+                self._wait_for_locks()
 
-    def _rest_at_the_end(self) -> None:
+    def _wait_for_locks(self) -> None:
         if self._writes or not self._locked:
             return
         if time.monotonic() > self._give_up_at - SPARE:
             self._leave_the_locked()
         else:
-            time.sleep(min(self._locked.rest(time.monotonic()), PAUSE_AT_THE_END))
+            time.sleep(min(self._locked.due_in(time.monotonic()), PAUSE_AT_THE_END))
 
     def _leave_the_locked(self) -> None:
         left = self._locked.take()
@@ -145,7 +145,7 @@ class ResultWriter(Job):
     def _write(self, some: Sequence[Write]) -> Sequence[Write]:
         """Send a batch. A write waits if an earlier one of its execution is waiting for a lock."""
         if self._unstorable:
-            self._tell_endings(some)
+            self._fail_unstorable(some)
         behind = [write for write in some if self._locked.holds(write.fence)] if self._locked else []
         claim, self._claim = self._claim, None
         first = [write for write in some if write not in behind] if behind else some
@@ -163,7 +163,7 @@ class ResultWriter(Job):
         else:
             self._refuse_ending(write, error)
 
-    def _tell_endings(self, some: Sequence[Write]) -> None:
+    def _fail_unstorable(self, some: Sequence[Write]) -> None:
         """Turn a success into a failure if the run's last checkpoint could not be stored."""
         for write in some:
             if isinstance(write, UnwrittenOutcome) and write.fence in self._unstorable:
@@ -214,7 +214,7 @@ def send(
         _answer_endings(awaited, settle_awaited(_endings(awaited), using), locked)
         return leaving, None
     if leaving:
-        _answer_endings(leaving, set_aside(_endings(leaving), using), locked)
+        _answer_endings(leaving, suspend_or_defer(_endings(leaving), using), locked)
     return [], None
 
 
@@ -222,12 +222,12 @@ def _by_kind(
     some: list[UnwrittenOutcome],
 ) -> tuple[list[UnwrittenOutcome], list[UnwrittenOutcome], list[UnwrittenOutcome]]:
     """Split outcomes into plain ones, ones with waiters or signal receivers, and waits or deferrals."""
-    is_told = has_receivers()
+    is_signalled = has_receivers()
     plain: list[UnwrittenOutcome] = []
     awaited: list[UnwrittenOutcome] = []
     leaving: list[UnwrittenOutcome] = []
     for write in some:
-        kind = leaving if write.leaves_the_worker else awaited if is_told or write.is_awaited else plain
+        kind = leaving if write.leaves_the_worker else awaited if is_signalled or write.is_awaited else plain
         kind.append(write)
     return plain, awaited, leaving
 

@@ -52,7 +52,7 @@ class ReturnedRuns(Job):
         self._ended.add(run.fence)
         self.wake()
 
-    def room_freed(self, limit_key: str) -> None:
+    def limit_freed(self, limit_key: str) -> None:
         """Notify other workers that this limit has room: their queues may be waiting for it."""
         self._keys.add(limit_key)
         self.wake()
@@ -70,8 +70,8 @@ class ReturnedRuns(Job):
         self._runs.extend(self._locked.take(time.monotonic()))
         while self._runs:
             batch = [self._runs[position] for position in range(min(len(self._runs), BATCH))]
-            unbegun = [run for run in batch if run.fence not in self._begun]
-            released = release(batch, self.using, unbegun)
+            unstarted = [run for run in batch if run.fence not in self._begun]
+            released = release(batch, self.using, unstarted)
             self.released += len(released)
             locked = still_owned({run.fence for run in batch if run.id not in released}, self.using)
             for run in batch:
@@ -81,7 +81,7 @@ class ReturnedRuns(Job):
                 else:
                     self._locked.forget(run.fence)
                     self._begun.discard(run.fence)
-        rest = self._locked.rest(time.monotonic())
+        rest = self._locked.due_in(time.monotonic())
         return min(rest, HELD_ELSEWHERE) if self._ended else rest
 
     def give_up_at(self, instant: float) -> None:

@@ -28,7 +28,7 @@ from django_durable.database.outages import through_outages
 from django_durable.exceptions import InsideWorkflow, InvalidOption
 from django_durable.maintenance.deadlines import Deadlines
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
-from django_durable.models.transition_signal import announce_claims, hears_of_claims
+from django_durable.models.transition_signal import announce_claims, has_claim_receivers
 from django_durable.options import Options
 from django_durable.runs import enqueue
 from django_durable.runs.enqueue import Call
@@ -39,7 +39,7 @@ from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import current
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.ownership import guarded
-from django_durable.workflows.runner import SET_ASIDE, Runner
+from django_durable.workflows.runner import DELAY_AFTER_CRASH, Runner
 
 THREADS = 32
 LATE = 0.01  # seconds to wait after a deadline, so that it has passed on the database's clock too
@@ -181,7 +181,7 @@ def _marked(workflow_id: str, executor: UUID, using: str) -> list[Run]:
     if run is None or run.queue is None or _holds_back(run.queue, using) or _is_limited(run.limit_key, using):
         return []
     mine = {"ids": [workflow_id], "queue": run.queue, **WorkerIdentity.of(executor, using).new_claim()}
-    with transaction.atomic(using=using) if hears_of_claims() else nullcontext():
+    with transaction.atomic(using=using) if has_claim_receivers() else nullcontext():
         claimed: list[Run] = WorkflowStatus.objects.db_manager(using).mark_claimed(mine)
         announce_claims(claimed, using)
     return claimed
@@ -193,7 +193,7 @@ def _execute(run: Run, using: str) -> None:
     try:
         contextvars.copy_context().run(Runner(recorder, using).run, run)
     except BaseException:
-        recorder.end(Ending(run.fence, Deferred(SET_ASIDE, keeps_place=True)), lambda held: None)
+        recorder.end(Ending(run.fence, Deferred(DELAY_AFTER_CRASH, keeps_place=True)), lambda held: None)
         raise
 
 

@@ -70,8 +70,8 @@ class ServedQueues(Job):
         self._is_noticed = False
         rows = Queue.objects.using(self.using).only(*COLUMNS)
         found = {row.name: row for row in rows if self._is_served(row.name)}
-        self._tell_missing(found)
-        self._tell_seldom(found.values())
+        self._warn_of_missing(found)
+        self._warn_of_slow_polls(found.values())
         queues = {
             name: ServedQueue(name, row.polling_interval or self.interval, row.worker_concurrency)
             for name, row in found.items()
@@ -86,14 +86,14 @@ class ServedQueues(Job):
     def _is_served(self, name: str) -> bool:
         return name not in self.exclude and (not self.only or name in self.only)
 
-    def _tell_missing(self, found: Collection[str]) -> None:
+    def _warn_of_missing(self, found: Collection[str]) -> None:
         missing = set(self.only) - set(found) - self.exclude
         for name in sorted(missing - self._missing):
             extra = {"event": "no_such_queue", "queue": name}
             logger.warning("queue %r does not exist; it is served as soon as it does", name, extra=extra)
         self._missing = missing
 
-    def _tell_seldom(self, rows: Iterable[Queue]) -> None:
+    def _warn_of_slow_polls(self, rows: Iterable[Queue]) -> None:
         seldom = {row.name: row.polling_interval for row in rows if (row.polling_interval or 0) >= self.lease}
         for name in sorted(seldom.keys() - self._seldom):
             message = (

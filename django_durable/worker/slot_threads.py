@@ -29,11 +29,11 @@ class SlotThreads:
         self._execute = execute
         self._waiting: deque[Execution] = deque()
         self._threads: list[threading.Thread] = []
-        self._resting = 0
+        self._sleeping = 0
         self._wakes: SimpleQueue[None] = SimpleQueue()
         self._is_one_waking = False
         self._is_open = True
-        self._lock = threading.Lock()  # guards changes to `_threads` and `_resting`
+        self._lock = threading.Lock()  # guards changes to `_threads` and `_sleeping`
 
     def __len__(self) -> int:
         """How many runs no thread has begun."""
@@ -77,7 +77,7 @@ class SlotThreads:
         """Wake or start one thread, unless one is waking already; it wakes the next if needed."""
         if self._is_one_waking:
             return
-        if self._resting:
+        if self._sleeping:
             self._is_one_waking = True
             self._wakes.put(None)
         elif len(self._threads) < self.most:
@@ -109,22 +109,22 @@ class SlotThreads:
                     self._execute(run)
                 if not self._is_open:
                     return
-                self._rest()
+                self._sleep()
         finally:
             connections.close_all()
 
-    def _rest(self) -> None:
+    def _sleep(self) -> None:
         """Block until a run may be waiting."""
         with self._lock:
-            self._resting += 1
+            self._sleeping += 1
         try:
             while not self._waiting:
                 try:
-                    self._wakes.get(timeout=connection_reset.patience())
+                    self._wakes.get(timeout=connection_reset.idle_timeout())
                 except Empty:
-                    connection_reset.rest()
+                    connection_reset.close_idle()
                 else:
                     return
         finally:
             with self._lock:
-                self._resting -= 1
+                self._sleeping -= 1

@@ -76,10 +76,10 @@ class Slots:
         """The number of free async slots. An async run keeps its slot until its outcome is written."""
         return self._at_most(self.async_slots - len(self._async_owned))
 
-    def room(self, queue: str) -> int:
+    def capacity(self, queue: str) -> int:
         """Return how many runs of this queue can start now, whether a claim returns sync or async ones."""
         if self.has_only_async_runs(queue):  # a busy event loop must not hold up sync runs
-            return min(self.free_async_slots, self._async_runs.load.room)
+            return min(self.free_async_slots, self._async_runs.load.capacity)
         free = {True: self.free_async_slots, False: self.free_slots}
         return min(free[is_async] for is_async in self._async_queues.of(queue))
 
@@ -169,15 +169,15 @@ class Slots:
         """Accept no more runs. Removes and returns the runs that no slot has started."""
         with self._lock:
             self._is_open = False
-            unbegun = self._threads.take_back()
+            unstarted = self._threads.take_back()
             self._threads.close()
-        return self._without(unbegun)
+        return self._without(unstarted)
 
-    def give_back_unbegun(self) -> None:
+    def give_back_unstarted(self) -> None:
         self.returns.hand_over(self._without(self._threads.take_back()))
 
     @property
-    def unbegun(self) -> int:
+    def unstarted(self) -> int:
         return len(self._threads)
 
     @property
@@ -185,11 +185,11 @@ class Slots:
         """How many blocking runs have ended and wait for their outcome to be written."""
         return len(self._owned) - len(self._async_owned) - len(self._busy)
 
-    def _without(self, unbegun: list[Execution]) -> list[Run]:
-        self._busy.difference_update(unbegun)
-        for execution in unbegun:
+    def _without(self, unstarted: list[Execution]) -> list[Run]:
+        self._busy.difference_update(unstarted)
+        for execution in unstarted:
             self._end(execution, "released")
-        return [execution.run for execution in unbegun]
+        return [execution.run for execution in unstarted]
 
     def disown(self, runs: list[Run]) -> None:
         """Forget runs that were given back although their bodies have not ended; async ones are cancelled."""
@@ -209,7 +209,7 @@ class Slots:
             connection_reset.refresh()
             self._defaults.copy().run(self.runner.execute, execution)
         except BaseException as error:  # the slot outlives whatever a body does
-            self.runner.set_aside(execution, error)
+            self.runner.defer_crashed(execution, error)
         finally:
             connection_reset.leave_clean()
             self._busy.discard(execution)

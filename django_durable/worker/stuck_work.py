@@ -15,7 +15,7 @@ from django_durable.runs.ownership import still_owned
 from django_durable.worker.background_loop import Job
 from django_durable.worker.slots import Slots
 
-LOOK = 5.0  # seconds between checks of the slots
+CHECK_INTERVAL = 5.0  # seconds between checks of the slots
 MINUTE = 60.0
 HELD = (
     "workflow %s %s was cancelled, timed out or given to another worker, and its code still runs here "
@@ -53,7 +53,7 @@ class ReportHeldSlots(Job):
         if len(held) >= self._slots.sync_slots and not self.are_all_held:
             logger.error(ALL_HELD, extra={"event": "all_slots_held", "slots": len(held)})
         self.are_all_held = len(held) >= self._slots.sync_slots
-        return LOOK
+        return CHECK_INTERVAL
 
     def _report(self, run: Run, seconds: float, held: int) -> None:
         extra = {"event": "slot_held", "workflow_id": run.id, "workflow": run.name, "held": held}
@@ -83,5 +83,5 @@ class ReportUnservedQueues(Job):
         return MINUTE * random.uniform(0.9, 1.1)
 
     def _with_work(self, queues: list[str]) -> set[str]:
-        asked = {"queues": queues, "version": None, "newest": True}
-        return {row[0] for row in statements.fetch("select_queues_with_work", asked, self.using)}
+        params = {"queues": queues, "version": None, "newest": True}
+        return {row[0] for row in statements.fetch("select_queues_with_work", params, self.using)}

@@ -216,7 +216,7 @@ class WorkerThreads:
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
         self.poller.run_ended(run.queue, run.limit_key)
         if run.limit_key is not None:
-            self.returns.room_freed(run.limit_key)
+            self.returns.limit_freed(run.limit_key)
         if outcome is None or isinstance(outcome, Waiting):
             self.poller.run_waits()
         if isinstance(outcome, (Deferred, Waiting)):

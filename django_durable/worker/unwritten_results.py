@@ -156,7 +156,7 @@ class LockedWrites(Generic[T]):
         if not self.holds(key):
             self._rows.pop(key, None)
 
-    def rest(self, now: float) -> float:
+    def due_in(self, now: float) -> float:
         """Return the seconds until the next retry; infinity if there is none."""
         due = min((row.due for row in self._rows.values() if row.writes), default=math.inf)
         return max(due - now, 0.0)

@@ -18,7 +18,7 @@ from django_durable.worker.threads import WorkerThreads
 
 WATCH = 1.0  # seconds between checks of the threads
 SOON = 0.02  # seconds between checks in burst mode and while draining
-SHORTEST_PATIENCE = 5.0  # seconds; a tick that takes longer than both this and a lease has its connection cut
+MIN_STUCK_AFTER = 5.0  # seconds; a tick that takes longer than both this and a lease has its connection cut
 GRACE = 5.0  # seconds to write and give back after the drain
 HASTE = 2.0  # replaces GRACE after a second signal
 MEGABYTE = 1024 * 1024
@@ -33,8 +33,8 @@ class Worker:
         self.options = options
         self.requests = requests
         self.threads = WorkerThreads(options, settings(), requests.wakeup)
-        self._patience = max(settings().lease, SHORTEST_PATIENCE)
-        self._look: int | None = None
+        self._stuck_after = max(settings().lease, MIN_STUCK_AFTER)
+        self._awaited_poll: int | None = None
         self._taken = 0  # the number of claimed runs when that poll was requested
 
     def run(self) -> ExitStatus:
@@ -76,7 +76,7 @@ class Worker:
                     "%s ended by itself; it is started again", job_thread.name, extra=_event("dead_part")
                 )
                 job_thread.start()
-            elif job_thread.stuck_for > self._patience:
+            elif job_thread.stuck_for > self._stuck_after:
                 message = "%s has waited %.0f s for the database; its connection is cut"
                 logger.error(message, job_thread.name, job_thread.stuck_for, extra=_event("stuck"))
                 job_thread.cut_connection()
@@ -99,11 +99,11 @@ class Worker:
         """
         last, taken = self.threads.poller.last_full_poll, self.threads.slots.counts.done["claimed"]
         if not self.threads.is_drained or taken != self._taken:
-            self._look, self._taken = None, taken
-        elif self._look is None:
-            self._look = self.threads.poller.poll_all()
-        elif last.number >= self._look:
-            self._look = None
+            self._awaited_poll, self._taken = None, taken
+        elif self._awaited_poll is None:
+            self._awaited_poll = self.threads.poller.poll_all()
+        elif last.number >= self._awaited_poll:
+            self._awaited_poll = None
             return not last.found
         return False
 

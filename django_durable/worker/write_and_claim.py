@@ -48,8 +48,8 @@ class WriteAndClaim(Job):
         if self._is_gathering:
             return GATHER
         if self.writer.backlog and self._write() and (until_next := self.poller.until_next_poll) > 0:
-            return min(until_next, self.writer.rest, self._give_back_stalled())
-        return min(self.poller.tick(), self.writer.rest, self._give_back_stalled())
+            return min(until_next, self.writer.due_in, self._give_back_stalled())
+        return min(self.poller.tick(), self.writer.due_in, self._give_back_stalled())
 
     def finish(self) -> None:
         self.writer.finish()
@@ -57,7 +57,7 @@ class WriteAndClaim(Job):
     @property
     def _may_gather(self) -> bool:
         """Whether results can wait for a larger batch: no body waits for them, and there is more work."""
-        if self.writer.is_waited_for or (self.slots.unbegun and self._ahead):
+        if self.writer.is_waited_for or (self.slots.unstarted and self._ahead):
             return False
         return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
@@ -93,15 +93,15 @@ class WriteAndClaim(Job):
         if self.slots.most != math.inf:
             return 0
         batch = min(int(self._throughput.per_second * BATCH), LARGEST_BATCH)
-        return batch if self.slots.unbegun <= (BATCHES_AHEAD - 1) * batch else 0
+        return batch if self.slots.unstarted <= (BATCHES_AHEAD - 1) * batch else 0
 
     def _give_back_stalled(self) -> float:
         """Release runs claimed ahead if the slots have slowed. Returns the seconds to the next check."""
-        if self._ahead_since == math.inf or not self.slots.unbegun:
+        if self._ahead_since == math.inf or not self.slots.unstarted:
             self._ahead_since = math.inf
             return math.inf
         stalled_at = max(self._throughput.last_end, self._ahead_since) + STALLED
         left = min(stalled_at, self._ahead_since + LONGEST_AHEAD) - time.monotonic()
         if left <= 0:
-            self.slots.give_back_unbegun()
+            self.slots.give_back_unstarted()
         return max(left, 0.0)

@@ -17,7 +17,7 @@ from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.history import has_step, read_step
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.replay import Operation, Pause, as_replayed, replayed
-from django_durable.workflows.sleep import rest, rest_if_lost
+from django_durable.workflows.sleep import back_off, wait_out_outage
 from django_durable.workflows.step_attempts import Attempts, Body, StepOutcome
 from django_durable.workflows.step_context import running_step
 
@@ -48,7 +48,7 @@ class AtomicStep:
             except BaseException as error:
                 failure = error
             if is_outage(failure, self.context.using):
-                again = yield from rest_if_lost(self.context, lost, failure)
+                again = yield from wait_out_outage(self.context, lost, failure)
                 if self.reached_commit and through_outages(self._is_recorded, self.context.using):
                     return self._found(), True
                 if again:
@@ -60,7 +60,7 @@ class AtomicStep:
                 ended = self.attempts.failed(failure, again=failure is not self.unstorable)
                 if isinstance(ended, StepOutcome):
                     return ended, False
-                yield from rest(self.context, self.attempts, ended)
+                yield from back_off(self.context, self.attempts, ended)
 
     def _commit(self) -> StepOutcome:
         with transaction.atomic(using=self.context.using):

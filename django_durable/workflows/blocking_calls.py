@@ -71,7 +71,7 @@ async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
     cancel: asyncio.CancelledError | None = None
     while True:
         answered = loop.create_future()
-        receipt.then(partial(answers.tell, answered))
+        receipt.then(partial(answers.resolve, answered))
         try:
             await answered
             break
@@ -91,7 +91,7 @@ class Answers:
         self._answered: deque[asyncio.Future[None]] = deque()
         self._is_called = False
 
-    def tell(self, answered: asyncio.Future[None]) -> None:
+    def resolve(self, answered: asyncio.Future[None]) -> None:
         self._answered.append(answered)
         loop = None if self._is_called else self._loop()
         if loop is not None:

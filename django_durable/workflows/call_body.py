@@ -50,7 +50,7 @@ def call_body(
             value = _call_blocking(declaration, args, kwargs)
     except BaseException as error:
         if not (isinstance(error, Suspended) and error.wait.is_sleep):
-            context.land()
+            context.await_checkpoints()
         meant = _meant(context, error)
         if meant is error:
             raise

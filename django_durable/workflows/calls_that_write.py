@@ -51,7 +51,7 @@ def effect(context: WorkflowContext, name: str, do: Effect, *, own_row_first: bo
 
 def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Operation:
     """Read a value that may change, and record it. Takes one step number."""
-    return _recorded(context, name, lambda number: _look_and_keep(context, number, name, read))
+    return _recorded(context, name, lambda number: _read_and_keep(context, number, name, read))
 
 
 def _recorded(context: WorkflowContext, name: str, act: Callable[[int], Any]) -> Operation:
@@ -99,7 +99,7 @@ def _record(context: WorkflowContext, number: int, name: str, done: WriteResult)
         raise CommittedBefore
 
 
-def _look_and_keep(context: WorkflowContext, number: int, name: str, read: Callable[[], Any]) -> Any:
+def _read_and_keep(context: WorkflowContext, number: int, name: str, read: Callable[[], Any]) -> Any:
     try:
         value = through_outages(read, context.using)
     except WorkflowNotFound as missing:

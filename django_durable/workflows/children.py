@@ -22,12 +22,12 @@ ENQUEUE = "durable.enqueue"
 ENQUEUE_MANY = "durable.enqueue_many"
 
 
-def enqueue(name: str, options: Options, call: Call, *, door: str = "enqueue()") -> Handle:
+def enqueue(name: str, options: Options, call: Call, *, title: str = "enqueue()") -> Handle:
     """Enqueue a run. Inside a body, the run is a child and the call is a recorded step."""
     if is_plain_call():
         run = launcher.put(name, options, launcher.encoded(name, call))
         return Handle(run.id, routing.routed(options.queue))
-    return perform(door, lambda: _begin(name, options, call))
+    return perform(title, lambda: _begin(name, options, call))
 
 
 def enqueue_many(name: str, options: Options, calls: list[Call]) -> list[Handle]:

@@ -64,7 +64,7 @@ class WorkflowContext:
     last checkpoint until its commit is confirmed: a sync body continues up to its next durable call.
     """
 
-    is_rehearsal: ClassVar[bool] = False  # a dry run, which writes nothing
+    is_dry_run: ClassVar[bool] = False  # a dry run, which writes nothing
 
     run: Run
     history: dict[int, Recorded]
@@ -86,7 +86,7 @@ class WorkflowContext:
     began: float = field(default_factory=time.monotonic)
     is_over: bool = False  # an async body has returned, or raised
     reported_at: float = -math.inf  # monotonic time of the last progress report
-    asked_at: float = -math.inf  # monotonic time of the last check for cancellation
+    cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
     threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
 
     @cached_property
@@ -136,7 +136,7 @@ class WorkflowContext:
         if threading.get_ident() not in self.threads:
             raise AnotherThread(self.run.id)
         if self.in_flight is not None:
-            self.land()
+            self.await_checkpoints()
         if self.due is not None and self.broken_by is None and self.is_due:
             self.broken_by = DeadlinePassed(self.run.id)
         if self.broken_by is not None:
@@ -190,7 +190,7 @@ class WorkflowContext:
         self.in_flight = receipt
         return None
 
-    def land(self) -> None:
+    def await_checkpoints(self) -> None:
         """Wait until all checkpoints are committed."""
         receipt, self.in_flight = self.in_flight, None
         if receipt is not None:

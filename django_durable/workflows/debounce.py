@@ -33,7 +33,7 @@ class Debounce:
         self.period = duration("period", period)
         self.max_wait = duration("max_wait", max_wait)
         if not self.period:
-            raise InvalidOption("period must be longer than nothing")
+            raise InvalidOption("period must be longer than zero")
 
     def deduplication_id(self, name: str) -> str:
         """Build the deduplication id from the workflow name and the key; hash it if it is too long."""

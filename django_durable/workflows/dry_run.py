@@ -134,7 +134,7 @@ class ReplayContext(WorkflowContext):
     An async body ends once each of its branches has come to such a call.
     """
 
-    is_rehearsal = True
+    is_dry_run = True
     stopped_at: EndOfHistory | None = None
 
     def find(self, number: int, name: str) -> Recorded | None:

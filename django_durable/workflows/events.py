@@ -19,7 +19,7 @@ from django_durable.workflows.context import WorkflowContext, current, required,
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import fenced
 from django_durable.workflows.replay import DurableCall, Operation, Pause, at_once, replayed
-from django_durable.workflows.sleep import NOTHING, growing_pauses, look_until, seconds_of, timer
+from django_durable.workflows.sleep import NOTHING, growing_pauses, poll_until, seconds_of, timer
 from django_durable.workflows.wait_for_result import settled
 
 SET_EVENT = "durable.set_event"
@@ -61,14 +61,14 @@ def _get(
 
     read = _read if seconds is not None else _read_or_give_up
 
-    def look() -> Any:
+    def poll() -> Any:
         return through_outages(lambda: read(*event, context.using), context.using)
 
     try:
-        found = look()
+        found = poll()
         if found is NOTHING:
             until = None if seconds is None else timer(context, timer_number, GET_EVENT_TIMER, seconds)
-            found = yield from look_until(context, look, _wait(context, event, until), until)
+            found = yield from poll_until(context, poll, _wait(context, event, until), until)
     except WorkflowNotFound as missing:
         return keep_error(context, number, GET_EVENT, missing)
     return keep(context, number, GET_EVENT, None if found is NOTHING else found)

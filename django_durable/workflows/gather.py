@@ -28,7 +28,7 @@ from django_durable.workflows.context import WorkflowContext, current
 from django_durable.workflows.handle import Handle, addresses_of, id_of
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.replay import Operation, Pause, Raised, converted, replayed
-from django_durable.workflows.sleep import NOTHING, growing_pauses, look_until
+from django_durable.workflows.sleep import NOTHING, growing_pauses, poll_until
 from django_durable.workflows.wait_for_result import (
     RESULT,
     EndedRun,
@@ -137,7 +137,7 @@ def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Op
     are_children = through_outages(own.count, context.using) == len(ids)
     wait = Wait(runs=tuple(ids), children_only=are_children)
     try:
-        found = yield from look_until(context, lambda: _first(ids, context.using), wait, None)
+        found = yield from poll_until(context, lambda: _first(ids, context.using), wait, None)
     except WorkflowNotFound as missing:
         return keep_error(context, number, WAIT_FIRST, missing)
     return keep(context, number, WAIT_FIRST, found)
@@ -150,25 +150,25 @@ def _first(ids: Sequence[str], using: str) -> Any:
 def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
     groups = locate.by_database(runs)
 
-    def look() -> Any:
+    def poll() -> Any:
         firsts = {using: _first(ids, using) for using, ids in groups.items()}
         ended = [Handle(first, using) for using, first in firsts.items() if first is not NOTHING]
         if len(ended) > 1:
             ended.sort(key=lambda run: run.record.completed_at or timezone.now())
         return ended[0] if ended else NOTHING
 
-    return (yield from _look_until_there(look, groups))
+    return (yield from _poll_until_found(poll, groups))
 
 
 def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Operation:
     located = [RunAddress(run.id, using) for run, using in zip(runs, locate.databases_of(runs), strict=True)]
     groups = locate.by_database(located)
 
-    def look() -> Any:
+    def poll() -> Any:
         parts = {using: _whole(ids, using, return_exceptions) for using, ids in groups.items()}
         return NOTHING if NOTHING in parts.values() else parts
 
-    found = yield from _look_until_there(look, groups)
+    found = yield from _poll_until_found(poll, groups)
     values = [_outcome(found[run.using][run.id]) for run in located]
     return _all(values, return_exceptions)
 
@@ -182,9 +182,9 @@ def _outcome(found: EndedRun | Raised) -> Any:
     return outcome
 
 
-def _look_until_there(look: Callable[[], Any], databases: Collection[str]) -> Operation:
+def _poll_until_found(poll: Callable[[], Any], databases: Collection[str]) -> Operation:
     for pause in growing_pauses():
-        found = look()
+        found = poll()
         if found is not NOTHING:
             return found
         if any(connections[using].in_atomic_block for using in databases):

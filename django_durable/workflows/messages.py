@@ -29,7 +29,7 @@ from django_durable.workflows.history import read_topics
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import guarded
 from django_durable.workflows.replay import DurableCall, NonBlocking, Operation, at_once, is_light, replayed
-from django_durable.workflows.sleep import NOTHING, look_until, seconds_of, timer
+from django_durable.workflows.sleep import NOTHING, poll_until, seconds_of, timer
 
 ENDED = "a message of topic %r went to workflow %s, which is %s: nobody receives it unless the run goes on"
 
@@ -91,16 +91,16 @@ def _recv(
     recorded = context.find(number, RECV)
     if recorded is not None:
         return replayed(recorded)
-    found = NOTHING if seconds is None and _is_empty(context, topic) else _look(context, number, topic)
+    found = NOTHING if seconds is None and _is_empty(context, topic) else _poll(context, number, topic)
     if found is NOTHING:
         until = None if seconds is None else timer(context, timer_number, RECV_TIMER, seconds)
         wait = Wait(mailboxes=(topic,))
-        look = partial(_look, context, number, topic)
-        found = yield from look_until(context, look, wait, until, has_looked=True)
+        poll = partial(_poll, context, number, topic)
+        found = yield from poll_until(context, poll, wait, until, has_polled=True)
     return keep(context, number, RECV, None) if found is NOTHING else found
 
 
-def _look(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
+def _poll(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
     """Poll for a message. The branches of an async body share one periodic query for the topics."""
     if context.is_async and time.monotonic() >= context.topics_until:
         context.topics = through_outages(lambda: read_topics(context.run.id, context.using), context.using)

@@ -60,13 +60,13 @@ def _judged(
         case Cancel():
             return Cancelled(serializer.encode_error(WorkflowCancelled(run.id, error.reason)))
         case Fail() | UnexpectedStep() | NotSerializable() | PayloadTooLarge():
-            return Failed(_told(error, origin), error)
+            return Failed(_encoded(error, origin), error)
     failures = run.attempt + 1
     if failures < run.max_attempts and declaration.retries.allows(error):
         return Deferred(
-            declaration.retries.delay(failures, error), failures=1, error=_told(error, origin), cause=error
+            declaration.retries.delay(failures, error), failures=1, error=_encoded(error, origin), cause=error
         )
-    return Failed(_told(error, origin), error)
+    return Failed(_encoded(error, origin), error)
 
 
 def _snoozed(delay: Any) -> Outcome:
@@ -79,17 +79,17 @@ def _snoozed(delay: Any) -> Outcome:
     return Deferred(length.total_seconds(), forgiven=1)
 
 
-def _told(error: BaseException, origin: FailureOrigin | None) -> str:
+def _encoded(error: BaseException, origin: FailureOrigin | None) -> str:
     return serializer.encode_error(error, None if origin is None else {"origin": origin.written()})
 
 
 def _unreadable(error: BaseException, fault: BaseException) -> InvalidOption:
     """Build a substitute for an error that cannot be inspected, with only its type and traceback."""
-    told = InvalidOption(
+    explained = InvalidOption(
         f"the body ended with {type_name(type(error))}, and looking at that raised "
         f"{type_name(type(fault))}; raise it with plain values"
     )
-    return told.with_traceback(error.__traceback__)
+    return explained.with_traceback(error.__traceback__)
 
 
 def _retried(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -> Outcome:

@@ -43,7 +43,7 @@ def is_cancelled() -> bool:
 
 def _ask(context: WorkflowContext) -> None:
     now = time.monotonic()
-    if now - context.asked_at >= INTERVAL:
-        context.asked_at = now
+    if now - context.cancel_checked_at >= INTERVAL:
+        context.cancel_checked_at = now
         if not through_outages(lambda: still_owned({context.fence}, context.using), context.using):
             context.broken_by = context.broken_by or Superseded(context.fence)

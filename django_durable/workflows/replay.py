@@ -27,7 +27,7 @@ from django_durable.runs.step_record import Receipt, Recorded
 from django_durable.workflows.step_numbers import Numbering
 
 TURNS = 24  # loop iterations for branches to get from a result to their next call
-PATIENCE = 0.1  # seconds to wait for an earlier recorded call, whose branch may still be busy
+SKIP_AFTER = 0.1  # seconds to wait for an earlier recorded call, whose branch may still be busy
 LAST = 1 << 62
 LEAVING = LAST + 1  # the position of a branch that may suspend once all results are delivered
 STARTS = "durable.enqueue"
@@ -63,7 +63,7 @@ class ResultOrder:
         self._to_be_given_up: set[int] = set()
         self._arrivals = count()
         self._is_turning = False
-        self._patience: asyncio.TimerHandle | None = None
+        self._skip_timer: asyncio.TimerHandle | None = None
 
     def has(self, number: int) -> bool:
         """Whether the call is recorded as one that has ended."""
@@ -92,7 +92,7 @@ class ResultOrder:
         finally:
             self._to_be_given_up.discard(place)
             self.delivered(place)
-            self._look_again()
+            self._schedule_delivery()
 
     async def turn(self, place: int = LAST) -> None:
         """Wait until all earlier results are delivered to the body."""
@@ -100,11 +100,11 @@ class ResultOrder:
             self.delivered(place)
             return
         if place >= LAST and not self._is_turning and not self._waiters and not self._left:
-            self._look_again()
+            self._schedule_delivery()
             return
         waiter = Waiter(place, next(self._arrivals), asyncio.get_running_loop().create_future())
         heappush(self._waiters, waiter)
-        self._look_again()
+        self._schedule_delivery()
         try:
             await waiter.is_next
         finally:
@@ -114,10 +114,10 @@ class ResultOrder:
     def _first_left(self) -> int:
         return next(iter(self._left), LEAVING)
 
-    def _look_again(self) -> None:
-        if self._patience is not None:
-            self._patience.cancel()
-            self._patience = None
+    def _schedule_delivery(self) -> None:
+        if self._skip_timer is not None:
+            self._skip_timer.cancel()
+            self._skip_timer = None
         if not self._is_turning:
             self._is_turning = True
             asyncio.get_running_loop().call_soon(self._go_round, TURNS)
@@ -134,7 +134,7 @@ class ResultOrder:
             return
         if self._first_left < self._waiters[0].place:
             if self._first_left not in self._to_be_given_up:
-                self._patience = loop.call_later(PATIENCE, self._pass_over)
+                self._skip_timer = loop.call_later(SKIP_AFTER, self._pass_over)
             return
         first = heappop(self._waiters)
         first.is_next.set_result(None)
@@ -143,16 +143,16 @@ class ResultOrder:
                 if not waiter.is_next.done():
                     waiter.is_next.set_result(None)
             self._waiters.clear()
-        self._look_again()
+        self._schedule_delivery()
 
     def _pass_over(self) -> None:
         """Skip recorded calls that the body does not repeat, for example after a code change."""
-        self._patience = None
+        self._skip_timer = None
         first = self._waiters[0].place
         self._left = dict.fromkeys(
             place for place in self._left if place >= first or place in self._to_be_given_up
         )
-        self._look_again()
+        self._schedule_delivery()
 
 
 def _has_ended(row: Recorded) -> bool:

@@ -39,7 +39,7 @@ from django_durable.workflows.history import HistoryCache, read_topics
 from django_durable.workflows.missing_code import Deferrals
 from django_durable.workflows.steps import call_step
 
-SET_ASIDE = 5.0  # seconds to defer a run whose execution crashed without an outcome
+DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed without an outcome
 SHORTEST_DEFERRAL = 5.0
 LONGEST_DEFERRAL = 600.0
 NOT_NOW = (UnknownPatch, UnknownWorkflow, UnknownSerialization, Refused)
@@ -99,12 +99,12 @@ class Runner:
             execution.span.seconds = time.monotonic() - began
         return self._end(execution, outcome)
 
-    def set_aside(self, execution: Execution, error: BaseException) -> None:
+    def defer_crashed(self, execution: Execution, error: BaseException) -> None:
         """Log an execution that crashed without an outcome, and defer its run."""
         run = execution.run
         extra = {"event": "slot_error", "workflow_id": run.id, "workflow": run.name}
         worker_logger.critical("workflow %r broke its slot: %r", run.id, error, exc_info=error, extra=extra)
-        self._end(execution, Deferred(SET_ASIDE, keeps_place=True))
+        self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_place=True))
 
     def _call(self, execution: Execution, declaration: WorkflowDeclaration) -> Outcome:
         """Call the body until it has an outcome. Only a wait for a message, event or run is written here.

@@ -40,5 +40,5 @@ def refuse_to_end(context: WorkflowContext) -> None:
     marks = [row for row in left if row.name.startswith(PATCH)]
     if marks:
         context.broken_by = UnknownPatch(context.run.id, marks[0].step, marks[0].name, "ends before that")
-    elif left and not context.is_rehearsal:
+    elif left and not context.is_dry_run:
         logger.warning(FEWER_CALLS, context.run.name, context.run.id, left[0].name, left[0].step)

@@ -24,11 +24,11 @@ from django_durable.workflows.step_attempts import Attempts
 RETRIES = "durable.retries"
 
 
-def rest(context: WorkflowContext, attempts: Attempts, seconds: float) -> Operation:
+def back_off(context: WorkflowContext, attempts: Attempts, seconds: float) -> Operation:
     """Wait before a step's next attempt; raises Superseded or DeadlinePassed if the run must stop."""
     is_short = seconds <= settings().suspend_after
     until = 0.0 if is_short else _now(context) + seconds
-    _remember(context, attempts, until)
+    _record_attempts(context, attempts, until)
     if is_short:
         yield Pause(seconds)
         _refuse_if_lost(context)
@@ -36,8 +36,8 @@ def rest(context: WorkflowContext, attempts: Attempts, seconds: float) -> Operat
         yield from _wait(context, until)
 
 
-def rest_if_lost(context: WorkflowContext, lost: LostConnections, error: BaseException) -> Operation:
-    """Wait for the database after an outage, and return whether to retry. Raises as `rest` does."""
+def wait_out_outage(context: WorkflowContext, lost: LostConnections, error: BaseException) -> Operation:
+    """Wait for the database after an outage, and return whether to retry. Raises as `back_off` does."""
     pause = lost.pause(error)
     if pause:
         yield Pause(pause)
@@ -53,7 +53,7 @@ def _refuse_if_lost(context: WorkflowContext) -> None:
         raise Superseded(context.fence)
 
 
-def remembered(context: WorkflowContext, attempts: Attempts) -> Operation:
+def restore_attempts(context: WorkflowContext, attempts: Attempts) -> Operation:
     """Restore a step's failed attempts from an earlier execution, and wait out the back-off."""
     row = context.history.get(-(attempts.number or 0))
     if row is not None:
@@ -68,7 +68,7 @@ def _wait(context: WorkflowContext, until: float) -> Operation:
         yield Pause(left) if short else Wait(until=datetime.fromtimestamp(until, UTC))
 
 
-def _remember(context: WorkflowContext, attempts: Attempts, until: float) -> None:
+def _record_attempts(context: WorkflowContext, attempts: Attempts, until: float) -> None:
     params = {
         "id": context.run.id,
         "token": context.run.token,
@@ -103,7 +103,7 @@ def seconds_left(context: WorkflowContext, until: float) -> float:
 def timer(context: WorkflowContext, number: int, name: str, seconds: float) -> float:
     """Return the Unix time at which a timer ends. The first call computes and records it."""
     until = _start_timer(context, number, name, seconds)
-    context.land()
+    context.await_checkpoints()
     return until
 
 
@@ -118,7 +118,7 @@ def _start_timer(context: WorkflowContext, number: int, name: str, seconds: floa
 
 def note_end(context: WorkflowContext, number: int, until: float) -> None:
     """Record when a sleep ended, so that a replay can order it among the calls of other branches."""
-    if context.is_rehearsal:
+    if context.is_dry_run:
         return
     params = {"id": context.run.id, "token": context.run.token, "step": number, "until": until}
     if not through_outages(
@@ -156,7 +156,7 @@ def _only_replays(context: WorkflowContext, number: int) -> bool:
 def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
     until = _start_timer(context, number, SLEEP, seconds)
     if seconds <= settings().suspend_after:  # or the timer is written with the suspension
-        context.land()
+        context.await_checkpoints()
     while (left := seconds_left(context, until)) > 0:
         yield Pause(left) if left <= settings().suspend_after else Wait(until=instant(until))
     if context.numbering.body.tasks and not context.deliveries.has(number):
@@ -164,19 +164,19 @@ def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
         note_end(context, number, until)
 
 
-def look_until(
+def poll_until(
     context: WorkflowContext,
-    look: Callable[[], Any],
+    poll: Callable[[], Any],
     wait: Wait,
     until: float | None,
     *,
-    has_looked: bool = False,
+    has_polled: bool = False,
 ) -> Operation:
-    """Poll `look` until it finds a value, and return that. Returns NOTHING once `until` has passed."""
+    """Poll `poll` until it finds a value, and return that. Returns NOTHING once `until` has passed."""
     pauses = growing_pauses()
     while True:
-        found = NOTHING if has_looked else look()
-        has_looked = False
+        found = NOTHING if has_polled else poll()
+        has_polled = False
         if found is not NOTHING:
             return found
         left = None if until is None else seconds_left(context, until)

@@ -34,7 +34,7 @@ from django_durable.workflows.replay import (
     raised,
     replayed,
 )
-from django_durable.workflows.sleep import remembered, rest, rest_if_lost
+from django_durable.workflows.sleep import back_off, restore_attempts, wait_out_outage
 from django_durable.workflows.step_attempts import (
     Attempts,
     Body,
@@ -137,7 +137,7 @@ def _idempotency_key(workflow_id: str, number: StepNumber, name: str) -> str:
 
 def _run(context: WorkflowContext, attempts: Attempts, body: Body) -> Operation:
     attempts.start()
-    yield from remembered(context, attempts)
+    yield from restore_attempts(context, attempts)
     if not attempts.step.atomic:
         return (yield from _finish(context, attempts, body, (yield from try_once(attempts, body))))
     ended, is_committed = yield from AtomicStep(context, attempts, body).run()
@@ -164,11 +164,11 @@ def _retry(context: WorkflowContext, attempts: Attempts, body: Body, error: Base
     """Try a failed step again until it has an outcome. An outage costs no attempt."""
     lost = LostConnections(attempts.step.title, context.run.id, context.using)
     while True:
-        if not (is_outage(error, context.using) and (yield from rest_if_lost(context, lost, error))):
+        if not (is_outage(error, context.using) and (yield from wait_out_outage(context, lost, error))):
             ended = attempts.failed(error)
             if isinstance(ended, StepOutcome):
                 return ended
-            yield from rest(context, attempts, ended)
+            yield from back_off(context, attempts, ended)
         value, failure = yield from try_once(attempts, body)
         if failure is None:
             return attempts.succeeded(value)

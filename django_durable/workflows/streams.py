@@ -71,26 +71,26 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
 
 def read_stream(run: RunAddress, key: str, position: int) -> Iterator[Any]:
     """Yield the values from `position` on as they arrive, until the stream closes or its run ends."""
-    look, pauses = _first(run, key, position)
+    page, pauses = _first(run, key, position)
     while True:
-        yield from look.values
-        if look.ended:
+        yield from page.values
+        if page.ended:
             return
-        pauses = growing_pauses() if look.values else pauses
+        pauses = growing_pauses() if page.values else pauses
         time.sleep(next(pauses))
-        look = look_at(look.run, key, look.position)
+        page = read_page(page.run, key, page.position)
 
 
 async def aread_stream(run: RunAddress, key: str, position: int) -> AsyncIterator[Any]:
-    look, pauses = await _first_for_loop(run, key, position)
+    page, pauses = await _first_for_loop(run, key, position)
     while True:
-        for value in look.values:
+        for value in page.values:
             yield value
-        if look.ended:
+        if page.ended:
             return
-        pauses = growing_pauses() if look.values else pauses
+        pauses = growing_pauses() if page.values else pauses
         await asyncio.sleep(next(pauses))
-        look = await _look_for_loop(look.run, key, look.position)
+        page = await _aread_page(page.run, key, page.position)
 
 
 def _first(run: RunAddress, key: str, position: int) -> tuple[StreamPage, Iterator[float]]:
@@ -99,10 +99,10 @@ def _first(run: RunAddress, key: str, position: int) -> tuple[StreamPage, Iterat
     check_identifier("stream key", key)
     if type(position) is not int or not 0 <= position < 2**63:
         raise InvalidOption(f"position must be a whole number from 0; it is {quoted(position)}")
-    return look_at(run, key, position), growing_pauses()
+    return read_page(run, key, position), growing_pauses()
 
 
-def look_at(run: RunAddress, key: str, position: int) -> StreamPage:
+def read_page(run: RunAddress, key: str, position: int) -> StreamPage:
     """Read the next values and the run's status in one query, so that no final value is missed."""
     using = locate.database_of(*run)
     run = RunAddress(run.id, using)
@@ -122,4 +122,4 @@ def look_at(run: RunAddress, key: str, position: int) -> StreamPage:
 
 
 _first_for_loop = sync_to_async(looked_up_at_once()(_first))
-_look_for_loop = sync_to_async(looked_up_at_once()(look_at))
+_aread_page = sync_to_async(looked_up_at_once()(read_page))

@@ -41,7 +41,7 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 LOST = (Superseded, Suspended, DeadlinePassed)
-LOOK = 0.5  # seconds between checks whether a run that waits for an async step is lost
+CHECK_INTERVAL = 0.5  # seconds between checks whether a run that waits for an async step is lost
 
 wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
 
@@ -156,7 +156,7 @@ async def _awaited(body: Awaitable[Any]) -> Any:
 
 def _wait_for(context: WorkflowContext | None, answer: Future[Any]) -> Any:
     """Wait for a future of the event loop, and cancel it if the run is lost."""
-    while not wait([answer], LOOK).done:
+    while not wait([answer], CHECK_INTERVAL).done:
         if context is not None and context.broken_by is not None:
             answer.cancel()
             raise context.broken_by

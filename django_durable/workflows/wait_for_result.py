@@ -29,7 +29,7 @@ from django_durable.statuses import FINAL, PARKED, Status
 from django_durable.workflows import locate
 from django_durable.workflows.context import WorkflowContext, required
 from django_durable.workflows.replay import DurableCall, Operation, Raised, replayed
-from django_durable.workflows.sleep import NOTHING, look_until, seconds_of, timer
+from django_durable.workflows.sleep import NOTHING, poll_until, seconds_of, timer
 
 RESULT = "durable.result"
 RESULT_TIMER = "durable.result.timer"
@@ -124,7 +124,7 @@ def await_result(
     error: Exception | None
     try:
         refuse_own(context, [workflow_id], "result()")
-        found = yield from look_until(context, lambda: _look(workflow_id, context.using), wait, until)
+        found = yield from poll_until(context, lambda: _poll(workflow_id, context.using), wait, until)
         error = None if found is not NOTHING else ResultTimeout(workflow_id, seconds or 0)
     except (WorkflowNotFound, InvalidOption) as hopeless:
         found, error = NOTHING, hopeless
@@ -132,7 +132,7 @@ def await_result(
     return write_results(context, ended)[0]
 
 
-def _look(workflow_id: str, using: str) -> Any:
+def _poll(workflow_id: str, using: str) -> Any:
     return through_outages(lambda: settled([workflow_id], using), using).get(workflow_id, NOTHING)
 
 

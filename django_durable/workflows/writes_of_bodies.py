@@ -26,7 +26,7 @@ AGAIN = (
 
 logger = logging.getLogger("django_durable.bodies")
 _here = threading.local()
-_told: set[tuple[str, str]] = set()
+_logged: set[tuple[str, str]] = set()
 
 
 def watch_connections() -> None:
@@ -40,11 +40,13 @@ def watch_connections() -> None:
 
 
 def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
-    if _look not in connection.execute_wrappers:
-        connection.execute_wrappers.insert(0, _look)  # at the front: `execute_wrapper` pops the last one
+    if _check_query not in connection.execute_wrappers:
+        connection.execute_wrappers.insert(
+            0, _check_query
+        )  # at the front: `execute_wrapper` pops the last one
 
 
-def _look(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
+def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
     if isinstance(sql, str) and sql[:6] in WRITES and OWN not in sql[:40]:
         _warn()
     return execute(sql, *rest)
@@ -52,14 +54,14 @@ def _look(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
 
 def _warn() -> None:
     context = current()
-    if context is None or context.is_rehearsal:
+    if context is None or context.is_dry_run:
         return
     if not context.calls and workflows.get(context.run.name).may_do_without_steps:
         return
-    told = (context.run.name, _line())
-    if told not in _told:
-        _told.add(told)
-        logger.warning(AGAIN, context.run.name, context.run.id, told[1])
+    source = (context.run.name, _line())
+    if source not in _logged:
+        _logged.add(source)
+        logger.warning(AGAIN, context.run.name, context.run.id, source[1])
 
 
 def _line() -> str:

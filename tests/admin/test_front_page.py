@@ -92,7 +92,7 @@ def test_failures_of_the_last_hour_are_grouped_by_workflow_and_type_of_error(adm
     assert [run.pk for run in found] == [last.pk]
 
 
-def test_what_holds_up_several_queues_is_told_once(admin_client):
+def test_what_holds_up_several_queues_is_reported_once(admin_client):
     for name, hours in (("mail", 2), ("billing", 5)):
         QueueFactory(name=name)
         WorkflowFactory(
@@ -103,7 +103,7 @@ def test_what_holds_up_several_queues_is_told_once(admin_client):
     assert admin_client.get(line.waiting.url).context["cl"].result_count == 2
 
 
-def test_a_queue_that_nobody_has_made_is_told_with_the_runs_that_wait_there(admin_client):
+def test_a_queue_that_nobody_has_made_is_reported_with_the_runs_that_wait_there(admin_client):
     QueueFactory(name="mail")
     for queue in ("mail", "mial", "mial"):
         WorkflowFactory(status=Status.ENQUEUED, queue=queue)

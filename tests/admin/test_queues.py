@@ -84,8 +84,8 @@ class TestLimitsOfAQueue:
             ),
             ({"rate_limit": 5}, "rate_period", "A rate needs both a limit and a period"),
             ({"rate_period": "60"}, "rate_limit", "A rate needs both a limit and a period"),
-            ({"rate_limit": 5, "rate_period": "0"}, "rate_period", "longer than nothing"),
-            ({"rate_limit": 5, "rate_period": "-60"}, "rate_period", "longer than nothing"),
+            ({"rate_limit": 5, "rate_period": "0"}, "rate_period", "longer than zero"),
+            ({"rate_limit": 5, "rate_period": "-60"}, "rate_period", "longer than zero"),
             ({"rate_limit": 5, "rate_period": "999999999 00:00:00"}, "rate_period", "at most"),
             ({"rate_limit": 5, "rate_period": "soon"}, "rate_period", "write 30s, 1m, 1h30m or 1d."),
             (
@@ -316,7 +316,7 @@ class TestRunsLeftWithoutAWorker:
         waiting = {"status": Status.WAITING, "queue": queue.name, "claim_seq": 1, "app_version": version}
         WorkflowFactory.create(**waiting)
 
-    def test_of_the_versions_that_no_living_worker_has_are_told(self, admin_client):
+    def test_of_the_versions_that_no_living_worker_has_are_reported(self, admin_client):
         queue = QueueFactory.create(concurrency=2)
         for version in ("1", "1", "2", "3", None):
             self.waiting(queue, version)

@@ -201,7 +201,7 @@ class TestThePageOfARun:
         assert str(WorkflowStatus.objects.get().executor_id) in html
         assert ">gone<" in html
 
-    def test_more_steps_than_a_page_bears_are_cut_and_told(self, admin_client, monkeypatch):
+    def test_more_steps_than_a_page_bears_are_cut_and_reported(self, admin_client, monkeypatch):
         monkeypatch.setattr(steps, "MOST", 3)
         run = run_in()
         for number in range(1, 6):

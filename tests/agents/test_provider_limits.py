@@ -86,7 +86,7 @@ def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(gre
     monkeypatch.setattr(asyncio.BaseEventLoop, "time", lambda loop: clock.monotonic())
     monkeypatch.setattr("django_durable.workflows.step_context.time", clock)
     monkeypatch.setattr(rate_limits, "take_start", skip_the_wait)
-    monkeypatch.setattr(provider_limits, "LOOKS", 0.0)
+    monkeypatch.setattr(provider_limits, "REFRESH", 0.0)
     Limit.objects.set("function", max_starts=1, per=HOUR)
     runs = [greeting.enqueue() for _ in range(2)]
     drain()

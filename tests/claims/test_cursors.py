@@ -318,5 +318,5 @@ def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("kind", [History, PlainHistory])
-def test_claims_from_cursors_take_what_ranking_the_whole_line_would_take(kind: type[History]) -> None:
+def test_claims_from_cursors_take_what_ranking_the_whole_queue_would_take(kind: type[History]) -> None:
     assert differences(range(60), kind=kind) == []

@@ -138,7 +138,7 @@ class TestKeys:
         assert times("AS full_key", sent) == 1
         assert times("AS given (key, oldest)", sent) == 3  # what the first window met, the free one, its lock
         assert claims.stopped_by is not None
-        assert not claims.stopped_by.line_ended
+        assert not claims.stopped_by.queue_ended
 
     def test_that_got_room_are_taken_by_the_next_claim(self):
         names = [f"full{number:02}" for number in range(25)]

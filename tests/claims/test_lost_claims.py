@@ -112,20 +112,20 @@ class TestStrays:
         claimer.claim("default", 5)
         echo.enqueue(3)
         Claimer(ExecutorFactory.create().id, "default").claim("default", 5)
-        (stray,) = strays.look(claimer.identity.executor, known)
+        (stray,) = strays.find(claimer.identity.executor, known)
         assert stray.id == lost.id
 
     def test_what_ended_is_none(self, claimer, strays):
         run = echo.enqueue(1)
         claimer.claim("default", 5)
         run.cancel()
-        assert strays.look(claimer.identity.executor, []) == []
+        assert strays.find(claimer.identity.executor, []) == []
 
     def test_nothing_is_looked_for_while_each_claim_is_answered(self, claimer, django_assert_num_queries):
         echo.enqueue(1)
         claimer.claim("default", 5)
         with django_assert_num_queries(0):
-            assert UnansweredClaims("default").look(claimer.identity.executor, []) == []
+            assert UnansweredClaims("default").find(claimer.identity.executor, []) == []
 
     def test_looks_go_on_at_growing_pauses_as_a_commit_may_still_be_under_way(self, claimer, monkeypatch):
         clock = SimpleNamespace(now=0.0)
@@ -135,5 +135,5 @@ class TestStrays:
         for _ in range(9):
             pauses.append(strays.due - clock.now)
             clock.now = strays.due
-            strays.look(claimer.identity.executor, [])
+            strays.find(claimer.identity.executor, [])
         assert pauses == [1, 2, 4, 8, 16, 32, 60, 60, 60]

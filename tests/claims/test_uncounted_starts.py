@@ -53,7 +53,7 @@ def test_runs_given_back_unbegun_leave_their_rate_to_those_that_start(claimer: C
     ids = enqueued(5)
     taken = claimed(claimer)
     assert len(taken) == 3
-    release(taken[1:], "default", unbegun=taken[1:])
+    release(taken[1:], "default", unstarted=taken[1:])
     assert RateStart.objects.count() == 1
     assert [run.id for run in claimed(claimer)] == ids[1:3]
     assert claimed(claimer) == []
@@ -91,7 +91,7 @@ def test_a_start_that_is_not_its_own_is_left_alone(claimer: Claimer) -> None:
     (first,) = claimed(claimer, 1)
     RateStart.objects.all().delete()
     claimed(claimer, 1)
-    release([first], "default", unbegun=[first])
+    release([first], "default", unstarted=[first])
     assert RateStart.objects.count() == 1
 
 
@@ -100,7 +100,7 @@ def test_who_lost_its_run_takes_back_no_start(claimer: Claimer) -> None:
     mine = claimed(claimer)
     release(mine, "default")
     claimed(claimer)
-    release(mine, "default", unbegun=mine)
+    release(mine, "default", unstarted=mine)
     assert RateStart.objects.count() == 2
 
 
@@ -123,7 +123,7 @@ def test_a_run_that_woke_had_started_long_before(drain: Drain) -> None:
     other = enqueued(1)
     runs = drain.claim()
     assert sorted(r.id for r in runs) == sorted([run.id, *other])
-    release(runs, "default", unbegun=[r for r in runs if r.id == run.id])
+    release(runs, "default", unstarted=[r for r in runs if r.id == run.id])
     assert RateStart.objects.count() == 2
 
 

@@ -41,7 +41,7 @@ def worker():
 
 class TestWhatOnlyAPersonEnds:
     @pytest.mark.usefixtures("worker")
-    def test_a_pause_is_told_with_its_begin_and_what_to_do(self):
+    def test_a_pause_is_reported_with_its_begin_and_what_to_do(self):
         run = queued()
         Queue.objects.filter(pk="default").pause()
         first, *_ = control.why_waiting(run.pk)
@@ -51,7 +51,7 @@ class TestWhatOnlyAPersonEnds:
         assert "Needs you: unpause the queue." in str(first)
 
     @pytest.mark.usefixtures("worker")
-    def test_a_queue_without_a_row_is_told(self):
+    def test_a_queue_without_a_row_is_reported(self):
         assert Cause.NO_QUEUE in causes(queued(queue="nowhere"))
 
     @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ class TestWhatOnlyAPersonEnds:
         assert causes(queued(app_version="old")) == [Cause.NEXT]
 
     @pytest.mark.usefixtures("worker")
-    def test_a_name_that_no_worker_knows_is_told_once_one_tried_it(self):
+    def test_a_name_that_no_worker_knows_is_reported_once_one_tried_it(self):
         error = describe(UnknownWorkflow("gone.app"))
         reason = control.why_waiting(run_in(Status.DELAYED, name="gone.app", seq=1, error=error).pk)[0]
         assert (reason.cause, reason.needs_you) == (Cause.NO_CODE, True)
@@ -101,7 +101,7 @@ class TestWhatOnlyAPersonEnds:
 
 @pytest.mark.usefixtures("worker")
 class TestLimits:
-    def test_a_full_queue_is_told_with_its_numbers_and_who_runs_there_longest_first(self):
+    def test_a_full_queue_is_reported_with_its_numbers_and_who_runs_there_longest_first(self):
         queue = QueueFactory.create(concurrency=2)
         running = [
             run_in(Status.PENDING, queue=queue.name, executor_id=Executor.objects.get().pk) for _ in range(2)
@@ -138,7 +138,7 @@ class TestLimits:
         assert (reason.cause, reason.used, reason.limit) == (Cause.RATE_FULL, 1, 1)
         assert abs(reason.until - start.started_at - HOUR) < timedelta(seconds=5)
 
-    def test_what_each_worker_may_run_at_once_is_told_when_all_do(self, worker):
+    def test_what_each_worker_may_run_at_once_is_reported_when_all_do(self, worker):
         queue = QueueFactory.create(worker_concurrency=1)
         run_in(Status.PENDING, queue=queue.name, executor_id=worker.pk)
         run = queued(queue=queue.name)

@@ -232,7 +232,7 @@ def test_a_transaction_that_conflicts_is_tried_until_it_does_not(db, caplog):
 
 
 @pytest.mark.usefixtures("_without_pauses")
-def test_one_that_conflicts_for_ever_is_told_of_and_given_up(db, caplog):
+def test_one_that_conflicts_for_ever_is_reported_of_and_given_up(db, caplog):
     endless = Deadlocked(float("inf"))
     with pytest.raises(OperationalError):
         through_outages(endless, "default")

@@ -169,7 +169,7 @@ def test_a_run_that_another_transaction_holds_is_left_to_the_next_pass(transacti
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.ENQUEUED}
 
 
-def test_who_was_lost_is_told_by_a_signal(recovery):
+def test_who_was_lost_is_reported_by_a_signal(recovery):
     heard = []
 
     def hear(sender: object, **facts: object) -> None:

@@ -10,7 +10,7 @@ from django.contrib.postgres.functions import TransactionNow
 from django_durable.maintenance.due_runs import DelayedRuns
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import Status
-from django_durable.worker.maintenance_timer import LONGEST_REST, MaintenanceTimer
+from django_durable.worker.maintenance_timer import LONGEST_SLEEP, MaintenanceTimer
 from django_durable.worker.when_to_poll import LONGEST
 from tests.factories import QueueFactory, WorkflowFactory
 from tests.mutants import in_sql
@@ -90,7 +90,7 @@ def test_one_that_a_peer_is_at_is_left_to_it(transactional_db):
         assert in_line() == [free.id]
         maintenance_timer = MaintenanceTimer("default")
         assert (
-            0 < maintenance_timer.tick() < LONGEST_REST
+            0 < maintenance_timer.tick() < LONGEST_SLEEP
         )  # overdue, and not to be had: neither spin nor oversleep
     finally:
         peer.close()
@@ -98,9 +98,9 @@ def test_one_that_a_peer_is_at_is_left_to_it(transactional_db):
 
 def test_the_timekeeper_rests_until_the_next_is_due_and_no_longer_than_a_second(db):
     maintenance_timer = MaintenanceTimer("default")
-    assert maintenance_timer.tick() == LONGEST_REST
+    assert maintenance_timer.tick() == LONGEST_SLEEP
     delayed(3600)
-    assert maintenance_timer.tick() == LONGEST_REST
+    assert maintenance_timer.tick() == LONGEST_SLEEP
     delayed(0.5)
     assert 0 < maintenance_timer.tick() <= 0.5
 
@@ -113,7 +113,7 @@ def test_the_timekeeper_looks_again_at_once_after_it_did_something(db):
     assert maintenance_timer.tick() == 0
     assert in_line() == [run.id]
     assert woken == [1]
-    assert maintenance_timer.tick() == LONGEST_REST
+    assert maintenance_timer.tick() == LONGEST_SLEEP
 
 
 def test_the_timekeeper_wakes_those_that_go_back_in_line(db):
@@ -137,7 +137,7 @@ def test_the_first_notice_makes_the_timekeeper_look_at_once_and_later_ones_wait_
     maintenance_timer.tick()
     maintenance_timer.notice()
     assert wakes == [1]
-    assert maintenance_timer.tick() == LONGEST_REST  # it looked
+    assert maintenance_timer.tick() == LONGEST_SLEEP  # it looked
     maintenance_timer._notice_backoff.between = lambda low, high: high
     maintenance_timer.notice()
     with django_assert_num_queries(0):
@@ -155,7 +155,7 @@ def test_a_timekeeper_that_found_something_due_looks_at_the_next_notice_at_once(
     delayed(-1)
     assert maintenance_timer.tick() == 0
     maintenance_timer.notice()
-    assert maintenance_timer.tick() == LONGEST_REST  # it looked
+    assert maintenance_timer.tick() == LONGEST_SLEEP  # it looked
 
 
 HALF = 0.5
@@ -183,7 +183,7 @@ def test_who_comes_to_an_instant_in_vain_comes_later_to_the_next_until_it_finds_
         run = delayed(HALF)
         late.append(keeper.comes_late())
         run.delete()  # a peer was there
-        assert keeper.maintenance_timer.tick() == LONGEST_REST
+        assert keeper.maintenance_timer.tick() == LONGEST_SLEEP
     assert late == [0, 2, 4, 8, 16, 25]
     delayed(-1)
     assert keeper.maintenance_timer.tick() == 0

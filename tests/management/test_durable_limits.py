@@ -108,7 +108,7 @@ def test_a_limit_is_set_edited_and_cleared():
         (["stripe", "--running", "9" * 5000], "--running takes a whole number"),
         (["stripe", "--starts=5"], "A rate needs both"),
         (["stripe", "--starts=5", "--per=soon"], "'soon' is no length of time; write 30s, 1m"),
-        (["stripe", "--starts=5", "--per=0"], "must be longer than nothing"),
+        (["stripe", "--starts=5", "--per=0"], "must be longer than zero"),
         (
             ["stripe", "--starts=5", "--per=99999999d"],
             "'99999999d' is too long; a length of time is 36525 days",
@@ -128,7 +128,7 @@ def test_what_makes_no_sense_is_refused_in_words(arguments, words):
     assert not Limit.objects.exists()
 
 
-def test_a_database_without_the_tables_is_told_in_one_line():
+def test_a_database_without_the_tables_is_reported_in_one_line():
     with connections["default"].cursor() as cursor:
         cursor.execute("ALTER TABLE durable_limit RENAME TO elsewhere")
     with pytest.raises(

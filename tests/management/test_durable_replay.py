@@ -98,7 +98,7 @@ def test_a_run_under_way_is_told_where_it_would_go_on():
         (lambda: (set_event("stage", 1), sleep(0), 1 / (first() + second() - 3)), "it raised"),
     ],
 )
-def test_the_first_divergence_is_told(changed, told):
+def test_the_first_divergence_is_reported(changed, told):
     run = recorded(whole)
     deploy(changed)
     with pytest.raises(CommandError, match=told):
@@ -106,14 +106,14 @@ def test_the_first_divergence_is_told(changed, told):
     assert ran == []
 
 
-def test_what_does_not_exist_is_told():
+def test_what_does_not_exist_is_reported():
     for workflow_id in ("nobody", "no\0body", "\udcff", ""):
         with pytest.raises(CommandError, match="no workflow") as refused:
             call_command("durable_replay", workflow_id)
         assert str(refused.value).isascii()
 
 
-def test_a_database_without_the_tables_is_told_in_one_line():
+def test_a_database_without_the_tables_is_reported_in_one_line():
     with connection.cursor() as cursor:
         cursor.execute("ALTER TABLE durable_workflow_status RENAME TO elsewhere")
     with pytest.raises(

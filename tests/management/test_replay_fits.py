@@ -101,7 +101,7 @@ def test_another_set_is_still_another_value(now):
 
 
 @pytest.mark.parametrize("now", [Fail("no"), KeyError("no"), SystemExit(3)])
-def test_another_error_is_still_told(now):
+def test_another_error_is_still_reported(now):
     run = recorded(lambda: raises(ValueError("no")))
     deploy(lambda: raises(now))
     with pytest.raises(CommandError, match="it raised"):

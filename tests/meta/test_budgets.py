@@ -49,7 +49,7 @@ def test_the_house_keeps_its_budgets():
 @pytest.mark.parametrize(
     ("place", "allowed"), [("django_durable/long.py", MODULE_LINES), ("tests/long.py", TEST_MODULE_LINES)]
 )
-def test_a_module_one_line_too_long_is_told(tmp_path, place, allowed):
+def test_a_module_one_line_too_long_is_reported(tmp_path, place, allowed):
     plant(tmp_path, place, "x = 1\n" * allowed)
     assert over_budget(tmp_path) == []
     plant(tmp_path, place, "x = 1\n" * (allowed + 1))
@@ -57,7 +57,7 @@ def test_a_module_one_line_too_long_is_told(tmp_path, place, allowed):
 
 
 @pytest.mark.parametrize("keyword", ["def", "async def"])
-def test_a_function_one_line_too_long_is_told(tmp_path, keyword):
+def test_a_function_one_line_too_long_is_reported(tmp_path, keyword):
     plant(tmp_path, "django_durable/a.py", f"{keyword} f():\n" + "    x = 1\n" * (FUNCTION_LINES - 1))
     assert over_budget(tmp_path) == []
     plant(tmp_path, "django_durable/a.py", f"{keyword} f():\n" + "    x = 1\n" * FUNCTION_LINES)

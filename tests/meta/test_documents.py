@@ -39,7 +39,7 @@ def test_every_decision_is_in_the_index():
 
 
 @pytest.mark.parametrize("spoilt", ["$ {}", "{} --quick", "first\n{}"])
-def test_a_command_that_does_not_stand_alone_is_told(spoilt):
+def test_a_command_that_does_not_stand_alone_is_reported(spoilt):
     good = "\n".join(f"```sh\n{command}\n```" for command in COMMANDS)
     assert commands_not_alone(good) == []
     assert commands_not_alone(good.replace(COMMANDS[0], spoilt.format(COMMANDS[0]))) == [COMMANDS[0]]

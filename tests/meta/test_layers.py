@@ -46,7 +46,7 @@ def test_dependencies_point_inward():
         ("homeless.py", "", "is not included in any of the layers|django_durable.homeless"),
     ],
 )
-def test_an_import_against_the_layers_is_told(tmp_path, place, text, told):
+def test_an_import_against_the_layers_is_reported(tmp_path, place, text, told):
     shutil.copytree(ROOT / PACKAGE, tmp_path / PACKAGE, ignore=shutil.ignore_patterns("__pycache__"))
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
     plant(tmp_path, f"{PACKAGE}/{place}", text)

@@ -65,7 +65,7 @@ def test_no_module_has_a_name_that_says_nothing():
 
 
 @pytest.mark.parametrize("place", ["django_durable/engine/utils.py", "tests/helpers/a.py"])
-def test_a_name_that_says_nothing_is_told(tmp_path, place):
+def test_a_name_that_says_nothing_is_reported(tmp_path, place):
     plant(tmp_path, place, "")
     assert len(nameless(tmp_path)) == 1
 
@@ -90,5 +90,5 @@ def test_every_exported_name_can_be_had():
         ('__all__ = ["step", "step"]', ["step after step"]),
     ],
 )
-def test_an_export_out_of_order_is_told(text, told):
+def test_an_export_out_of_order_is_reported(text, told):
     assert unsorted_exports(text) == told

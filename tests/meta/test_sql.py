@@ -170,7 +170,7 @@ SELECT id FROM t WHERE note <> 'a;b' -- or;
         ("SELECT 1\n" + GOOD.split("SELECT")[0], 4),
     ],
 )
-def test_a_mute_statement_is_told(tmp_path, text, told):
+def test_a_mute_statement_is_reported(tmp_path, text, told):
     plant(tmp_path, "django_durable/sql/line/wake.sql", text)
     assert len(mute_statements(tmp_path)) == told
 
@@ -183,7 +183,7 @@ def test_a_part_of_statements_or_of_the_schema_needs_only_its_purpose(tmp_path, 
     assert len(mute_statements(tmp_path)) == 1
 
 
-def test_a_fragment_nobody_takes_and_one_that_is_missing_are_told(tmp_path):
+def test_a_fragment_nobody_takes_and_one_that_is_missing_are_reported(tmp_path):
     plant(tmp_path, "django_durable/sql/fragments/marks.sql", "")
     plant(tmp_path, "django_durable/sql/wake.sql", "SELECT {{marks}}")
     assert loose_fragments(tmp_path) == []

@@ -48,7 +48,7 @@ def test_no_tracked_file_holds_what_belongs_elsewhere():
         "<<<<<<< ours",
     ],
 )
-def test_a_forbidden_word_is_told(tmp_path, line):
+def test_a_forbidden_word_is_reported(tmp_path, line):
     plant(tmp_path, "docs/a.md", f"fine\n{line}\n")
     assert len(forbidden_words(tmp_path)) == 1
 
@@ -56,6 +56,6 @@ def test_a_forbidden_word_is_told(tmp_path, line):
 @pytest.mark.parametrize(
     "line", ["a path like ~/work/x or docs/work/y", 'Path("/tmp") / name', "{{ root }}/tmp/"]
 )
-def test_what_only_looks_like_one_is_not_told(tmp_path, line):
+def test_what_only_looks_like_one_is_not_reported(tmp_path, line):
     plant(tmp_path, "docs/a.md", line)
     assert forbidden_words(tmp_path) == []

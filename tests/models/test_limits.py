@@ -49,7 +49,7 @@ class TestTheLimitOfAKey:
             ({"max_running": "3"}, "it is '3'"),
             ({"max_starts": 5}, "A rate needs both: max starts, and the window"),
             ({"per": MINUTE}, "A rate needs both: max starts, and the window"),
-            ({"max_starts": 5, "per": 0}, "The window must be longer than nothing."),
+            ({"max_starts": 5, "per": 0}, "The window must be longer than zero."),
             ({"max_starts": 5, "per": -1}, "window must lie between 0 and 36525 days"),
             ({"max_starts": 5, "per": float("nan")}, "window must be a finite length of time"),
             ({"max_starts": 5, "per": "1m"}, "window must be a timedelta or a number of seconds"),
@@ -92,7 +92,7 @@ class TestTheLimitOfAKey:
         ],
         ids=str,
     )
-    def test_what_is_in_use_is_told_of_keys_that_there_can_be(self, keys, words):
+    def test_what_is_in_use_is_reported_of_keys_that_there_can_be(self, keys, words):
         with pytest.raises(InvalidIdentifier) as refused:
             Limit.objects.in_use(keys)
         assert words in str(refused.value)
@@ -165,7 +165,7 @@ class TestTheLimitsOfAQueue:
                 "The partition concurrency (6) cannot be above the concurrency (5).",
             ),
             ({"rate_limit": 5}, "A rate needs both a limit and a period; give the rate period too."),
-            ({"rate_limit": 5, "rate_period": 0}, "The rate period must be longer than nothing."),
+            ({"rate_limit": 5, "rate_period": 0}, "The rate period must be longer than zero."),
             ({"rate_limit": 5, "rate_period": 10**400}, "rate_period must be a finite length of time"),
             ({"concurrency": 10**400}, "concurrency must be a whole number from 1"),
             ({"fair": 1}, "fair must be True or False; it is 1"),

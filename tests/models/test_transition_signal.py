@@ -116,7 +116,7 @@ def test_every_verb_of_the_table_is_among_these():
 
 
 @pytest.mark.parametrize("verb", sorted(MAINTENANCE.keys() | CONTROL.keys()))
-def test_each_run_that_a_verb_changes_is_told_of_once_as_it_is_then(verb, ear):
+def test_each_run_that_a_verb_changes_is_reported_of_once_as_it_is_then(verb, ear):
     made, act = {**MAINTENANCE, **CONTROL}[verb]
     ids = made()
     transition.connect(ear)
@@ -124,7 +124,7 @@ def test_each_run_that_a_verb_changes_is_told_of_once_as_it_is_then(verb, ear):
     assert ear.heard == [(verb, each, TRANSITIONS[verb][1]) for each in sorted(ids)]
 
 
-def test_what_ends_or_leaves_an_execution_is_told(desk, ear):
+def test_what_ends_or_leaves_an_execution_is_reported(desk, ear):
     sleeping, deferred = claimed(2)
     transition.connect(ear)
     desk.end(sleeping, Waiting(Wait(until=None)))
@@ -231,7 +231,7 @@ def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_verb():
     assert statuses(ids) == [Status.WAITING] * 2
 
 
-def test_a_child_that_goes_on_with_its_parent_is_told_of_too(drain, ear):
+def test_a_child_that_goes_on_with_its_parent_is_reported_of_too(drain, ear):
     @workflow(name="breaks")
     def breaks():
         raise ValueError("always")
@@ -248,7 +248,7 @@ def test_a_child_that_goes_on_with_its_parent_is_told_of_too(drain, ear):
     assert ear.heard == [("retry", run.id, Status.ENQUEUED), ("retry", child, Status.ENQUEUED)]
 
 
-def test_a_child_that_goes_on_with_a_retry_of_its_parent_is_told_of_twice(drain, ear):
+def test_a_child_that_goes_on_with_a_retry_of_its_parent_is_reported_of_twice(drain, ear):
     @workflow(name="breaks")
     def breaks():
         raise ValueError("always")
@@ -294,7 +294,7 @@ def test_where_nobody_listens_no_statement_is_sent_for_it(verb, ear):
     assert counts == [0, 1]
 
 
-def test_a_claim_by_start_is_told(ear):
+def test_a_claim_by_start_is_reported(ear):
     from django_durable.worker.run_in_this_process import _claim
 
     run = echo.enqueue(1)
@@ -303,7 +303,7 @@ def test_a_claim_by_start_is_told(ear):
     assert ear.heard == [("claim", held.id, Status.PENDING)]
 
 
-def test_a_woken_run_is_told_of_as_a_claim(ear):
+def test_a_woken_run_is_reported_of_as_a_claim(ear):
     Queue.objects.get_or_create(name="default")
     ids = two(Status.WAITING, wake_at=PAST)
     transition.connect(ear)

@@ -130,7 +130,7 @@ def test_an_error_inside_a_function_is_read_by_name_and_message():
     assert "raise error" in back.traceback
 
 
-def test_an_argument_that_cannot_be_stored_is_a_text_and_told():
+def test_an_argument_that_cannot_be_stored_is_a_text_and_reported():
     with closing(socket.socket()) as connection:
         back = again(broken.Renamed("at", connection))
     place, text = back.args
@@ -139,11 +139,11 @@ def test_an_argument_that_cannot_be_stored_is_a_text_and_told():
     assert back.__notes__ == ["not stored with this error: args[1] (socket.socket)"]
 
 
-def test_an_argument_that_cannot_even_be_shown_is_told_by_its_type():
+def test_an_argument_that_cannot_even_be_shown_is_reported_by_its_type():
     assert again(ValueError(local_and_quiet())).args == ("of type Local",)
 
 
-def test_an_attribute_that_cannot_be_stored_is_absent_and_told():
+def test_an_attribute_that_cannot_be_stored_is_absent_and_reported():
     error = broken.Declined(402, "no money")
     vars(error)["detail"] = map(str, [])
     back = again(error)
@@ -326,7 +326,7 @@ def test_a_message_of_ten_megabytes_loses_its_middle_and_keeps_its_type():
     assert type(restore(text)) is ValueError
 
 
-def test_an_argument_that_is_too_large_is_cut_and_told():
+def test_an_argument_that_is_too_large_is_cut_and_reported():
     back = again(ValueError(["a" * 10**8]))
     assert (type(back), len(back.args[0][0]) < TRACEBACK + 100) == (ValueError, True)
     assert back.__notes__ == ["not stored with this error: all of args[0] (list)"]
@@ -343,7 +343,7 @@ def test_credentials_in_a_list_of_headers_are_not_stored():
     assert back.args[0] == [("Authorization", "********"), ("Accept", "*/*"), ("bad token", "}")]
 
 
-def test_an_attribute_that_is_too_large_is_absent_and_told():
+def test_an_attribute_that_is_too_large_is_absent_and_reported():
     error = broken.Declined(1, "x")
     error.detail = "a" * 10**6
     assert again(error).__notes__ == ["not stored with this error: detail (str)"]
@@ -358,7 +358,7 @@ def test_an_error_that_cannot_be_shown_is_described(error):
     assert type(again(error)) is type(error)
 
 
-def test_an_error_whose_parts_raise_is_told_by_type_and_message():
+def test_an_error_whose_parts_raise_is_reported_by_type_and_message():
     text = describe(broken.Unapproachable("why"))
     assert summary(text) == (
         "tests.payloads.broken.Unapproachable",
@@ -368,7 +368,7 @@ def test_an_error_whose_parts_raise_is_told_by_type_and_message():
     assert type(restore(text)) is StepFailed
 
 
-def test_a_traceback_that_cannot_be_rendered_is_told(monkeypatch):
+def test_a_traceback_that_cannot_be_rendered_is_reported(monkeypatch):
     monkeypatch.setattr("traceback.TracebackException.format", lambda self: 1 / 0)
     assert (
         summary(describe(ValueError("why"))).traceback

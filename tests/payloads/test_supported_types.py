@@ -171,7 +171,7 @@ def test_a_path_that_leads_to_no_class_cannot_be_read(tag, path):
 
 
 @pytest.mark.parametrize("module", ["no.such.module", ".relative", "", "a\\u0000b"])
-def test_a_module_that_cannot_be_imported_is_told(module):
+def test_a_module_that_cannot_be_imported_is_reported(module):
     assert "cannot be imported" in unreadable(f'{{"$":"enum","v":["{module}:X","A"]}}')
 
 
@@ -250,7 +250,7 @@ def test_a_registered_codec_comes_before_what_the_package_makes_of_a_class(regis
     assert decode(write(Colour.RED), "json") is Colour.RED
 
 
-def test_what_a_codec_raises_otherwise_is_told_with_the_serializer(registry):
+def test_what_a_codec_raises_otherwise_is_reported_with_the_serializer(registry):
     register_codec("reference", Reference, lambda reference: reference.key.missing, load_reference)
     assert "serializer 'json' refuses it" in refusal(Reference(1))
     with pytest.raises(AttributeError):

@@ -268,7 +268,7 @@ class TestStoppedBy:
         return {name: value for name, value in planner.stopped_by._asdict().items() if value}
 
     def test_an_empty_line_stops_a_claim_with_room_to_spare(self):
-        assert self.stop(FreeCapacity(3), rows_of("a")) == {"line_ended": True}
+        assert self.stop(FreeCapacity(3), rows_of("a")) == {"queue_ended": True}
 
     def test_a_worker_without_a_free_slot(self):
         assert self.stop(FreeCapacity(1), rows_of("a", "b")) == {"slots": True}
@@ -289,9 +289,9 @@ class TestStoppedBy:
         planner = Planner(FreeCapacity(9, keys={"a": 0}))
         planner.directory({"k:a": (0, 1)}, complete=True)
         assert planner.stopped_by.limit_keys == ("a",)
-        assert not planner.stopped_by.line_ended
+        assert not planner.stopped_by.queue_ended
 
     def test_a_line_of_which_a_part_was_left_out_has_not_ended(self):
         planner = Planner(FreeCapacity(9, keys={"a": 0}))
         planner.read([], ended=True)
-        assert (planner.settled, planner.cursor, planner.stopped_by.line_ended) == (True, END, False)
+        assert (planner.settled, planner.cursor, planner.stopped_by.queue_ended) == (True, END, False)

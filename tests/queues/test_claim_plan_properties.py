@@ -24,7 +24,7 @@ def worlds(block: int) -> range:
 
 
 @pytest.mark.parametrize("block", range(WORLDS // BLOCK))
-def test_a_claim_takes_exactly_what_ranking_the_whole_line_takes(block):
+def test_a_claim_takes_exactly_what_ranking_the_whole_queue_takes(block):
     for seed in worlds(block):
         world = random_world(seed)
         assert Claim(world).take() == world.expected(), seed

@@ -6,13 +6,13 @@ import pytest
 
 from django_durable.queues.limits_reached import NAMED, StoppedBy
 
-NOTHING = StoppedBy(line_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
+NOTHING = StoppedBy(queue_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
 
 
 @pytest.mark.parametrize(
     ("stopped", "words"),
     [
-        ({"line_ended": True, "queue": True}, ""),
+        ({"queue_ended": True, "queue": True}, ""),
         ({}, ""),
         ({"slots": True, "queue": True}, "the slots of the worker, the limits of the queue"),
         ({"partitions": (None, "a")}, "partitions none, 'a'"),

@@ -68,7 +68,7 @@ def test_limits_that_can_be_met_together_are_left_alone(limits):
         (
             {"rate_limit": 5, "rate_period": timedelta(0)},
             "rate_period",
-            "The rate period must be longer than nothing.",
+            "The rate period must be longer than zero.",
         ),
         (
             {"rate_limit": 2**31 - 1, "rate_period": timedelta.max, "partition_rate_limit": 1}
@@ -85,7 +85,7 @@ def test_limits_that_can_be_met_together_are_left_alone(limits):
     ],
     ids=str,
 )
-def test_limits_that_cannot_are_told(limits, at, words):
+def test_limits_that_cannot_are_reported(limits, at, words):
     assert faults_of_queue(QueueLimits(**limits))[at] == words
 
 

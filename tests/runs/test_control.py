@@ -287,7 +287,7 @@ def test_a_cancelled_body_runs_no_further_step_whatever_it_catches(drain, caught
     assert run.status == Status.CANCELLED
 
 
-def test_a_body_that_never_heeds_its_end_is_slowed_down_and_told_of(drain, monkeypatch, caplog):
+def test_a_body_that_never_heeds_its_end_is_slowed_down_and_reported_of(drain, monkeypatch, caplog):
     monkeypatch.setattr(context, "REFUSALS", 3)
 
     @step

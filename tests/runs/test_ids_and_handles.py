@@ -168,7 +168,7 @@ def test_what_is_no_queue_name_is_refused_in_words(given):
         control.pause(given)
 
 
-def test_a_version_that_is_not_there_is_told_with_those_that_are(drain):
+def test_a_version_that_is_not_there_is_reported_with_those_that_are(drain):
     with pytest.raises(AppVersion.DoesNotExist, match="'zz'"):
         control.set_latest_version("zz")
     with pytest.raises(InvalidIdentifier, match="app version"):

@@ -82,7 +82,7 @@ def test_a_function_says_when_a_failed_task_is_tried_again_and_when_no_more(jobs
     assert jobs.calls == [("LookupError", 1), ("LookupError", 2), ("LookupError", 3)]
 
 
-def test_an_option_that_the_backend_of_the_settings_lacks_is_told_with_its_class(settings):
+def test_an_option_that_the_backend_of_the_settings_lacks_is_reported_with_its_class(settings):
     settings.TASKS = {"default": {"BACKEND": f"{contract.ImmediateBackend.__module__}.ImmediateBackend"}}
     from django_durable.tasks import task
 

@@ -235,7 +235,7 @@ class FaultTests(TestCase):
             drain()
         assert (run.status, len(ran)) == (Status.SUCCESS, 2)
 
-    def test_a_fault_that_never_struck_is_told_with_the_steps_that_ran(self):
+    def test_a_fault_that_never_struck_is_reported_with_the_steps_that_ran(self):
         for fault in (fail_step("bok", ValueError("told")), crash_at("bok"), crash_at("bok", when="after")):
             two_steps.enqueue()
             with pytest.raises(AssertionError, match=r"'bok'; steps that ran: .*'book'"), fault:
@@ -274,7 +274,7 @@ class FaultTests(TestCase):
 
 
 class AssertionTests(TestCase):
-    def test_what_was_enqueued_is_told_with_its_arguments(self):
+    def test_what_was_enqueued_is_reported_with_its_arguments(self):
         assert_not_enqueued(echo)
         run = echo.enqueue(1, key="value")
         assert assert_enqueued(echo, 1, key="value").id == run.id

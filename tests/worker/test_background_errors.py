@@ -20,7 +20,7 @@ LONGEST = 30
 
 
 class Script(Job):
-    """Does what it is told to, one thing a tick, and rests for ever when it has done all."""
+    """Does what it is told to, one thing a tick, and rests forever when it has done all."""
 
     name = "script"
 
@@ -83,7 +83,7 @@ def _log_everything(caplog: pytest.LogCaptureFixture) -> Iterator[None]:
         yield
 
 
-def test_an_error_is_told_once_a_kind_and_its_end_too(run, caplog):
+def test_an_error_is_reported_once_a_kind_and_its_end_too(run, caplog):
     run(fail(ValueError()), fail(ValueError()), fail(KeyError()), ask)
     assert told(caplog) == [("failure", "ERROR"), ("failure", "ERROR"), ("recovered", "INFO")]
     assert "after 3 failures" in caplog.text
@@ -117,7 +117,7 @@ def test_an_outage_is_logged_again_when_its_cause_changes(run, caplog, code, wor
     assert "is back" in over
 
 
-def test_one_outage_is_told_once_for_all_who_notice_it(caplog):
+def test_one_outage_is_reported_once_for_all_who_notice_it(caplog):
     outages = OutageLog()
     first, second = object(), object()
     outages.began(first, "default", OperationalError("away"))

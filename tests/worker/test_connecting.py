@@ -95,7 +95,7 @@ def connect(monkeypatch):
 
 
 @pytest.mark.parametrize(("code", "message"), [*LASTING.items(), ("28000", HBA)])
-def test_a_refusal_that_no_waiting_will_mend_is_told_in_one_line(refusers, connect, code, message):
+def test_a_refusal_that_no_waiting_will_mend_is_reported_in_one_line(refusers, connect, code, message):
     refusers.append(Refuser(code, message))
     told = connect(HOST="127.0.0.1", PORT=refusers[0].port)
     assert message in told
@@ -134,7 +134,7 @@ def test_a_host_that_is_away_beside_one_that_refuses_may_be_the_right_one(refuse
     ],
     ids=str,
 )
-def test_what_was_never_sent_for_a_fault_of_the_settings_is_told(connect, settings):
+def test_what_was_never_sent_for_a_fault_of_the_settings_is_reported(connect, settings):
     assert connect(HOST="127.0.0.1", **settings)
 
 

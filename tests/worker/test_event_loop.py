@@ -138,7 +138,7 @@ def test_what_a_body_sets_in_its_context_stays_with_its_run(worker):
     assert worker.run(sets.enqueue("a"), sets.enqueue("b")) == [["nobody", "a", "a"], ["nobody", "b", "b"]]
 
 
-def test_a_transaction_that_a_call_leaves_open_is_undone_and_told(worker):
+def test_a_transaction_that_a_call_leaves_open_is_undone_and_reported(worker):
     @workflow
     async def leaves_it_open():
         try:

@@ -79,7 +79,7 @@ def test_a_renewal_extends_the_lease_from_now(heartbeat):
     assert lease_left() > timedelta(seconds=2990)
 
 
-def test_a_lease_that_ran_out_is_not_claimed_under_and_told_once(caplog):
+def test_a_lease_that_ran_out_is_not_claimed_under_and_reported_once(caplog):
     heartbeat = Heartbeat(registration(lease=1e-9))
     with caplog.at_level(logging.INFO, "django_durable"):
         heartbeat.tick()

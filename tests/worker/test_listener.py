@@ -100,13 +100,13 @@ def test_it_stops_at_once_though_it_waits(ear):
 
 def test_where_no_notice_arrives_it_says_so_once_and_leaves_the_connection(monkeypatch, caplog):
     """As behind a transaction pooler: the statement succeeds, and the server's notice goes nowhere."""
-    monkeypatch.setattr(module, "PATIENCE", 0.05)
+    monkeypatch.setattr(module, "PROBE_TIMEOUT", 0.05)
     monkeypatch.setattr(module, "_arrived", lambda pgconn: iter(()))
     monkeypatch.setattr(Listener, "_hear", lambda self, notice: None)
     listener = Listener("default")
     with caplog.at_level(logging.INFO, "django_durable"):
-        assert listener.tick() == module.RETRY_WHEN_DEAF
-        assert listener.tick() == module.RETRY_WHEN_DEAF
+        assert listener.tick() == module.RETRY_WITHOUT_NOTICES
+        assert listener.tick() == module.RETRY_WITHOUT_NOTICES
     assert not listener.is_listening
     assert connection.connection is None
     assert [(record.event, record.levelname) for record in caplog.records] == [("deaf", "WARNING")]

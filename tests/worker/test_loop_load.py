@@ -47,13 +47,13 @@ def loop(monkeypatch):
     loop = Loop()
     monkeypatch.setattr(loop_load, "time", loop)
     monkeypatch.setattr(loop_load, "asyncio", loop)
-    loop.load = LoopLoad(loop.runs, lambda: loop.wakes.append(loop.load.room))
+    loop.load = LoopLoad(loop.runs, lambda: loop.wakes.append(loop.load.capacity))
     loop.load.watch()
     return loop
 
 
 def test_an_idle_loop_takes_more_and_stops_measuring(loop):
-    assert loop.load.room == 0
+    assert loop.load.capacity == 0
     loop.passes()
     assert (loop.wakes, loop.timers) == ([MORE], [])
 
@@ -61,9 +61,9 @@ def test_an_idle_loop_takes_more_and_stops_measuring(loop):
 @pytest.mark.parametrize("busy", [{"cpu": SAMPLE}, {"lag": 1.0}])
 def test_a_loop_that_computes_or_lags_only_replaces_runs_that_ended(loop, busy):
     loop.passes(**busy)
-    assert (loop.load.room, loop.wakes) == (0, [])
+    assert (loop.load.capacity, loop.wakes) == (0, [])
     del loop.runs[:3]
-    assert loop.load.room == 3
+    assert loop.load.capacity == 3
 
 
 def test_a_loop_that_was_busy_for_long_takes_more_after_a_short_rest(loop):
@@ -103,7 +103,7 @@ def test_a_full_loop_holds_back_only_queues_without_sync_runs(monkeypatch):
     waits.enqueue()
     watch.tick()
     assert watch.taken == ["default"]
-    assert (watch.pool.room("default"), watch.pool.room("sync")) == (0, 4)
+    assert (watch.pool.capacity("default"), watch.pool.capacity("sync")) == (0, 4)
 
 
 def test_a_busy_loop_takes_larger_batches_only_while_its_runs_are_short(loop):
@@ -115,4 +115,4 @@ def test_a_busy_loop_takes_larger_batches_only_while_its_runs_are_short(loop):
             else:
                 loop.now += SAMPLE
                 loop.load.watch()
-        assert loop.load.room == room
+        assert loop.load.capacity == room

@@ -291,7 +291,7 @@ def test_only_the_named_queues_are_served():
     assert watch.taken == ["a"]
 
 
-def test_a_named_queue_without_a_row_is_told_once_and_served_when_it_comes(caplog):
+def test_a_named_queue_without_a_row_is_reported_once_and_served_when_it_comes(caplog):
     with caplog.at_level(logging.WARNING, "django_durable"):
         watch = Watch(slots=1, only=("later",))
         watch.served_queues.tick()
@@ -303,7 +303,7 @@ def test_a_named_queue_without_a_row_is_told_once_and_served_when_it_comes(caplo
     assert watch.taken == ["later"]
 
 
-def test_a_queue_that_is_asked_for_more_seldom_than_leases_end_is_told_once(caplog):
+def test_a_queue_that_is_asked_for_more_seldom_than_leases_end_is_reported_once(caplog):
     QueueFactory.create(name="slow", polling_interval=30.0)
     QueueFactory.create(name="quick", polling_interval=29.9)
     with caplog.at_level(logging.WARNING, "django_durable"):

@@ -112,17 +112,17 @@ def given_back(full, monkeypatch, clock):
     monkeypatch.setattr(full.pool, "submit", wait_where_slots_are_taken)
     monkeypatch.setattr(full.pool.returns, "hand_over", given_back.extend)
     ahead(full, monkeypatch, clock)
-    assert full.pool.unbegun
+    assert full.pool.unstarted
     return given_back
 
 
 def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, given_back, clock):
-    unbegun = full.pool.owned[SLOTS:]
+    unstarted = full.pool.owned[SLOTS:]
     assert 0 < full.tick() < 2 * STALLED
     assert not given_back
     clock.now += 2 * STALLED
     full.tick()
-    assert given_back == unbegun
+    assert given_back == unstarted
     assert len(full.taken) == SLOTS
 
 

@@ -41,7 +41,7 @@ def test_other_workers_hear_of_room_under_a_limit(notices, key, workers, expecte
         ExecutorFactory.create()
     notices()
     returns = ReturnedRuns("default")
-    returns.room_freed(key)
+    returns.limit_freed(key)
     returns.tick()
     assert notices() == expected
     returns.tick()

@@ -155,7 +155,7 @@ def test_however_a_body_ends_its_slot_is_free_and_takes_the_next(house, body):
     assert len([thread for thread in threading.enumerate() if thread.name.startswith("durable-slot")]) == 1
 
 
-def test_the_poller_is_told_when_a_body_ended_and_when_its_outcome_is_written(house):
+def test_the_poller_is_reported_when_a_body_ended_and_when_its_outcome_is_written(house):
     told = []
     house.pool.on_slot_free = lambda: told.append(house.pool.free_slots)
     house.run(lambda: None, leave)

@@ -36,7 +36,7 @@ def listen():
         transition.disconnect(receiver, sender=WorkflowStatus)
 
 
-def test_a_receiver_is_told_of_each_outcome_in_its_transaction(desk, listen):
+def test_a_receiver_is_reported_of_each_outcome_in_its_transaction(desk, listen):
     told = []
 
     def note(run, verb, **_):
@@ -103,7 +103,7 @@ def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_outcome(de
     assert (statuses(), desk.told) == ({run.id: Status.SUCCESS}, [(run.id, True)])
 
 
-def test_an_outcome_that_cannot_be_stored_is_refused_among_others_that_are_told(desk, listen):
+def test_an_outcome_that_cannot_be_stored_is_refused_among_others_that_are_reported(desk, listen):
     told = []
     runs = claimed(3)
 

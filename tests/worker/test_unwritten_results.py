@@ -30,13 +30,13 @@ class TestAside:
     def test_a_later_write_waits_behind_and_delays_nothing(self, aside):
         aside.put("a", "a1", 0.0)
         aside.put("a", "a2", SHORTEST / 2)
-        assert aside.rest(0.0) == SHORTEST
+        assert aside.due_in(0.0) == SHORTEST
 
     def test_the_pause_grows_with_each_try_up_to_its_longest(self, aside):
         now, pauses = 0.0, []
         for _ in range(10):
             aside.put("a", "a1", now)
-            pauses.append(aside.rest(now))
+            pauses.append(aside.due_in(now))
             now += pauses[-1] + 1e-9
             assert aside.take(now) == ["a1"]
         assert pauses[:3] == pytest.approx([SHORTEST, SHORTEST * 2, SHORTEST * 4])
@@ -48,14 +48,14 @@ class TestAside:
             aside.take()
         aside.put("a", "a1", 3.0)
         aside.put("b", "b1", 3.0)
-        assert aside.rest(3.0) == pytest.approx(SHORTEST)
+        assert aside.due_in(3.0) == pytest.approx(SHORTEST)
 
     def test_a_row_that_was_free_is_forgotten(self, aside):
         aside.put("a", "a1", 0.0)
         aside.take()
         aside.forget("a")
         assert not aside
-        assert aside.rest(0.0) == math.inf
+        assert aside.due_in(0.0) == math.inf
 
     def test_but_not_while_others_wait_for_it(self, aside):
         aside.put("a", "a1", 0.0)

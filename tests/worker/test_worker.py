@@ -243,7 +243,7 @@ def test_an_outcome_is_logged_after_its_commit(caplog):
     assert committed == [Status.SUCCESS] * 5
 
 
-def test_a_poll_interval_that_is_not_below_the_lease_is_told(caplog):
+def test_a_poll_interval_that_is_not_below_the_lease_is_reported(caplog):
     with caplog.at_level(logging.WARNING, "django_durable"):
         burst("--poll-interval=30")
         assert events(caplog) == ["seldom"]
@@ -267,7 +267,7 @@ def test_a_deadline_that_counts_from_the_start_is_kept_to_the_second():
     try:
         maintenance_timer = supervisor.threads.maintenance_timer
         until(
-            lambda: maintenance_timer._looks_at - time.monotonic() > LISTENING_INTERVAL / 2
+            lambda: maintenance_timer._next_check_at - time.monotonic() > LISTENING_INTERVAL / 2
         )  # it hears, and is idle
         run = timed.enqueue()
         until(lambda: run.status == Status.CANCELLED)

@@ -115,12 +115,12 @@ class TestQueueState:
         state.was_claimed(ClaimResult([], leaves_woken=True), 2)
         assert state.is_limited
 
-    @pytest.mark.parametrize("line_ended", [True, False])
-    def test_a_claim_that_was_stopped_short_of_the_end_met_a_limit(self, state, line_ended):
-        planner = Planner(FreeCapacity(2, queue=None if line_ended else 0))
+    @pytest.mark.parametrize("queue_ended", [True, False])
+    def test_a_claim_that_was_stopped_short_of_the_end_met_a_limit(self, state, queue_ended):
+        planner = Planner(FreeCapacity(2, queue=None if queue_ended else 0))
         planner.read([Candidate("w", 0, 1)], ended=True)
         state.was_claimed(ClaimResult([], planner), 2)
-        assert state.is_limited is not line_ended
+        assert state.is_limited is not queue_ended
 
     def test_a_limited_one_is_not_part_of_the_quick_questions(self, state):
         state.was_claimed(ClaimResult([], Planner(FreeCapacity(2, queue=0))), 2)
@@ -344,5 +344,5 @@ class TestLeash:
         child_processes.pull(child, child_processes.STOP)
 
 
-def test_memory_is_told_in_megabytes():
+def test_memory_is_reported_in_megabytes():
     assert 10 < resident_megabytes() < 10_000

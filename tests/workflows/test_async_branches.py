@@ -254,7 +254,7 @@ def test_what_a_dropped_branch_received_and_published_is_given_back(drain):
     assert run.result() == "early"
 
 
-def test_a_patch_in_a_branch_is_told_by_the_history_of_the_branch(die_once):
+def test_a_patch_in_a_branch_is_reported_by_the_history_of_the_branch(die_once):
     taken = []
 
     @workflow(name="branches.patched")

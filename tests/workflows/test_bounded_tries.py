@@ -206,7 +206,7 @@ def test_an_error_with_more_causes_than_the_stack_holds_ends_the_run(drain):
 
 
 @pytest.mark.django_db
-def test_a_write_of_the_body_itself_is_told_once_with_its_line(drain, caplog):
+def test_a_write_of_the_body_itself_is_reported_once_with_its_line(drain, caplog):
     @step
     def write(name):
         Group.objects.create(name=name)

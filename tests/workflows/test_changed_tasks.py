@@ -179,7 +179,7 @@ def test_a_key_holds_in_tasks_of_tasks_and_for_what_is_started_under_it(deployed
     assert hits == ["a", "a"]
 
 
-def test_a_key_that_nobody_uses_any_more_is_told(drain):
+def test_a_key_that_nobody_uses_any_more_is_reported(drain):
     keys = ["first", "second"]
 
     @workflow(name="keys.dropped")

@@ -232,7 +232,7 @@ def test_what_ended_after_a_call_was_given_up_waits_for_it_to_be_given_up_again(
 
 
 def test_an_earlier_call_that_is_not_made_again_holds_nothing_up(die_once, monkeypatch):
-    monkeypatch.setattr(recorded_order, "PATIENCE", 0.001)
+    monkeypatch.setattr(recorded_order, "SKIP_AFTER", 0.001)
     branches = [[1, 0], [0]]
 
     @workflow

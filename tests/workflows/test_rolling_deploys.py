@@ -141,7 +141,7 @@ def test_a_replay_by_hand_tells_of_the_patch(deploy):
     assert "patch('check')" in control.replay(run).divergence
 
 
-def test_a_body_that_makes_fewer_calls_than_before_is_told(deploy, drain, caplog):
+def test_a_body_that_makes_fewer_calls_than_before_is_reported(deploy, drain, caplog):
     run, change = deploy(old)
     send(run, 1, "go")
     change(lambda: "short")

@@ -36,7 +36,7 @@ def nested(request):
 
 
 def warnings(caplog):
-    return [each.getMessage() for each in caplog.records if "wait for ever" in each.getMessage()]
+    return [each.getMessage() for each in caplog.records if "wait forever" in each.getMessage()]
 
 
 def test_a_parent_in_a_queue_of_one_waits_for_ever_and_a_warning_says_so_once(drain, nested, caplog):

@@ -112,7 +112,7 @@ FOR_ITSELF = {
 
 
 @pytest.mark.parametrize("how", FOR_ITSELF)
-def test_a_body_that_waits_for_its_own_end_is_told(drain, answers, how):
+def test_a_body_that_waits_for_its_own_end_is_reported(drain, answers, how):
     @workflow(name="waits")
     def waits():
         return FOR_ITSELF[how]()
@@ -125,7 +125,7 @@ def test_a_body_that_waits_for_its_own_end_is_told(drain, answers, how):
     assert "its own result" in run.record.error
 
 
-def test_an_async_body_that_gathers_itself_is_told(drain):
+def test_an_async_body_that_gathers_itself_is_reported(drain):
     @workflow(name="waits")
     async def waits():
         return await agather(control.handle(workflow_id()))

@@ -43,7 +43,7 @@ class Command(DurableCommand):
             retention = dict.fromkeys(wanted, options["older_than"].total_seconds())
         pruner = Pruner(using, retention)
         if not pruner.ages:
-            raise CommandError("DURABLE['RETENTION'] keeps them for ever; say how old, as --older-than 30d")
+            raise CommandError("DURABLE['RETENTION'] keeps them forever; say how old, as --older-than 30d")
         counts = self._counts(pruner, using)
         for status, count in counts.items():
             label, age = LABELS[Status(status)].lower(), in_words(pruner.ages[status])
