@@ -42,8 +42,9 @@ def run(quick: bool, only: Sequence[str], *, scripted: bool = False) -> Report:
 
         report.add("seconds_without_durability", run_without_durability(runs), "s", runs=runs)
         if find_spec("dbos"):
-            for measure, value in _on_dbos(runs).items():
-                report.add(f"dbos_{measure}", value, UNITS[measure], runs=runs)
+            for how, prefix in (("started", "dbos"), ("queued", "dbos_queued")):
+                for measure, value in _on_dbos(runs, how).items():
+                    report.add(f"{prefix}_{measure}", value, UNITS[measure], runs=runs)
     return report
 
 
@@ -65,10 +66,10 @@ def _scripted() -> Any:
     return scripted_agent
 
 
-def _on_dbos(runs: int) -> dict[str, float]:
+def _on_dbos(runs: int, how: str) -> dict[str, float]:
     """The same agents on DBOS's integration, on the same server, in a database of their own."""
-    url = urlsplit(os.environ["DATABASE_URL"])._replace(path="/dbos").geturl()
-    command = [sys.executable, "-m", "tests.benchmarks.dbos_agents", str(runs)]
+    url = urlsplit(os.environ["DATABASE_URL"])._replace(path=f"/dbos_{how}").geturl()
+    command = [sys.executable, "-m", "tests.benchmarks.dbos_agents", str(runs), how]
     done = subprocess.run(
         command, env={**os.environ, "DBOS_DATABASE_URL": url}, stdout=subprocess.PIPE, check=True, cwd=ROOT
     )

@@ -1,4 +1,8 @@
-"""The agents of `agents --scripted` on DBOS's integration, in a process of their own: its figures as JSON."""
+"""The agents of `agents --scripted` on DBOS's integration, in a process of their own: its figures as JSON.
+
+With `queued`, one transaction enqueues all of them, as for this package. With `started`, each is started
+directly once the start before it has returned, so that fewer are under way at a time.
+"""
 
 from __future__ import annotations
 
@@ -9,15 +13,17 @@ import sys
 import threading
 import time
 
-from dbos import DBOS
+from dbos import DBOS, DBOSClient
 from pydantic_ai import Agent, Tool
 from pydantic_ai.durable_exec.dbos import DBOSDurability
 from pydantic_ai.models.function import FunctionModel
+from sqlalchemy import create_engine, text
 
-from tests.benchmarks.crew import rss_mb, threads
+from tests.benchmarks.crew import rss_mb, threads, until
 from tests.benchmarks.scripted_agents import look_up, respond
 
 GLANCE = 0.1
+LONGEST = 400.0
 
 
 scripted = Agent(
@@ -28,18 +34,33 @@ scripted = Agent(
 )
 
 
-@DBOS.workflow()
+@DBOS.workflow(name="scripted_agent")
 async def scripted_agent() -> str:
     return (await scripted.run("My cup is broken")).output
 
 
-async def run(count: int) -> float:
+def queued(count: int) -> float:
+    """The seconds from the commit of the enqueues to the last result."""
+    url = os.environ["DBOS_DATABASE_URL"]
+    DBOS.register_queue("agents", polling_interval_sec=GLANCE)
+    client = DBOSClient(system_database_url=url)
+    with create_engine(url.replace("postgresql://", "postgresql+psycopg://")).connect() as connection:
+        for _ in range(count):
+            client.enqueue_in_transaction(
+                connection, {"workflow_name": "scripted_agent", "queue_name": "agents"}
+            )
+        connection.commit()
+        ended = text("SELECT count(*) FROM dbos.workflow_status WHERE status = 'SUCCESS'")
+        return until(lambda: connection.scalar(ended) == count, LONGEST, GLANCE)
+
+
+async def started(count: int) -> float:
     """The seconds from the first start to the last result."""
-    started = time.monotonic()
+    began = time.monotonic()
     handles = [await DBOS.start_workflow_async(scripted_agent) for _ in range(count)]
     answers = await asyncio.gather(*(handle.get_result() for handle in handles))
     assert answers == ["done"] * count
-    return time.monotonic() - started
+    return time.monotonic() - began
 
 
 def main() -> None:
@@ -61,7 +82,8 @@ def main() -> None:
     looker = threading.Thread(target=look)
     looker.start()
     try:
-        seconds = asyncio.run(run(int(sys.argv[1])))
+        count = int(sys.argv[1])
+        seconds = queued(count) if sys.argv[2] == "queued" else asyncio.run(started(count))
     finally:
         ended.set()
         looker.join()
