@@ -27,6 +27,7 @@ from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.queues.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
 from tests.claims.test_cursors import ALWAYS, History, closing_peers, differences
+from tests.sizes import IS_THOROUGH
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -113,7 +114,7 @@ def test_no_run_in_flight_is_behind_the_oldest():
 
 
 def test_what_is_counted_from_the_oldest_on_is_what_ranking_the_whole_queue_counts():
-    assert differences(range(200, 240)) == []
+    assert differences(range(200, 260 if IS_THOROUGH else 220)) == []
 
 
 def test_a_claim_that_knew_of_no_limit_counts_once_it_is_committed():

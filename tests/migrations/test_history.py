@@ -32,13 +32,16 @@ VALUES ('a', 'a', 'SUCCESS', 'default', 0, 0, 1, 0, now(), now(), now(), '[]', '
     "overrides",
     [
         {},
-        {"DEFAULT_AUTO_FIELD": "django.db.models.AutoField"},
-        {"USE_TZ": False},
-        {"LANGUAGE_CODE": "de", "USE_I18N": True},
-        {"TIME_ZONE": "Pacific/Auckland"},
-        {"DURABLE": {"QUEUES": {"mail": {"concurrency": 2}}}},
+        {
+            "DEFAULT_AUTO_FIELD": "django.db.models.AutoField",
+            "USE_TZ": False,
+            "LANGUAGE_CODE": "de",
+            "USE_I18N": True,
+            "TIME_ZONE": "Pacific/Auckland",
+            "DURABLE": {"QUEUES": {"mail": {"concurrency": 2}}},
+        },
     ],
-    ids=lambda overrides: ",".join(overrides) or "plain",
+    ids=["plain", "other settings"],
 )
 def test_no_project_gets_a_migration_of_its_own_to_make(migrated, overrides):
     assert "No changes detected in app 'durable'" in migrated.manage(

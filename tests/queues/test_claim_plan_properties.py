@@ -14,8 +14,9 @@ from django_durable.queues.priority_and_fairness import RankedLine, Ranking
 from django_durable.queues.waiting_run import Candidate
 from tests import oracle
 from tests.queues.test_random_worlds import Claim, Reader, World, random_world
+from tests.sizes import IS_THOROUGH
 
-WORLDS = 12_000
+WORLDS = 12_000 if IS_THOROUGH else 6_000
 BLOCK = 600
 
 
