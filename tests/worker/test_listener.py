@@ -102,7 +102,7 @@ def test_where_no_notice_arrives_it_says_so_once_and_leaves_the_connection(monke
     """As behind a transaction pooler: the statement succeeds, and the server's notice goes nowhere."""
     monkeypatch.setattr(module, "PROBE_TIMEOUT", 0.05)
     monkeypatch.setattr(module, "_arrived", lambda pgconn: iter(()))
-    monkeypatch.setattr(Listener, "_hear", lambda self, notice: None)
+    monkeypatch.setattr(Listener, "_receive", lambda self, notice: None)
     listener = Listener("default")
     with caplog.at_level(logging.INFO, "django_durable"):
         assert listener.tick() == module.RETRY_WITHOUT_NOTICES

@@ -97,7 +97,7 @@ def test_a_full_loop_holds_back_only_queues_without_sync_runs(monkeypatch):
     @workflow
     async def waits(): ...
 
-    monkeypatch.setattr(LoopLoad, "room", 0)
+    monkeypatch.setattr(LoopLoad, "capacity", 0)
     Queue.objects.set("sync")
     watch = Watch(slots=5)
     waits.enqueue()

@@ -103,11 +103,12 @@ def given_back(full, monkeypatch, clock):
     given_back = []
     submit = full.pool.submit
 
-    def wait_where_slots_are_taken(run: Run, history) -> bool:
-        is_taken = submit(run)
-        if len(full.pool.busy) > SLOTS:
-            full.pool._threads._line.append(list(full.pool._owned)[-1])
-        return is_taken
+    def wait_where_slots_are_taken(*runs: Run) -> bool:
+        for run in runs:
+            submit(run)
+            if len(full.pool.busy) > SLOTS:
+                full.pool._threads._waiting.append(list(full.pool._owned)[-1])
+        return True
 
     monkeypatch.setattr(full.pool, "submit", wait_where_slots_are_taken)
     monkeypatch.setattr(full.pool.returns, "hand_over", given_back.extend)
