@@ -24,7 +24,7 @@ from django_durable.exceptions import (
     PayloadUnreadable,
     UnknownSerialization,
 )
-from django_durable.payloads import json_fast_path, recorded_exceptions
+from django_durable.payloads import json_fast_path, recorded_exceptions, supported_types
 from django_durable.payloads.dataclasses_and_enums import type_name
 from django_durable.payloads.json_fast_path import from_json, to_json
 from django_durable.payloads.json_values import ROOT, UNREADABLE
@@ -177,6 +177,15 @@ def is_plain(value: Any, tag: str) -> bool:
 def is_plain_text(text: str, tag: str) -> bool:
     """Return whether decoding the text runs no code of the project, so that an event loop may do it."""
     return tag == json_serializer.tag and json_fast_path.is_plain_text(text)
+
+
+def may_query(text: str, tag: str) -> bool:
+    """Return whether decoding the text may call a custom serializer or a registered codec."""
+    if tag != NATIVE:
+        return True
+    if json_fast_path.is_plain_text(text):
+        return False
+    return any(f'"{codec.tag}"' in text for codec in supported_types.FAMILIES.values())
 
 
 encode_error = recorded_exceptions.describe

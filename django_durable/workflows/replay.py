@@ -231,8 +231,10 @@ class Raised(NamedTuple):
 
 
 def is_light(recorded: Recorded) -> bool:
-    """Whether the checkpoint replays without a query. Large results and model instances need one."""
-    return recorded.later is None and not (may_hold(recorded.output) or may_hold(recorded.error))
+    """Whether the checkpoint replays without a query. Large results, models and codecs may need one."""
+    if recorded.later is not None or may_hold(recorded.error):
+        return False
+    return recorded.output is None or not serializer.may_query(recorded.output, recorded.serialization)
 
 
 def converted(operation: Operation, becomes: Callable[[Any], Any]) -> Operation:
