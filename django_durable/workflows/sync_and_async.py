@@ -253,7 +253,8 @@ async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable
         if context is not None:
             context.await_commit(turn.receipt)  # raises if the write was refused
     elif isinstance(turn, Pause):
-        await asyncio.sleep(turn.seconds)
+        if turn.seconds:  # sleep(0) would let later branches reach the thread first
+            await asyncio.sleep(turn.seconds)
     elif context is None:  # only bodies yield Wait, so this is a sync body
         raise AsyncBodyNeeded
     else:
