@@ -36,7 +36,7 @@ from django_durable.workflows.branches import Branches
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.replay import NonBlocking, Operation, Raised, ResultOrder, is_light
 from django_durable.workflows.step_context import step_here
-from django_durable.workflows.step_numbers import LAST, Numbering
+from django_durable.workflows.step_numbers import LAST, Numbering, current_task
 from django_durable.workflows.tasks_of_sync_bodies import SideBySide
 
 EventLoop = Callable[[Awaitable[Any]], Future[Any]]  # submits an awaitable to a loop
@@ -88,6 +88,7 @@ class WorkflowContext:
     reported_at: float = -math.inf  # monotonic time of the last progress report
     cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
     threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
+    _connection: BaseDatabaseWrapper | None = None  # of a sync body's thread
 
     @cached_property
     def lost_connections(self) -> LostConnections:
@@ -113,10 +114,6 @@ class WorkflowContext:
     def side_by_side(self) -> SideBySide:
         return SideBySide()
 
-    @cached_property
-    def _connection(self) -> BaseDatabaseWrapper:
-        return connections[self.using]
-
     @property
     def fence(self) -> Fence:
         return self.run.fence
@@ -127,8 +124,11 @@ class WorkflowContext:
 
     def refuse_open_transaction(self, call: str) -> None:
         """Raise InsideTransaction in the body's own transaction: a checkpoint would outlive its rollback."""
-        is_own_thread = not self.is_async and threading.get_ident() in self.threads
-        if is_own_thread and len(self._connection.atomic_blocks) > self.atomic_depth:
+        if self.is_async or threading.get_ident() not in self.threads:
+            return
+        if self._connection is None and current_task() is None:  # Django gives a task another connection
+            self._connection = connections[self.using]
+        if self._connection is not None and len(self._connection.atomic_blocks) > self.atomic_depth:
             raise InsideTransaction(call)
 
     def take_number(self) -> StepNumber:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable
 from typing import Any
 
@@ -19,6 +20,7 @@ from django_durable import (
     send,
     set_event,
     sleep,
+    step,
     wait_first,
     workflow,
     write_stream,
@@ -63,3 +65,27 @@ def test_it_is_refused_and_takes_no_number(drain, call):
     drain()
     assert run.result() == "went on"
     assert not StepOutput.objects.exists()
+
+
+def test_it_is_refused_although_the_first_call_came_from_an_event_loop(drain):
+    @step
+    def count():
+        return 1
+
+    async def on_a_loop():
+        return count()
+
+    @workflow(name="transactions.after_a_loop")
+    def body():
+        # only the replay uses the loop: unlike a worker, `drain` cannot record a step there
+        asyncio.run(on_a_loop()) if StepOutput.objects.exists() else count()
+        recv()
+        with pytest.raises(InsideTransaction), transaction.atomic():
+            count()
+        return "went on"
+
+    run = body.enqueue()
+    drain()
+    send(run, "go on")
+    drain()
+    assert run.result() == "went on"
