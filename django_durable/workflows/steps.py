@@ -181,7 +181,7 @@ def _record(
     """Record the step's outcome. Returns it as a replay would, and the receipt that an async body awaits."""
     run, step, number = context.run, attempts.step, attempts.number or 0
     context.refuse_given_up(number)
-    count = attempts.failures + (failure is None)
+    count, seconds = attempts.failures + (failure is None), attempts.seconds
     output = error = None
     try:
         if failure is None:
@@ -191,7 +191,7 @@ def _record(
     if failure is not None:
         error = serializer.encode_error(failure)
     receipt = context.hand_over(
-        Checkpoint.of(run, number, step.name, output, error, attempts=count, seconds=attempts.seconds)
+        Checkpoint.of(run, number, step.name, output, error, attempts=count, seconds=seconds)
     )
     if failure is not None and error is not None:
         return raised(failure, error, number), receipt
