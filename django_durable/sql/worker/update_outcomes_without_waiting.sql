@@ -13,7 +13,9 @@ WITH ended AS MATERIALIZED (
     CROSS JOIN LATERAL (
         SELECT w.ctid AS address, w.awaited AND NOT %(wakes_waiters)s AS is_left
         FROM durable_workflow_status AS w
-        WHERE w.id = given.id AND w.claim_token = given.token
+        -- ANY and ORDER BY favour the primary key: in a small table, reading all of durable_newest seems as cheap
+        WHERE w.id = ANY(ARRAY[given.id]) AND w.claim_token = given.token
+        ORDER BY w.id
         FOR NO KEY UPDATE SKIP LOCKED
     ) AS owned
     -- not EXISTS, for which the whole table may be read once instead

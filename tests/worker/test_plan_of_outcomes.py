@@ -1,0 +1,30 @@
+"""A plan that was made for a nearly empty table is kept while a bulk enqueue fills it."""
+
+from __future__ import annotations
+
+from uuid import uuid4
+
+import pytest
+from django.db import connection, transaction
+
+from django_durable import sql
+from django_durable.claimed_run import Completed, Fence
+from django_durable.runs.save_results import settle_params
+from django_durable.runs.step_record import Ending
+from tests.testapp.workflows import echo
+
+
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("runs", [0, 1, 20])
+def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
+    echo.enqueue_many([((1,), {})] * runs)
+    endings = [Ending(Fence(f"run{number}", uuid4()), Completed("1")) for number in range(200)]
+    params = settle_params(endings, {}) | {"wakes_waiters": False}
+    with connection.cursor() as cursor:
+        cursor.execute("VACUUM (FULL, ANALYZE) durable_workflow_status")
+        with transaction.atomic():
+            cursor.execute(sql.load("set_plans_general"))
+            cursor.execute(f"EXPLAIN {sql.load('update_outcomes_without_waiting')}", params)
+            plan = "\n".join(line for (line,) in cursor.fetchall())
+    assert "durable_workflow_status_pkey" in plan, plan
+    assert "Tid Scan" in plan, plan
