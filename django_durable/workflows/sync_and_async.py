@@ -78,7 +78,8 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     try:
         return drive(context, begin())
     except SynchronousOnlyOperation:
-        if context is not None or not (instead or call.endswith("()")):  # a plain call of a step
+        is_plain_step = not (instead or call.endswith("()"))
+        if context is not None or is_plain_step or not is_on_loop():  # the error is that of other code
             raise
         raise AwaitNeeded(call, instead or f"a{call}") from None
 

@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 from asgiref.sync import async_to_sync
+from django.core.exceptions import SynchronousOnlyOperation
 from django.db import connection, connections, transaction
 from django.test import TestCase
 from django.test.utils import CaptureQueriesContext
@@ -198,3 +199,14 @@ def _drain_elsewhere() -> None:
         Drain()()
     finally:
         connections.close_all()
+
+
+def test_a_run_that_queried_on_its_event_loop_does_not_blame_the_caller_of_result(drain):
+    @workflow(name="results.queries_on_the_loop")
+    async def queries():
+        raise SynchronousOnlyOperation("in the body")
+
+    run = queries.enqueue()
+    drain()
+    with pytest.raises(SynchronousOnlyOperation, match="in the body"):
+        run.result()
