@@ -1,5 +1,5 @@
 -- Enqueue runs of one workflow in the given order, and notify the workers. An array that ends early gives nulls.
--- The ids were just generated, so it does not search for conflicts, which would take a fifth of the time.
+-- The ids were just generated, so it does not search for conflicts, which would cost an index lookup for each.
 --   rides on   nothing
 --   locks      the rows it inserts; with a notice the notice queue, at commit
 --   returns    whether the queue exists
