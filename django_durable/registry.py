@@ -115,7 +115,7 @@ class StepDeclaration:
     isolated: bool = False
     max_memory: int | None = None
     title: str = field(init=False)  # how messages refer to the step
-    async_call: str = field(init=False)  # and to its call from an async body
+    async_call: str = field(init=False)  # the call that messages suggest for an async body
     is_async: bool = field(init=False)
     wants_idempotency_key: bool = field(init=False)
 

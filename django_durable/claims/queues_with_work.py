@@ -107,9 +107,10 @@ def poll(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, usin
         queries.append(("select_queues_with_work", {"queues": cold, **ready}))
     stopwatch = Stopwatch()
     wakes, *answers = statements.fetch_all(queries, using)
+    elapsed = stopwatch.seconds
     lines = answers.pop() if cold else []
     for queue in cold:
-        cursors.note_cold(queue, stopwatch.seconds / len(cold), "poll")
+        cursors.note_cold(queue, elapsed / len(cold), "poll")
     known = cursors.note_poll(answers) if warm else set()
     return PollResult(
         wakes={queue: (seconds, later) for queue, seconds, later in wakes},

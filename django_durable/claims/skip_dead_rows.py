@@ -41,9 +41,8 @@ class Cursors:
         self._due: dict[str, float] = {}
         self._choice = CursorChoice()
         self._connection: object = None
-        self._polled_at: dict[
-            str, float
-        ] = {}  # time of the last poll, for queues whose next claim may reuse it
+        # the time of the last poll, for queues whose next claim may reuse it
+        self._polled_at: dict[str, float] = {}
 
     def engages(self, queue: str) -> bool:
         """Return whether to read the queue from cursors; never in atomic(), whose writes polls miss."""

@@ -9,8 +9,8 @@ from django.core.exceptions import ObjectDoesNotExist
 from django.core.management.base import BaseCommand, CommandError
 
 from django_durable.exceptions import DurableError
+from django_durable.management.broken_pipe import exit_on_broken_pipe
 from django_durable.management.databases import chosen
-from django_durable.management.reader import exit_on_broken_pipe
 from django_durable.management.table import table
 
 

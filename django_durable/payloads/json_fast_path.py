@@ -44,7 +44,7 @@ def to_json(value: Any) -> str:
     """Serialize a value as JSON text; raise NotSerializable with an empty `where` on failure."""
     if value is None:  # the most frequent result
         return "null"
-    if type(value) is int and value.bit_length() < 64:  # the next one: a primary key or a count
+    if type(value) is int and value.bit_length() < 64:  # primary keys and counts are frequent too
         return str(value)
     text = _encode_plain(value) if is_plain(value) else None
     return text if text is not None else storable(_encode_tree(value))

@@ -105,9 +105,8 @@ class RankedLine:
         self.loads = self._count_loads()
         self._subqueues: dict[tuple[int, str], Subqueue] = {}
         self._heads: dict[int, list[Head]] = {}
-        self._opened: defaultdict[int, list[tuple[str, Subqueue]]] = defaultdict(
-            list
-        )  # not yet among the heads
+        # subqueues that are not yet among the heads
+        self._opened: defaultdict[int, list[tuple[str, Subqueue]]] = defaultdict(list)
         self._stale: set[int] = set()  # ranks in which the first row of a subqueue may have changed
         self._place(row for row in self.rows.values() if row is not None)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 
 SAMPLE = 0.1  # the least seconds of a sample, as runs end in batches
-ENOUGH = 100  # so many runs are a sample too while the rate is unknown
+ENOUGH = 100  # while the rate is unknown, a sample ends early after this many runs
 
 
 class Throughput:

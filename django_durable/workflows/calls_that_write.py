@@ -56,9 +56,7 @@ def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Ope
 
 def _recorded(context: WorkflowContext, name: str, act: Callable[[int], Any]) -> Operation:
     """Replay the checkpoint of the next step number, or call `act` if there is none."""
-    context.refuse_open_transaction(name)
-    number = context.take_number()
-    recorded = context.find(number, name)
+    number, recorded = context.begin_call(name, title=name)
     return at_once(lambda: act(number) if recorded is None else replayed(recorded))
 
 

@@ -64,7 +64,7 @@ class WorkflowContext:
     last checkpoint until its commit is confirmed: a sync body continues up to its next durable call.
     """
 
-    is_dry_run: ClassVar[bool] = False  # a dry run, which writes nothing
+    is_dry_run: ClassVar[bool] = False  # a dry run writes nothing
 
     run: Run
     history: dict[int, Recorded]
@@ -131,13 +131,18 @@ class WorkflowContext:
         if self._connection is not None and len(self._connection.atomic_blocks) > self.atomic_depth:
             raise InsideTransaction(call)
 
+    def begin_call(self, name: str, title: str) -> tuple[StepNumber, Recorded | None]:
+        """Number a durable call, and find its checkpoint. Error messages refer to it by `title`."""
+        self.refuse_open_transaction(title)
+        number = self.take_number()
+        return number, self.find(number, name)
+
     def take_number(self) -> StepNumber:
         """Wait until the last checkpoint is committed, and return the next step number."""
         if threading.get_ident() not in self.threads:
             raise AnotherThread(self.run.id)
-        if self.in_flight is not None:
-            self.await_checkpoints()
-        if self.due is not None and self.broken_by is None and self.is_due:
+        self.await_checkpoints()
+        if self.broken_by is None and self.is_due:
             self.broken_by = DeadlinePassed(self.run.id)
         if self.broken_by is not None:
             self._slow_down()
@@ -167,7 +172,7 @@ class WorkflowContext:
         return recorded
 
     def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:
-        """Spare a call the change of threads if it only replays these numbers, by default the last taken."""
+        """Keep a call on the event loop if its step numbers, by default the last one, are recorded."""
         rows = [self.history.get(number) for number in numbers or [self.numbering.last]]
         is_replay = all(row is not None and row.error is None and is_light(row) for row in rows)
         return NonBlocking(operation) if is_replay else operation

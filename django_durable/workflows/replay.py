@@ -199,7 +199,7 @@ class NonBlocking(NamedTuple):
 
 
 class OnLoop(partial[Awaitable[Any]]):
-    """A call of an async body that is a coroutine function. It takes what to call if it is cancelled."""
+    """A durable call that is awaited directly on the event loop. Its one argument is `on_cancel`."""
 
 
 class Try(NamedTuple):

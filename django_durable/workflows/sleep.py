@@ -172,7 +172,7 @@ def poll_until(
     *,
     has_polled: bool = False,
 ) -> Operation:
-    """Poll `poll` until it finds a value, and return that. Returns NOTHING once `until` has passed."""
+    """Call `poll` until it finds a value, and return that. Returns NOTHING once `until` has passed."""
     pauses = growing_pauses()
     while True:
         found = NOTHING if has_polled else poll()

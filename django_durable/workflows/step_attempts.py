@@ -60,6 +60,10 @@ class Attempts:
     def seconds(self) -> float:
         return time.monotonic() - self.started
 
+    def count(self, error: BaseException | None) -> int:
+        """Return the number of attempts of a step that ended with this error, or succeeded."""
+        return self.failures + (error is None)
+
     def context(self, limit: asyncio.Timeout | None = None) -> StepContext:
         """Return the context of the next attempt; `limit` is the timeout of an async step."""
         due = None if self.step.timeout is None else time.monotonic() + self.step.timeout
@@ -107,8 +111,7 @@ class Attempts:
         return self._end(value, None) if error is None else self.failed(error)
 
     def _end(self, value: Any, error: BaseException | None) -> StepOutcome:
-        tries = self.failures + (error is None)
-        return StepOutcome(value, error, tries, self.seconds)
+        return StepOutcome(value, error, self.count(error), self.seconds)
 
 
 def body_of(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Body:

@@ -45,7 +45,7 @@ from django_durable.workflows.step_attempts import (
     call_once,
     try_once,
 )
-from django_durable.workflows.sync_and_async import LOST, adrive, drive, perform, wants_coroutine
+from django_durable.workflows.sync_and_async import LOST, adrive, drive, note_loss, perform, wants_coroutine
 
 
 def call_step(
@@ -58,7 +58,7 @@ def call_step(
     try:
         result = _call(context, step, args, kwargs)
     except LOST as loss:
-        context.broken_by = context.broken_by or loss
+        note_loss(loss, context)
         raise
     return context.unwrap(result)
 
@@ -67,9 +67,7 @@ def _call(
     context: WorkflowContext, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> Any:
     """Run a sync step of a sync body."""
-    context.refuse_open_transaction(step.title)
-    number = context.take_number()
-    recorded = context.find(number, step.name)
+    number, recorded = context.begin_call(step.name, step.title)
     if recorded is not None:
         return replayed(recorded)
     attempts, body = _prepare(context, number, step, args, kwargs)
@@ -103,9 +101,7 @@ async def _acall(
 def _begin(
     context: WorkflowContext, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> DurableCall:
-    context.refuse_open_transaction(step.title)
-    number = context.take_number()
-    recorded = context.find(number, step.name)
+    number, recorded = context.begin_call(step.name, step.title)
     if recorded is not None:
         return FromRecord(recorded) if is_light(recorded) else at_once(lambda: replayed(recorded))
     attempts, body = _prepare(context, number, step, args, kwargs)
@@ -181,7 +177,7 @@ def _record(
     """Record the step's outcome. Returns it as a replay would, and the receipt that an async body awaits."""
     run, step, number = context.run, attempts.step, attempts.number or 0
     context.refuse_given_up(number)
-    count, seconds = attempts.failures + (failure is None), attempts.seconds
+    count, seconds = attempts.count(failure), attempts.seconds
     output = error = None
     try:
         if failure is None:

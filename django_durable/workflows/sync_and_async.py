@@ -136,7 +136,7 @@ def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
             answer = _wait(context, turn)
         return _unwrap(context, turn.value)
     except LOST as loss:
-        _note(loss, context)
+        note_loss(loss, context)
         raise
 
 
@@ -193,7 +193,7 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
         while True:  # until the other branches reach the end of their history
             await suspend_or_linger(context, Wait())
     except LOST as loss:
-        _note(loss, context)
+        note_loss(loss, context)
         raise
     else:
         return context.unwrap(result)
@@ -263,7 +263,7 @@ async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable
     return None
 
 
-def _note(loss: BaseException, context: WorkflowContext | None) -> None:
+def note_loss(loss: BaseException, context: WorkflowContext | None) -> None:
     """Remember that the run is lost, so that every later durable call raises the same error."""
     if context is not None and context.broken_by is None:
         context.broken_by = loss

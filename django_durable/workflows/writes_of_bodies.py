@@ -41,9 +41,8 @@ def watch_connections() -> None:
 
 def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
     if _check_query not in connection.execute_wrappers:
-        connection.execute_wrappers.insert(
-            0, _check_query
-        )  # at the front: `execute_wrapper` pops the last one
+        # insert it at the front, as `execute_wrapper` pops the last one
+        connection.execute_wrappers.insert(0, _check_query)
 
 
 def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
