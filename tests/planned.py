@@ -294,5 +294,4 @@ NOT_EXPLAINED = {
     "select_runs_without_queue": "counts what stands in line, up to a bound",
     "select_raised_sequences": "after rows were loaded, all of them are read",
     "update_enqueued_xids": "after rows were loaded, all in line are written",
-    "select_limits_in_use": "a look that counts all that stands in line",
 }

@@ -10,7 +10,6 @@ from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.admin.widgets import AdminTextInputWidget
 from django.contrib.contenttypes.models import ContentType
 from django.db import models
-from django.db.models.functions import Coalesce
 from django.http import HttpRequest, HttpResponse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
@@ -95,12 +94,6 @@ class ReadOnlyAdmin(DurableAdmin):
 
     def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
         return False
-
-
-def counted(rows: models.QuerySet[Any], column: str) -> Coalesce:
-    """Build a subquery that counts `rows` for each outer row, to which `column` refers."""
-    counts = rows.order_by().values(column).annotate(count=models.Count("*")).values("count")
-    return Coalesce(models.Subquery(counts), 0)
 
 
 def log(request: HttpRequest, rows: Any, text: str) -> None:

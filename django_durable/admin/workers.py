@@ -12,13 +12,14 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.admin.base import ReadOnlyAdmin, counted
+from django_durable.admin.base import ReadOnlyAdmin
 from django_durable.admin.display import chip, length, moment
 from django_durable.admin.links import Links
 from django_durable.admin.lists import MOST_CHOICES
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Queue, WorkflowStatus
+from django_durable.models.base import counted
 from django_durable.statuses import Status
 
 COLUMNS = ("process", "state", "running", "serves", "app_version", "up_for", "heartbeat")

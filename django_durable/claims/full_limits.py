@@ -17,6 +17,7 @@ from django_durable.claims.rate_limits import seconds_to_next_start
 from django_durable.claims.waiting_reasons import Cause, Reason
 from django_durable.durations import in_words
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
+from django_durable.queues.limits import ScopeLimits, Use
 from django_durable.queues.limits_reached import StoppedBy
 from django_durable.statuses import Status
 
@@ -27,11 +28,11 @@ NOBODY = UUID(int=0)
 NOTHING_STOPPED = StoppedBy(queue_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
 
 
-class Bucket(NamedTuple):
-    """One concurrency limit: its name in messages, its maximum, and the runs that it covers."""
+class Scope(NamedTuple):
+    """A queue, a partition or a limit key: its name in messages, its limits and its runs."""
 
     name: str
-    most: int
+    limits: ScopeLimits
     runs: QuerySet[Any]  # these count toward the limit while they are in flight
     names: dict[str, Any]  # the name of the queue or the limit key, for a link
 
@@ -93,48 +94,37 @@ class FullLimits:
         )
 
     def _of_queue(self, now: datetime) -> Iterator[Reason]:
-        limits, name = self.limits, _("queue '%(queue)s'") % {"queue": self.queue.name}
-        use, names = self.counter.usage.queue, {"queue": self.queue.name}
-        if limits.concurrency is not None and use.fleet >= limits.concurrency:
-            yield self._full(Bucket(name, limits.concurrency, self._runs(), names), use.fleet)
-        if limits.rate_limit is not None and use.starts >= limits.rate_limit:
-            opens = self._opens(NOTHING_STOPPED._replace(queue=True), now)
-            yield _rate(name, (use.starts, limits.rate_limit, limits.rate_period), opens, names)
+        names = {"queue": self.queue.name}
+        scope = Scope(_("queue '%(queue)s'") % names, self.limits.of_queue, self._runs(), names)
+        return self._of_scope(scope, self.counter.usage.queue, NOTHING_STOPPED._replace(queue=True), now)
 
     def _of_partition(self, partition: str | None, now: datetime) -> Iterator[Reason]:
-        limits, use = self.limits, self.counter.usage.partitions[partition]
-        name = _("partition '%(partition)s' of queue '%(queue)s'") % {
-            "partition": partition or "",
-            "queue": self.queue.name,
-        }
         names = {"queue": self.queue.name}
-        if limits.partition_concurrency is not None and use.fleet >= limits.partition_concurrency:
-            runs = self._runs().filter(_in_partition(partition))
-            yield self._full(Bucket(name, limits.partition_concurrency, runs, names), use.fleet)
-        if limits.partition_rate_limit is not None and use.starts >= limits.partition_rate_limit:
-            opens = self._opens(NOTHING_STOPPED._replace(partitions=(partition,)), now)
-            rate = (use.starts, limits.partition_rate_limit, limits.partition_rate_period)
-            yield _rate(name, rate, opens, names)
+        name = _("partition '%(partition)s' of queue '%(queue)s'") % {"partition": partition or "", **names}
+        scope = Scope(name, self.limits.of_partition, self._runs().filter(_in_partition(partition)), names)
+        stopped = NOTHING_STOPPED._replace(partitions=(partition,))
+        return self._of_scope(scope, self.counter.usage.partitions[partition], stopped, now)
 
     def _of_key(self, key: str, now: datetime) -> Iterator[Reason]:
         limit = self._limits_of_keys.get(key)
         if limit is None:  # deleted meanwhile
             return
-        name, names = _("limit key '%(key)s'") % {"key": key}, {"limit_key": key}
         runs = WorkflowStatus.objects.using(self.using).filter(limit_key=key)
-        if limit.max_running is not None:
-            count = runs.filter(claim_seq__isnull=False).count()
-            if count >= limit.max_running:
-                yield self._full(Bucket(name, limit.max_running, runs, names), count)
-        if limit.max_starts is not None:
-            opens = self._opens(NOTHING_STOPPED._replace(limit_keys=(key,)), now)
-            if opens is not None or limit.max_starts <= 0:
-                yield _rate(name, (limit.max_starts, limit.max_starts, limit.window), opens, names)
+        scope = Scope(_("limit key '%(key)s'") % {"key": key}, limit.as_limits, runs, {"limit_key": key})
+        use = Use(limit.running, starts=limit.starts)
+        yield from self._of_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), now)
+
+    def _of_scope(self, scope: Scope, use: Use, stopped: StoppedBy, now: datetime) -> Iterator[Reason]:
+        limits = scope.limits
+        if limits.concurrency is not None and use.fleet >= limits.concurrency:
+            yield self._full(scope, use.fleet, limits.concurrency)
+        if limits.rate_limit is not None and use.starts >= limits.rate_limit:
+            yield _rate(scope, use.starts, self._opens(stopped, now))
 
     @cached_property
-    def _limits_of_keys(self) -> dict[str, Limit]:
+    def _limits_of_keys(self) -> dict[str, Any]:
         full = [key for key, free in self.capacity.keys.items() if free <= 0]
-        return {limit.key: limit for limit in Limit.objects.using(self.using).filter(pk__in=full)}
+        return Limit.objects.using(self.using).with_usage().in_bulk(full)
 
     def _runs(self) -> QuerySet[Any]:
         runs: QuerySet[Any] = WorkflowStatus.objects.using(self.using).filter(queue=self.queue.name)
@@ -144,27 +134,27 @@ class FullLimits:
         seconds = seconds_to_next_start(self.queue.name, self.limits, stopped, 0.0, self.using)
         return None if seconds is None else now + timedelta(seconds=max(seconds, 0.0))
 
-    def _full(self, bucket: Bucket, count: int) -> Reason:
-        if bucket.most <= 0:
-            return _zero(bucket.name, bucket.names)
-        words = {"count": count, "most": bucket.most, "name": bucket.name}
-        facts: dict[str, Any] = {"used": count, "limit": bucket.most, **bucket.names}
-        if _blocks_itself(bucket):
+    def _full(self, scope: Scope, count: int, most: int) -> Reason:
+        if most <= 0:
+            return _zero(scope.name, scope.names)
+        words = {"count": count, "most": most, "name": scope.name}
+        facts: dict[str, Any] = {"used": count, "limit": most, **scope.names}
+        if _blocks_itself(scope):
             return Reason(
                 cause=Cause.LIMIT_BLOCKS_ITSELF,
                 text=_("All %(most)s places of %(name)s are held by runs that wait for runs without one.")
                 % words,
                 todo=_("raise the limit, or start the children under another queue or limit key."),
-                holders=_longest(bucket.runs),
+                holders=_longest(scope.runs),
                 **facts,
             )
         text = _("%(count)s of %(most)s run for %(name)s.") % words
-        latest = bucket.runs.filter(claim_seq__isnull=False).order_by("-claim_seq")
+        latest = scope.runs.filter(claim_seq__isnull=False).order_by("-claim_seq")
         return Reason(
             cause=Cause.LIMIT_FULL,
             text=text,
             since=latest.values_list("started_at", flat=True).first(),
-            holders=_longest(bucket.runs),
+            holders=_longest(scope.runs),
             **facts,
         )
 
@@ -173,19 +163,13 @@ def _in_partition(partition: str | None) -> Q:
     return Q(partition_key__isnull=True) if partition is None else Q(partition_key=partition)
 
 
-def _rate(
-    name: str, rate: tuple[int, int, timedelta | None], opens: datetime | None, names: dict[str, Any]
-) -> Reason:
-    starts, most, period = rate
-    if most <= 0:
-        return _zero(name, names)
-    text = _("%(count)s of %(most)s starts in %(period)s for %(name)s.") % {
-        "count": starts,
-        "most": most,
-        "period": in_words(period or timedelta()),
-        "name": name,
-    }
-    return Reason(cause=Cause.RATE_FULL, text=text, until=opens, used=starts, limit=most, **names)
+def _rate(scope: Scope, starts: int, opens: datetime | None) -> Reason:
+    rate = scope.limits.rate
+    if rate is None or rate.limit <= 0:
+        return _zero(scope.name, scope.names)
+    words = {"count": starts, "most": rate.limit, "period": in_words(rate.period), "name": scope.name}
+    text = _("%(count)s of %(most)s starts in %(period)s for %(name)s.") % words
+    return Reason(cause=Cause.RATE_FULL, text=text, until=opens, used=starts, limit=rate.limit, **scope.names)
 
 
 def _zero(name: str, names: dict[str, Any]) -> Reason:
@@ -198,9 +182,9 @@ def _longest(runs: QuerySet[Any]) -> tuple[str, ...]:
     return tuple(running.order_by("claim_seq").values_list("pk", flat=True)[:MOST_HOLDERS])
 
 
-def _blocks_itself(bucket: Bucket) -> bool:
+def _blocks_itself(scope: Scope) -> bool:
     """Return whether all holders of a limit wait only for runs that hold it too, or need it to start."""
-    running = bucket.runs.filter(claim_seq__isnull=False)
+    running = scope.runs.filter(claim_seq__isnull=False)
     holders = list(running.values("pk", "status", "wake_at", "wait_topic")[: MOST_EXAMINED + 1])
     if not 0 < len(holders) <= MOST_EXAMINED:
         return False
@@ -210,8 +194,8 @@ def _blocks_itself(bucket: Bucket) -> bool:
         if waits_for is None:
             return False
         awaited |= waits_for
-    others = bucket.runs.model._default_manager.using(bucket.runs.db).filter(awaited, completed_at=None)
-    needs_a_place = bucket.runs.filter(claim_seq__isnull=True, status__in=[Status.ENQUEUED, Status.DELAYED])
+    others = scope.runs.model._default_manager.using(scope.runs.db).filter(awaited, completed_at=None)
+    needs_a_place = scope.runs.filter(claim_seq__isnull=True, status__in=[Status.ENQUEUED, Status.DELAYED])
     free = others.exclude(pk__in=[holder["pk"] for holder in holders]).exclude(
         pk__in=needs_a_place.values("pk")
     )

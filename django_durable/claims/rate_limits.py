@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import timedelta
 
 from django.db import transaction
 
@@ -11,7 +10,7 @@ from django_durable.claimed_run import Fence
 from django_durable.database import statements
 from django_durable.database.transactions import read_committed
 from django_durable.models import Limit
-from django_durable.queues.limits import SEPARATOR, QueueLimits, limit_bucket, partition_bucket, queue_bucket
+from django_durable.queues.limits import SEPARATOR, QueueLimits, limit_bucket, rates_by_bucket
 from django_durable.queues.limits_reached import StoppedBy
 
 MOST = 100  # partitions and keys checked, in queue order; the rest are retried after the queue's interval
@@ -24,28 +23,19 @@ def seconds_to_next_start(
 
     The claim began `ago` seconds ago. The result is 0 or less if capacity has become free since then.
     """
-    rates = _rates(queue, limits, stopped)
+    rates = rates_by_bucket(queue, limits, stopped.partitions[:MOST], of_queue=stopped.queue)
     keys = stopped.limit_keys[:MOST]
     if not (rates or keys):
         return None
     params = {
-        "buckets": [bucket for bucket, _, _ in rates],
-        "starts": [starts for _, starts, _ in rates],
-        "seconds": [period.total_seconds() for _, _, period in rates],
+        "buckets": [bucket for bucket, _ in rates],
+        "starts": [rate.limit for _, rate in rates],
+        "seconds": [rate.period.total_seconds() for _, rate in rates],
         "keys": SEPARATOR.join(keys),
         "ago": ago,
     }
     ((seconds,),) = statements.fetch("select_next_start_time", params, using)
     return None if seconds is None else float(seconds)
-
-
-def _rates(queue: str, limits: QueueLimits, stopped: StoppedBy) -> list[tuple[str, int, timedelta]]:
-    rates = []
-    if stopped.queue and (rate := limits.of_queue.rate):
-        rates.append((queue_bucket(queue), *rate))
-    if rate := limits.of_partition.rate:
-        rates += [(partition_bucket(queue, name), *rate) for name in stopped.partitions[:MOST]]
-    return rates
 
 
 def take_start(key: str, using: str) -> float | None:
@@ -55,8 +45,8 @@ def take_start(key: str, using: str) -> float | None:
     None.
     """
     with read_committed(using), transaction.atomic(using=using):
-        limits = Limit.objects.using(using).select_for_update(no_key=True)
-        if limits.filter(pk=key, max_starts__isnull=False).first() is None:
+        limit = Limit.objects.using(using).with_rate().select_for_update(no_key=True).filter(pk=key).first()
+        if limit is None:
             return None
         params = {"buckets": [], "starts": [], "seconds": [], "keys": key, "ago": 0.0}
         ((seconds,),) = statements.fetch("select_next_start_time", params, using)

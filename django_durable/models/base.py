@@ -11,6 +11,7 @@ from django.core.exceptions import ValidationError
 from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import IntegrityError, models, transaction
 from django.db.models import Q
+from django.db.models.functions import Coalesce
 
 from django_durable.conf import settings
 from django_durable.database import routing, statements
@@ -183,3 +184,9 @@ def _check(what: str, row: models.Model) -> None:
         row.full_clean(validate_unique=False, validate_constraints=False)
     except ValidationError as error:
         raise InvalidLimit(what, " ".join(error.messages)) from None
+
+
+def counted(rows: models.QuerySet[Any], column: str) -> Coalesce:
+    """Build a subquery that counts `rows` for each outer row, to which `column` refers."""
+    counts = rows.order_by().values(column).annotate(count=models.Count("*")).values("count")
+    return Coalesce(models.Subquery(counts), 0)

@@ -4,22 +4,24 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import timedelta
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Self
 
 from asgiref.sync import sync_to_async
 from django.core.exceptions import ValidationError
 from django.core.validators import MinValueValidator
 from django.db import models
-from django.db.models import Q
+from django.db.models import Count, OuterRef, Q, Value
+from django.db.models.functions import Concat, Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.database import statements
+from django_durable.database.statements import Seconds
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.ids_and_keys import check_identifier
-from django_durable.models.base import Settable, SettableQuerySet, at_least_one, valid_period
+from django_durable.models.base import Settable, SettableQuerySet, at_least_one, counted, valid_period
 from django_durable.models.fields import KeyField
 from django_durable.models.only_postgresql import OnPostgreSQL
-from django_durable.queues.limits import faults_of_limit
+from django_durable.models.workflow import WorkflowStatus
+from django_durable.queues.limits import ScopeLimits, fault_of_period, limit_bucket
 from django_durable.template_safety import refuse_in_templates
 from django_durable.text import quoted
 
@@ -69,16 +71,29 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         """The async version of `clear()`."""
         return await sync_to_async(self.clear)(key)
 
+    def with_rate(self) -> Self:
+        return self.filter(max_starts__isnull=False)
+
+    def with_usage(self) -> models.QuerySet[Any]:
+        """Annotate each limit with its runs in flight (`running`) and the `starts` in its window."""
+        runs = WorkflowStatus.objects.filter(limit_key=OuterRef("pk"), claim_seq__isnull=False)
+        starts = RateStart.objects.filter(
+            bucket=Concat(Value(limit_bucket("")), OuterRef("pk"), output_field=models.TextField()),
+            started_at__gt=Now() - Seconds(OuterRef("window")),
+        )
+        return self.annotate(running=counted(runs, "limit_key"), starts=counted(starts, "bucket"))
+
     def in_use(self, keys: Iterable[str] | None = None) -> list[LimitInUse]:
         """Return the limits of these keys, or of all keys, with their usage, sorted by key.
 
         This scans all queued runs to count them. Raises InvalidIdentifier for an invalid key.
         """
-        wanted = None if keys is None else _several(keys)
-        return [
-            LimitInUse(*row)
-            for row in statements.fetch("select_limits_in_use", {"keys": wanted}, self.here.db)
-        ]
+        limits = Limit.objects.using(self.here.db).with_usage()
+        if keys is not None:
+            limits = limits.filter(pk__in=_several(keys))
+        queued = WorkflowStatus.objects.using(limits.db).filter(line__isnull=False, limit_key__isnull=False)
+        waiting = dict(queued.order_by().values_list("limit_key").annotate(Count("pk")))
+        return [LimitInUse(**row, waiting=waiting.get(row["key"], 0)) for row in limits.values()]
 
     async def ain_use(self, keys: Iterable[str] | None = None) -> list[LimitInUse]:
         """The async version of `in_use()`."""
@@ -138,9 +153,19 @@ class Limit(Settable):
     def __str__(self) -> str:
         return self.key
 
+    @property
+    def as_limits(self) -> ScopeLimits:
+        return ScopeLimits(self.max_running, None, self.max_starts, self.window)
+
     def clean(self) -> None:
-        if faults := faults_of_limit(self.max_running, self.max_starts, self.window):
-            raise ValidationError(faults)
+        if all(number is None for number in self.as_limits):
+            raise ValidationError({"max_running": "Give max running, or max starts with a window, or both."})
+        if (self.max_starts is None) != (self.window is None):
+            missing = "window" if self.window is None else "max_starts"
+            message = "A rate needs both: max starts, and the window in which they are counted."
+            raise ValidationError({missing: message})
+        if self.window is not None and (fault := fault_of_period(self.window)):
+            raise ValidationError({"window": f"The window {fault}."})
 
 
 class RateStart(models.Model):

@@ -15,7 +15,7 @@ SEPARATOR = "\x1f"  # refused in identifiers, so joined names cannot be mistaken
 
 
 class ScopeLimits(NamedTuple):
-    """The limits that a whole queue and each of its partitions have in common; None means no limit."""
+    """The limits of one queue, partition or limit key; None means no limit."""
 
     concurrency: int | None
     worker_concurrency: int | None
@@ -201,6 +201,15 @@ def start_buckets(
     return buckets
 
 
+def rates_by_bucket(
+    queue: str, limits: QueueLimits, partitions: Iterable[str | None], *, of_queue: bool
+) -> list[tuple[str, Rate]]:
+    """Return the rate limits of these partitions, and that `of_queue`, each with its bucket."""
+    rates = [(queue_bucket(queue), limits.of_queue.rate)] if of_queue else []
+    rates += [(partition_bucket(queue, name), limits.of_partition.rate) for name in partitions]
+    return [(bucket, rate) for bucket, rate in rates if rate is not None]
+
+
 MICROSECOND = timedelta(microseconds=1)
 Faults = dict[str, str]
 WITHIN = (  # pairs of limits: the first must not exceed the second
@@ -236,17 +245,6 @@ def faults_of_queue(limits: QueueLimits) -> Faults:
     for rate, period in PERIODS.items():
         faults |= _faults_of_rate(rate, getattr(limits, rate), period, getattr(limits, period))
     return faults
-
-
-def faults_of_limit(max_running: int | None, max_starts: int | None, window: timedelta | None) -> Faults:
-    """Validate the limit of a key, which must limit something; return error messages by field."""
-    if max_running is None and max_starts is None and window is None:
-        return {"max_running": "Give max running, or max starts with a window, or both."}
-    if (max_starts is None) != (window is None):
-        missing = "window" if window is None else "max_starts"
-        return {missing: "A rate needs both: max starts, and the window in which they are counted."}
-    fault = None if window is None else fault_of_period(window)
-    return {} if fault is None else {"window": f"The window {fault}."}
 
 
 def fault_of_period(period: timedelta) -> str | None:

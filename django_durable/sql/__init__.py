@@ -12,11 +12,16 @@ from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 
-from django_durable.queues.limits import COUNTS, LIMITS
+from django_durable.queues.limits import COUNTS, LIMITS, PERIODS
 
 GENERATED_FRAGMENTS = {
-    "queue_limits": ", ".join(f"q.{name}" for name in LIMITS),
-    "queue_counts": ", ".join(f"q.{name}" for name in COUNTS),
+    fragment: ", ".join(f"q.{column}" for column in columns)
+    for fragment, columns in {
+        "queue_limits": LIMITS,
+        "queue_counts": COUNTS,
+        "queue_periods": [name for name in PERIODS.values() if not name.startswith("partition_")],
+        "partition_periods": [name for name in PERIODS.values() if name.startswith("partition_")],
+    }.items()
 }
 _FRAGMENT = re.compile(r"\{\{(\w+)\}\}")
 NO_STATEMENTS = frozenset({"fragments", "schema"})
@@ -31,7 +36,7 @@ def load(name: str) -> str:
 @cache
 def load_schema(name: str) -> str:
     """The text of schema/`name`: what migrations run beyond what Django's operations can say."""
-    return _without_header(files(__package__) / "schema" / f"{name}.sql")
+    return _filled(_without_header(files(__package__) / "schema" / f"{name}.sql"))
 
 
 def _filled(text: str) -> str:

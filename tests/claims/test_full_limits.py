@@ -135,7 +135,7 @@ class TestKeys:
         with CaptureQueriesContext(connection) as sent:
             claims = claimer_of(world).claim(HERE, world.slots)
         assert [run.id for run in claims.runs] == ["free0", "free1"] == world.expected()
-        assert times("AS full_key", sent) == 1
+        assert times("WHERE capacity.free <= 0", sent) == 1
         assert times("AS given (key, oldest)", sent) == 3  # what the first window met, the free one, its lock
         assert claims.stopped_by is not None
         assert not claims.stopped_by.queue_ended

@@ -34,6 +34,19 @@ def test_no_limit_of_a_partition_is_named_in_more_than_four_files():
         assert len(files) <= 4, (limit, files)
 
 
+def test_no_number_of_the_rate_of_a_key_is_named_in_more_than_four_files():
+    """`max_running` is also shown by the admin and the metrics, and named in hints."""
+    texts = sources()
+    for number in ("max_starts", r"\b(l|limit)\.window|\"window\""):
+        files = [file for file, text in texts.items() if re.search(number, text)]
+        assert len(files) <= 4, (number, files)
+
+
+def test_one_statement_inserts_runs():
+    files = [file for file, text in sources().items() if "INSERT INTO durable_workflow_status" in text]
+    assert files == ["sql/fragments/insert_new_runs.sql"]
+
+
 def test_only_the_insert_of_checkpoints_and_the_fork_list_every_column_of_a_step():
     columns = {field.column for field in StepOutput._meta.concrete_fields}
     complete = {

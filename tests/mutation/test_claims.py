@@ -58,7 +58,7 @@ MUTANTS = [
     ),
     Mutant(
         "a key is full at its bound",
-        in_sql("select_full_limits", "running.count >= l.max_running", "running.count >= l.max_running - 1"),
+        in_sql("select_full_limits", "capacity.free <= 0", "capacity.free <= 1"),
     ),
     Mutant(
         "the rate of a full key has a window", in_sql("select_full_limits", WINDOW.format("l.window"), "")

@@ -14,9 +14,9 @@ MUTANTS = [
     Mutant("open claims are seen", in_sql("select_open_claims", "RowExclusiveLock", "ShareLock")),
     Mutant(
         "what was not counted is not known",
-        in_sql("select_capacity_of_limits", "l.max_running IS NOT NULL, r", "true, r"),
+        in_sql("select_capacity_of_limits", "capacity.counts_runs", "true"),
     ),
-    Mutant("the lowest number counts", in_sql("select_capacity_of_limits", "running.first", "NULL::bigint")),
+    Mutant("the lowest number counts", in_sql("select_capacity_of_limits", "capacity.first", "NULL::bigint")),
     Mutant(
         "the lowest of a queue counts", in_sql("select_running_count", "min(w.claim_seq)", "max(w.claim_seq)")
     ),

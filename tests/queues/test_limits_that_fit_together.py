@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from datetime import timedelta
 
 import pytest
+from django.core.exceptions import ValidationError
 
-from django_durable.queues.limits import QueueLimits, Rate, faults_of_limit, faults_of_queue
+from django_durable.models import Limit
+from django_durable.queues.limits import QueueLimits, Rate, faults_of_queue
 
 SECOND, MINUTE, HOUR = timedelta(seconds=1), timedelta(minutes=1), timedelta(hours=1)
 
@@ -112,4 +115,6 @@ def test_equal_rates_of_unlike_periods_are_equal():
     ids=str,
 )
 def test_the_limit_of_a_key_limits_something_and_whole(limit, at):
-    assert list(faults_of_limit(*limit)) == ([] if at is None else [at])
+    row = Limit("key", *limit)
+    with nullcontext() if at is None else pytest.raises(ValidationError, match=f"^{{'{at}'"):
+        assert row.clean() is None

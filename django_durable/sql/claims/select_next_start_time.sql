@@ -8,10 +8,9 @@ WITH given AS MATERIALIZED (
     SELECT own.bucket, own.starts, own.seconds
     FROM unnest(%(buckets)s::text[], %(starts)s::int[], %(seconds)s::float8[]) AS own (bucket, starts, seconds)
     UNION ALL
-    SELECT E'limit\x1f' || l.key, l.max_starts, extract(epoch FROM l.window)::float8
+    SELECT E'limit\x1f' || rate.key, rate.starts, extract(epoch FROM rate.period)::float8
     FROM unnest(string_to_array(%(keys)s, E'\x1f')) AS met (key)
-    JOIN durable_limit AS l ON l.key = met.key
-    WHERE l.max_starts IS NOT NULL
+    JOIN ({{rates_of_keys}}) AS rate ON rate.key = met.key
 )
 SELECT min(given.seconds - extract(epoch FROM statement_timestamp() - last.started_at)::float8)
 FROM given

@@ -3,7 +3,7 @@
 given AS (
     SELECT
         item.id, item.input, coalesce(item.partition_key, %(partition_key)s) AS partition_key,
-        coalesce(item.limit_key, %(limit_key)s) AS limit_key, item.schedule,
+        coalesce(item.limit_key, %(limit_key)s) AS limit_key, item.schedule AS schedule_name, {{shared_options}},
         CASE
             WHEN item.occurrence IS NULL THEN %(headers)s::jsonb
             ELSE %(headers)s::jsonb || jsonb_build_object('occurrence', item.occurrence)

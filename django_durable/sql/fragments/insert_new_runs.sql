@@ -1,20 +1,17 @@
--- Insert the rows of `given` in their order, each with its id, input, keys, schedule, headers and start time.
+-- Insert the rows of `given` in their order, as queued runs, or as delayed runs if they are `due` later.
+-- Every run begins here: enqueues, schedules, forks and the SQL function durable_enqueue.
 INSERT INTO durable_workflow_status (
-    id, name, status, queue, priority, seq, line, group_line, enqueued_xid,
-    partition_key, limit_key, deduplication_id, app_version, attempt, max_attempts, claims,
-    created_at, updated_at, delay_until, expires_at, timeout, deadline,
-    input, serialization, parent_id, parent_step, schedule_name, attributes, headers, awaited
+    status, seq, line, group_line, enqueued_xid, delay_until, attempt, claims, awaited, created_at, updated_at,
+    id, name, queue, priority, partition_key, limit_key, deduplication_id, app_version, max_attempts, expires_at,
+    timeout, deadline, input, serialization, parent_id, parent_step, forked_from, schedule_name, attributes, headers
 )
 SELECT
-    placed.id, %(name)s, CASE WHEN placed.place IS NULL THEN 'DELAYED' ELSE 'ENQUEUED' END, %(queue)s, %(priority)s,
-    placed.place, placed.place, placed.place, CASE WHEN placed.place IS NOT NULL THEN pg_current_xact_id() END,
-    placed.partition_key, placed.limit_key, %(deduplication_id)s, %(app_version)s, 0, %(max_attempts)s, 0,
-    statement_timestamp(), statement_timestamp(), CASE WHEN placed.place IS NULL THEN placed.due END,
-    coalesce(%(expires_at)s::timestamptz, statement_timestamp() + %(expires_in)s::interval),
-    %(timeout)s::interval, %(deadline)s::timestamptz,
-    placed.input, %(serialization)s, %(parent)s, %(parent_step)s, placed.schedule,
-    %(attributes)s::jsonb, placed.headers, false
+    CASE WHEN seq IS NULL THEN 'DELAYED' ELSE 'ENQUEUED' END, seq, seq, seq,
+    CASE WHEN seq IS NOT NULL THEN pg_current_xact_id() END, CASE WHEN seq IS NULL THEN due END,
+    0, 0, false, statement_timestamp(), statement_timestamp(),
+    id, name, queue, priority, partition_key, limit_key, deduplication_id, app_version, max_attempts, expires_at,
+    timeout, deadline, input, serialization, parent_id, parent_step, forked_from, schedule_name, attributes, headers
 FROM (
-    SELECT given.*, CASE WHEN given.due > statement_timestamp() THEN NULL ELSE nextval('durable_line_seq') END AS place
+    SELECT given.*, CASE WHEN given.due > statement_timestamp() THEN NULL ELSE nextval('durable_line_seq') END AS seq
     FROM given
-) AS placed
+) AS numbered

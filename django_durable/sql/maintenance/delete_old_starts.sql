@@ -21,7 +21,9 @@ WITH RECURSIVE walk AS (
 ), scanned AS MATERIALIZED (
     SELECT walk.bucket, statement_timestamp() - make_interval(
         secs => coalesce(extract(epoch FROM CASE of.kind
-            WHEN 'limit' THEN l.window WHEN 'queue' THEN q.rate_period ELSE q.partition_rate_period
+            WHEN 'limit' THEN rate.period
+            WHEN 'queue' THEN greatest({{queue_periods}})
+            ELSE greatest({{partition_periods}})
         END), 0)::float8,
         mins => 1
     ) AS since
@@ -29,7 +31,7 @@ WITH RECURSIVE walk AS (
     CROSS JOIN LATERAL (
         SELECT split_part(walk.bucket, E'\x1f', 1) AS kind, split_part(walk.bucket, E'\x1f', 2) AS name
     ) AS of
-    LEFT JOIN durable_limit AS l ON of.kind = 'limit' AND l.key = of.name
+    LEFT JOIN ({{rates_of_keys}}) AS rate ON of.kind = 'limit' AND rate.key = of.name
     LEFT JOIN durable_queue AS q ON of.kind IN ('queue', 'partition') AND q.name = of.name
 ), outdated AS MATERIALIZED (
     SELECT old.id

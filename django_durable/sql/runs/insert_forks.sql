@@ -7,23 +7,16 @@
 WITH given AS MATERIALIZED (
     SELECT unnest(%(ids)s::text[]) AS id, %(step)s::int AS step
 ), {{older_branch_numbers}}, copied AS (
-    INSERT INTO durable_workflow_status (
-        id, name, status, queue, priority, seq, line, group_line, enqueued_xid, partition_key, limit_key,
-        app_version, attempt, max_attempts, claims, created_at, updated_at, timeout, input, serialization,
-        forked_from, attributes, headers, awaited
+    WITH given AS (
+        SELECT
+            pair.copy AS id, w.id AS forked_from, coalesce(%(app_version)s, w.app_version) AS app_version, w.name, w.queue,
+            w.priority, w.partition_key, w.limit_key, w.max_attempts, w.timeout, w.input, w.serialization, w.attributes,
+            w.headers, NULL AS deduplication_id, NULL::timestamptz AS due, {{no_parent_or_deadline}}
+        FROM unnest(%(ids)s::text[], %(copies)s::text[]) WITH ORDINALITY AS pair (original, copy, position)
+        JOIN durable_workflow_status AS w ON w.id = pair.original
+        ORDER BY pair.position
     )
-    SELECT
-        placed.copy, placed.name, 'ENQUEUED', placed.queue, placed.priority, placed.place, placed.place, placed.place,
-        pg_current_xact_id(), placed.partition_key, placed.limit_key,
-        coalesce(%(app_version)s, placed.app_version), 0, placed.max_attempts, 0, clock_timestamp(),
-        clock_timestamp(), placed.timeout, placed.input, placed.serialization, placed.id, placed.attributes,
-        placed.headers, false
-    FROM (
-        SELECT w.*, given.copy, nextval('durable_line_seq') AS place
-        FROM unnest(%(ids)s::text[], %(copies)s::text[]) WITH ORDINALITY AS given (original, copy, position)
-        JOIN durable_workflow_status AS w ON w.id = given.original
-        ORDER BY given.position
-    ) AS placed
+    {{insert_new_runs}}
     ON CONFLICT DO NOTHING
     RETURNING forked_from AS original, id
 ), steps AS (

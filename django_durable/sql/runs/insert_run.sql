@@ -5,7 +5,7 @@
 WITH given AS (
     SELECT
         %(id)s::text AS id, %(input)s::text AS input, %(partition_key)s::text AS partition_key,
-        %(limit_key)s::text AS limit_key, NULL AS schedule, %(headers)s::jsonb AS headers,
+        %(limit_key)s::text AS limit_key, NULL AS schedule_name, %(headers)s::jsonb AS headers, {{shared_options}},
         coalesce(%(run_at)s::timestamptz, statement_timestamp() + %(delay)s::interval) AS due
 )
 {{insert_new_runs}}

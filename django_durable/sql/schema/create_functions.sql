@@ -60,10 +60,7 @@ CREATE OR REPLACE FUNCTION durable_enqueue(
 LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 #variable_conflict use_column
 DECLARE
-    given ALIAS FOR $5;
-    new_id text := coalesce(given, gen_random_uuid()::text);
-    due timestamptz := statement_timestamp() + make_interval(secs => extract(epoch FROM delay)::float8);
-    place bigint;
+    new_id text := coalesce($5, gen_random_uuid()::text);
     found_name text;
 BEGIN
     PERFORM durable_check_identifier('workflow name', $1);
@@ -80,7 +77,7 @@ BEGIN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'delay must lie between 0 and 36525 days';
     ELSIF $11 <= interval '0' OR $11 > interval '36525 days' THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
-            MESSAGE = 'timeout must be longer than nothing, and at most 36525 days';
+            MESSAGE = 'timeout must be longer than zero, and at most 36525 days';
     ELSIF $6 IS NULL OR $6 NOT BETWEEN -100 AND 100 THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'priority must lie between -100 and 100';
     ELSIF $12 IS NULL OR $12 < 1 THEN
@@ -89,20 +86,14 @@ BEGIN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'attributes must be a JSON object';
     END IF;
     PERFORM durable_check_json('args', $3::text), durable_check_json('kwargs', $4::text);
-    IF due IS NULL OR due <= statement_timestamp() THEN
-        place := nextval('durable_line_seq');
-    END IF;
-    INSERT INTO durable_workflow_status (
-        id, name, status, queue, priority, seq, line, group_line, enqueued_xid, partition_key, limit_key,
-        deduplication_id, app_version, attempt, max_attempts, claims, created_at, updated_at, delay_until, timeout,
-        input, serialization, attributes, headers, awaited
-    ) VALUES (
-        new_id, $1, CASE WHEN place IS NULL THEN 'DELAYED' ELSE 'ENQUEUED' END, $2, $6, place, place, place,
-        CASE WHEN place IS NOT NULL THEN pg_current_xact_id() END,
-        $8, $9, $10, $13, 0, $12, 0, statement_timestamp(), statement_timestamp(),
-        CASE WHEN place IS NULL THEN due END, $11,
-        '{"args": ' || $3::text || ', "kwargs": ' || $4::text || '}', 'json', $14, '{}', false
+    WITH given AS (
+        SELECT
+            new_id AS id, name, queue, priority, partition_key, limit_key, deduplication_id, timeout, max_attempts,
+            app_version, attributes, '{"args": ' || args::text || ', "kwargs": ' || kwargs::text || '}' AS input,
+            statement_timestamp() + make_interval(secs => extract(epoch FROM delay)::float8) AS due,
+            'json' AS serialization, '{}'::jsonb AS headers, NULL AS forked_from, {{no_parent_or_deadline}}
     )
+    {{insert_new_runs}}
     ON CONFLICT DO NOTHING;
     IF FOUND THEN
         PERFORM pg_notify('durable_line', '');

@@ -1,0 +1,18 @@
+-- How many more runs the limit `l` lets start. Every claim applies this rule to limit keys.
+-- The count of runs in flight begins at the claim number `l.oldest`.
+-- The window is converted to seconds, because the length of a day depends on the session's time zone.
+SELECT
+    least(l.max_running - running.count, l.max_starts - starts.count) AS free,
+    l.max_starts IS NOT NULL AS counts_starts, l.max_running IS NOT NULL AS counts_runs, running.first
+FROM (
+    SELECT count(*) AS count, min(w.claim_seq) AS first
+    FROM durable_workflow_status AS w
+    WHERE l.max_running IS NOT NULL AND w.limit_key IS NOT NULL AND w.claim_seq IS NOT NULL
+        AND w.limit_key = l.key AND w.claim_seq >= l.oldest
+) AS running, (
+    SELECT count(*) AS count
+    FROM durable_rate_start AS s
+    WHERE l.max_starts IS NOT NULL
+        AND s.bucket = E'limit\x1f' || l.key
+        AND s.started_at > statement_timestamp() - make_interval(secs => extract(epoch FROM l.window)::float8)
+) AS starts
