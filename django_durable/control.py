@@ -34,10 +34,10 @@ from django_durable.workflows import calls_that_write, recorded_steps
 from django_durable.workflows import dry_run as replaying
 from django_durable.workflows.context import refuse_inside
 from django_durable.workflows.dry_run import Replay
+from django_durable.workflows.durable_call import at_once
 from django_durable.workflows.events import events_of
 from django_durable.workflows.handle import Handle, addresses_of, each_of
 from django_durable.workflows.recorded_steps import RecordedStep
-from django_durable.workflows.replay import at_once
 from django_durable.workflows.sync_and_async import perform, twin
 
 __all__ = ["Cause", "Counts", "Filters", "QueueAtWork", "Reason", "RecordedStep"]

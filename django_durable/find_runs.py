@@ -73,9 +73,6 @@ class Filters:
             object.__setattr__(self, name, _texts(name, getattr(self, name)))
         for name in (f"{instant}_{side}" for instant in INSTANTS for side in ("after", "before")):
             _check_instant(name, getattr(self, name))
-        for name in KINDS:
-            if getattr(self, name) not in (None, True, False):
-                raise InvalidOption(f"{name} must be True or False; it is {quoted(getattr(self, name))}")
         for name in ("offset", "limit"):
             _check_count(name, getattr(self, name), optional=name == "limit")
         for name in (*KINDS, "newest_first"):

@@ -1,7 +1,6 @@
 """Every status of a run, and which command may change it into which.
 
-The CHECK constraint, the guards in SQL, the diagram in the docs and the tests of every verb in every status
-all read `TRANSITIONS`.
+The guards in SQL, and the tests of every command in every status, read `TRANSITIONS`.
 """
 
 from __future__ import annotations

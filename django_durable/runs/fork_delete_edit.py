@@ -55,7 +55,9 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
     if options.delay is None and options.run_at is None:
         raise InvalidOption("give delay or run_at")
     times = {"delay": options.delay, "run_at": options.run_at}
-    return in_transaction(lambda: change_status("postpone", ids, times, using=using), using)
+    return in_transaction(
+        lambda: change_status("postpone", ids, times, "update_start_time", using=using), using
+    )
 
 
 def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, using: str) -> list[str]:

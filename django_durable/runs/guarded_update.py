@@ -13,11 +13,9 @@ from django_durable.database import statements
 from django_durable.exceptions import InvalidOption, TransitionRefused, WorkflowNotFound
 from django_durable.models.transition_signal import announce, together
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.runs.suspend_and_wake import wake_waiters
 from django_durable.statuses import TRANSITIONS, sources
 
 BEHIND_ALL = 2**31 - 1  # higher than any step number
-STATEMENTS = {"cancel": "update_cancelled", "postpone": "update_start_time"}
 
 
 def check_step(name: str, value: object) -> int:
@@ -33,31 +31,24 @@ def storable_ids(ids: Sequence[str]) -> list[str]:
     return [each for each in ids if statements.is_storable(each)]
 
 
-def change_status(verb: str, ids: Sequence[str], *rest: Any, **options: Any) -> list[str]:
-    return [row[0] for row in changed_rows(verb, ids, *rest, **options)]
-
-
-def end_runs(
-    verb: str, ids: Sequence[str], params: Mapping[str, object], *, using: str, raises_if_refused: bool
+def change_status(
+    verb: str, ids: Sequence[str], params: Mapping[str, object], statement: str, *, using: str
 ) -> list[str]:
-    """Apply a command that ends runs, and wake the runs that wait for them. Needs a transaction."""
-    changed = change_status(verb, ids, params, using=using, raises_if_refused=raises_if_refused)
-    wake_waiters(changed, using)
-    return changed
+    return [row[0] for row in changed_rows(verb, ids, params, statement, using=using)]
 
 
 def changed_rows(
     verb: str,
     ids: Sequence[str],
     params: Mapping[str, object],
-    statement: str | None = None,
+    statement: str,
     *,
     using: str,
     raises_if_refused: bool = True,
 ) -> list[tuple[Any, ...]]:
     given = {"ids": storable_ids(ids), "sources": sources(verb), **params}
     with together(using):
-        changed = statements.fetch(statement or STATEMENTS[verb], given, using)
+        changed = statements.fetch(statement, given, using)
         if verb in TRANSITIONS:
             announce(verb, [row[0] for row in changed], using)
     if raises_if_refused and len(ids) == 1 and not changed:

@@ -183,7 +183,9 @@ def _marked(workflow_id: str, executor: UUID, using: str) -> list[Run]:
     mine = {"ids": [workflow_id], "queue": run.queue, **WorkerIdentity.of(executor, using).new_claim()}
     with transaction.atomic(using=using) if has_claim_receivers() else nullcontext():
         claimed: list[Run] = WorkflowStatus.objects.db_manager(using).mark_claimed(mine)
-        announce_claims(claimed, using)
+        if announce_claims(claimed, using):  # a receiver refused it, so it stays queued for a worker
+            transaction.set_rollback(True, using=using)
+            return []
     return claimed
 
 

@@ -14,9 +14,10 @@ from django_durable.runs.ownership import lock_own_run
 from django_durable.runs.save_results import CommittedBefore, write_checkpoint
 from django_durable.runs.step_record import Checkpoint
 from django_durable.workflows.context import WorkflowContext
+from django_durable.workflows.durable_call import Operation, Pause
 from django_durable.workflows.history import has_step, read_step
 from django_durable.workflows.lost_connections import LostConnections
-from django_durable.workflows.replay import Operation, Pause, as_replayed, replayed
+from django_durable.workflows.replay import as_replayed, replayed
 from django_durable.workflows.sleep import back_off, wait_out_outage
 from django_durable.workflows.step_attempts import Attempts, Body, StepOutcome
 from django_durable.workflows.step_context import running_step

@@ -25,10 +25,11 @@ from django_durable.runs.save_results import CommittedBefore, write_checkpoint
 from django_durable.runs.step_record import Checkpoint
 from django_durable.workflows import locate
 from django_durable.workflows.context import WorkflowContext, current, running_workflow
+from django_durable.workflows.durable_call import Operation, at_once, converted
 from django_durable.workflows.history import read_step
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import guarded
-from django_durable.workflows.replay import Operation, at_once, converted, raised, replayed
+from django_durable.workflows.replay import raised, replayed
 from django_durable.workflows.sync_and_async import is_plain_call, perform
 
 

@@ -33,8 +33,9 @@ from django_durable.exceptions import (
 from django_durable.runs.step_record import Checkpoint, Receipt, Recorded, Recorder, StepNumber
 from django_durable.runs.steps_to_repeat import FailureOrigin, SeenFailures
 from django_durable.workflows.branches import Branches
+from django_durable.workflows.durable_call import NonBlocking, Operation, Raised
 from django_durable.workflows.lost_connections import LostConnections
-from django_durable.workflows.replay import NonBlocking, Operation, Raised, ResultOrder, is_light
+from django_durable.workflows.replay import ResultOrder, is_light
 from django_durable.workflows.step_context import step_here
 from django_durable.workflows.step_numbers import LAST, Numbering, current_task
 from django_durable.workflows.tasks_of_sync_bodies import SideBySide

@@ -17,9 +17,9 @@ from django_durable.runs import enqueue as launcher
 from django_durable.runs.enqueue import Call
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import current
+from django_durable.workflows.durable_call import Operation, at_once, converted
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.ownership import guarded
-from django_durable.workflows.replay import Operation, at_once, converted
 
 TRIES = 5
 DEBOUNCE = "durable.debounce"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -241,7 +242,7 @@ def _run(row: WorkflowStatus) -> Run:
         microseconds(datetime.now(UTC)),
         None,
         row.parent_id,
-        row.headers,
+        json.dumps(row.headers),
         row.rank or 0,
         row.seq or 0,
         True,

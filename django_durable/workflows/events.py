@@ -16,9 +16,10 @@ from django_durable.runs.suspend_and_wake import wake_for_event
 from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import WriteResult, effect, keep, keep_error
 from django_durable.workflows.context import WorkflowContext, current, required, surrounding
+from django_durable.workflows.durable_call import DurableCall, Operation, Pause, at_once
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import fenced
-from django_durable.workflows.replay import DurableCall, Operation, Pause, at_once, replayed
+from django_durable.workflows.replay import replayed
 from django_durable.workflows.sleep import NOTHING, growing_pauses, poll_until, seconds_of, timer
 from django_durable.workflows.wait_for_result import settled
 

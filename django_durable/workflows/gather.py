@@ -25,9 +25,10 @@ from django_durable.text import quoted
 from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import keep, keep_error
 from django_durable.workflows.context import WorkflowContext, current
+from django_durable.workflows.durable_call import Operation, Pause, Raised, converted
 from django_durable.workflows.handle import Handle, addresses_of, id_of
 from django_durable.workflows.locate import RunAddress
-from django_durable.workflows.replay import Operation, Pause, Raised, converted, replayed
+from django_durable.workflows.replay import replayed
 from django_durable.workflows.sleep import NOTHING, growing_pauses, poll_until
 from django_durable.workflows.wait_for_result import (
     RESULT,

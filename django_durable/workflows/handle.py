@@ -29,9 +29,9 @@ from django_durable.text import quoted
 from django_durable.workflows import calls_that_write, locate, recorded_steps, wait_for_result
 from django_durable.workflows.calls_that_write import observe
 from django_durable.workflows.context import current, refuse_inside
+from django_durable.workflows.durable_call import DurableCall, Operation, Pause, Raised, at_once, converted
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.recorded_steps import RecordedStep
-from django_durable.workflows.replay import DurableCall, Operation, Pause, Raised, at_once, converted
 from django_durable.workflows.sync_and_async import perform, twin
 
 if TYPE_CHECKING:

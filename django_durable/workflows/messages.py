@@ -25,10 +25,11 @@ from django_durable.statuses import FINAL
 from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import WriteResult, effect, keep
 from django_durable.workflows.context import WorkflowContext, current, required
+from django_durable.workflows.durable_call import DurableCall, NonBlocking, Operation, at_once
 from django_durable.workflows.history import read_topics
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import guarded
-from django_durable.workflows.replay import DurableCall, NonBlocking, Operation, at_once, is_light, replayed
+from django_durable.workflows.replay import is_light, replayed
 from django_durable.workflows.sleep import NOTHING, poll_until, seconds_of, timer
 
 ENDED = "a message of topic %r went to workflow %s, which is %s: nobody receives it unless the run goes on"

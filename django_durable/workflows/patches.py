@@ -5,7 +5,7 @@ from __future__ import annotations
 from django_durable.ids_and_keys import check_identifier
 from django_durable.workflows.calls_that_write import keep
 from django_durable.workflows.context import PATCH, WorkflowContext, required
-from django_durable.workflows.replay import Operation, at_once
+from django_durable.workflows.durable_call import Operation, at_once
 
 
 def patch(name: str) -> Operation:

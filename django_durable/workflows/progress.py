@@ -8,8 +8,8 @@ from django_durable.database.outages import through_outages
 from django_durable.exceptions import Superseded
 from django_durable.runs.ownership import still_owned
 from django_durable.workflows.context import WorkflowContext, surrounding
+from django_durable.workflows.durable_call import Operation, at_once
 from django_durable.workflows.events import set_from_step
-from django_durable.workflows.replay import Operation, at_once
 from django_durable.workflows.sync_and_async import is_on_loop
 
 PROGRESS = "progress"  # the key of the event

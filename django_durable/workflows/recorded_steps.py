@@ -9,8 +9,9 @@ from typing import Any
 from django.db.models import Q
 
 from django_durable.models.step import StepOutput
+from django_durable.workflows.durable_call import Raised, at_once
 from django_durable.workflows.history import read_step
-from django_durable.workflows.replay import Raised, at_once, replayed
+from django_durable.workflows.replay import replayed
 from django_durable.workflows.sync_and_async import perform, twin
 
 

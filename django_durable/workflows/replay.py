@@ -1,20 +1,15 @@
-"""Replays recorded calls in their original order, and defines the types of a durable call.
+"""Replays recorded calls in their original order.
 
 If all recorded calls returned at once, branches could continue in a different order each time. So
 `ResultOrder` holds each result until the earlier ones are delivered, and lets the body react between two
 results, in the first execution as in a replay. Unrecorded calls come after all recorded ones.
-
-A durable call is a generator (`Operation`) that yields what it waits for: `Pause` (short), `Wait` (the run
-may suspend), `Try` (the body of an async step) or `Commit` (a checkpoint of an async body). It must check
-again after each yield. It returns the call's value, or `Raised`.
 """
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Generator, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from functools import partial
 from heapq import heappop, heappush
 from itertools import count
 from typing import Any, NamedTuple
@@ -23,7 +18,8 @@ from django_durable.exceptions import ControlFlow
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import may_hold
 from django_durable.payloads.recorded_exceptions import as_recorded
-from django_durable.runs.step_record import Receipt, Recorded
+from django_durable.runs.step_record import Recorded
+from django_durable.workflows.durable_call import Raised
 from django_durable.workflows.step_numbers import Numbering
 
 TURNS = 24  # loop iterations for branches to get from a result to their next call
@@ -183,67 +179,8 @@ def raised(error: BaseException, record: str, number: int) -> Raised:
     return Raised(as_recorded(error, record), (number,))
 
 
-Operation = Generator[Any, Any, Any]
-
-
-class Pause(NamedTuple):
-    """A short wait that keeps the slot."""
-
-    seconds: float
-
-
-class NonBlocking(NamedTuple):
-    """A call that sends no query before its first yield, so that part can run on the event loop."""
-
-    operation: Operation
-
-
-class OnLoop(partial[Awaitable[Any]]):
-    """A durable call that is awaited directly on the event loop. Its one argument is `on_cancel`."""
-
-
-class Try(NamedTuple):
-    """A request to await one attempt of an async step, which returns (value, error)."""
-
-    body: Awaitable[tuple[Any, BaseException | None]]
-
-
-class Commit(NamedTuple):
-    """A request to wait until a checkpoint is committed."""
-
-    receipt: Receipt
-
-
-class FromRecord(NamedTuple):
-    """A call that is replayed from its checkpoint without a query."""
-
-    recorded: Recorded
-
-
-DurableCall = Operation | NonBlocking | OnLoop | FromRecord
-
-
-class Raised(NamedTuple):
-    """The call's result is this error; `steps` are the numbers under which it is recorded."""
-
-    error: BaseException
-    steps: tuple[int, ...] = ()
-
-
 def is_light(recorded: Recorded) -> bool:
     """Whether the checkpoint replays without a query. Large results, models and codecs may need one."""
     if recorded.later is not None or may_hold(recorded.error):
         return False
     return recorded.output is None or not serializer.may_query(recorded.output, recorded.serialization)
-
-
-def converted(operation: Operation, becomes: Callable[[Any], Any]) -> Operation:
-    """Run the operation and apply `becomes` to its value. Errors pass through."""
-    value = yield from operation
-    return value if isinstance(value, Raised) else becomes(value)
-
-
-def at_once(result: Any) -> Operation:
-    """Make an operation that never waits, from a result or from a function that returns one."""
-    return result() if callable(result) else result
-    yield

@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import time
 from functools import partial
+from typing import Any
 
 from asgiref.sync import async_to_sync
 
@@ -116,12 +117,12 @@ class Runner:
         if declaration.is_async:
             return async_to_sync(self._acall)(execution, declaration)
         history = self._history(run) if execution.history is None else execution.history
+        open_blocks = depth(self.using) if self.recorder.blocks else 0  # a worker's thread begins with none
         context = None
         while not execution.is_stopped:
-            context = self._context(execution, history, context)
-            context.event_loop = self._event_loop
-            if self.recorder.blocks:  # else this is a worker's thread, which begins outside of transactions
-                context.atomic_depth = depth(self.using)
+            context = self._context(
+                execution, history, context, event_loop=self._event_loop, atomic_depth=open_blocks
+            )
             outcome = execute_once(context, declaration, execution)
             if outcome is not None:
                 return outcome
@@ -135,8 +136,7 @@ class Runner:
         history, topics = await in_thread(partial(read, execution.history)) if run.has_history else ({}, None)
         context = None
         while not execution.is_stopped:
-            context = self._context(execution, history, context)
-            context.is_async, context.topics = True, topics
+            context = self._context(execution, history, context, is_async=True, topics=topics)
             outcome = await aexecute_once(context, declaration, execution)
             if outcome is not None:
                 return outcome
@@ -154,9 +154,11 @@ class Runner:
         return history, through_outages(lambda: read_topics(run.id, self.using), self.using)
 
     def _context(
-        self, execution: Execution, history: dict[int, Recorded], last: WorkflowContext | None
+        self, execution: Execution, history: dict[int, Recorded], last: WorkflowContext | None, **fields: Any
     ) -> WorkflowContext:
-        context = WorkflowContext(execution.run, history, self.recorder, self.using, call_step, execution.due)
+        context = WorkflowContext(
+            execution.run, history, self.recorder, self.using, call_step, execution.due, **fields
+        )
         if last is not None:
             context.lost_connections = last.lost_connections
         return context

@@ -17,8 +17,8 @@ from django_durable.options import given_duration
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.step_record import Checkpoint
 from django_durable.workflows.context import WorkflowContext, required
+from django_durable.workflows.durable_call import DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.lost_connections import LostConnections
-from django_durable.workflows.replay import DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.step_attempts import Attempts
 
 RETRIES = "durable.retries"

@@ -17,8 +17,8 @@ from django_durable.instrumentation import Span, report
 from django_durable.payloads import recorded_exceptions
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.context import surrounding
+from django_durable.workflows.durable_call import Operation, Pause, Raised, Try
 from django_durable.workflows.isolated_steps import call_isolated
-from django_durable.workflows.replay import Operation, Pause, Raised, Try
 from django_durable.workflows.step_context import StepContext, running_step
 from django_durable.workflows.sync_and_async import perform
 from django_durable.workflows.threads_of_bodies import refuse_threads_of_bodies

@@ -21,19 +21,9 @@ from django_durable.runs.step_record import Checkpoint, Receipt, StepNumber
 from django_durable.workflows.atomic_steps import AtomicStep
 from django_durable.workflows.blocking_calls import committed
 from django_durable.workflows.context import WorkflowContext
+from django_durable.workflows.durable_call import Commit, DurableCall, FromRecord, OnLoop, Operation, at_once
 from django_durable.workflows.lost_connections import LostConnections
-from django_durable.workflows.replay import (
-    Commit,
-    DurableCall,
-    FromRecord,
-    OnLoop,
-    Operation,
-    as_replayed,
-    at_once,
-    is_light,
-    raised,
-    replayed,
-)
+from django_durable.workflows.replay import as_replayed, is_light, raised, replayed
 from django_durable.workflows.sleep import back_off, restore_attempts, wait_out_outage
 from django_durable.workflows.step_attempts import (
     Attempts,

@@ -20,11 +20,9 @@ from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePass
 from django_durable.workflows.async_tasks import AsyncCall, give_up, give_up_again, refuse_to_record
 from django_durable.workflows.blocking_calls import committed, on_thread
 from django_durable.workflows.context import WorkflowContext, current, surrounding
-from django_durable.workflows.replay import (
-    LAST,
+from django_durable.workflows.durable_call import (
     Commit,
     DurableCall,
-    EndOfHistory,
     FromRecord,
     NonBlocking,
     OnLoop,
@@ -32,8 +30,8 @@ from django_durable.workflows.replay import (
     Pause,
     Raised,
     Try,
-    replayed,
 )
+from django_durable.workflows.replay import LAST, EndOfHistory, replayed
 from django_durable.workflows.suspend_branches import suspend_or_linger, suspend_soon
 from django_durable.workflows.threads_of_bodies import refuse_threads_of_bodies
 

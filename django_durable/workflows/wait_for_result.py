@@ -28,7 +28,8 @@ from django_durable.runs.step_record import Checkpoint
 from django_durable.statuses import FINAL, PARKED, Status
 from django_durable.workflows import locate
 from django_durable.workflows.context import WorkflowContext, required
-from django_durable.workflows.replay import DurableCall, Operation, Raised, replayed
+from django_durable.workflows.durable_call import DurableCall, Operation, Raised
+from django_durable.workflows.replay import replayed
 from django_durable.workflows.sleep import NOTHING, poll_until, seconds_of, timer
 
 RESULT = "durable.result"

@@ -25,20 +25,20 @@ from django_durable.workflows import locate
 HEADS = ("workflow", "status", "queue", "age", "id")
 VERBS = {
     "cancel": ("cancelled", "cancel runs that have not ended"),
-    "resume": ("resumed", "let cancelled and parked runs go on"),
-    "retry": ("retried", "let failed runs go on from the step that failed"),
-    "fork": ("forked", "start copies, which go on from a step"),
+    "resume": ("resumed", "let cancelled and parked runs continue"),
+    "retry": ("retried", "let failed runs continue from the step that failed"),
+    "fork": ("forked", "start copies, which continue from a step"),
     "delete": ("deleted", "delete runs that have ended, with all they recorded"),
 }
 ALL_VERBS = " | ".join(["list", "show", *VERBS, "export", "import"])
 
 
 class Command(DurableCommand):
-    help = "Find runs of workflows, see what they did, and let them end, go on or go away."
+    help = "Find runs of workflows, see what they did, and let them end, continue or go away."
 
     def add_arguments(self, parser: CommandParser) -> None:
         verbs = parser.add_subparsers(dest="verb", required=True, metavar=ALL_VERBS)
-        of_list = verbs.add_parser("list", help="the newest runs, or those that fit")
+        of_list = verbs.add_parser("list", help="the newest runs, or those that match")
         add_filters(of_list)
         of_list.add_argument("--limit", type=int, default=20, metavar="N", help="so many (20)")
         of_show = verbs.add_parser("show", help="one run: why it waits, its steps, its error")
@@ -84,9 +84,7 @@ class Command(DurableCommand):
             self.stdout.write("No run fits.")
 
     def _show(self, using: str, options: dict[str, Any]) -> None:
-        run = WorkflowStatus.objects.using(locate.database_of(options["id"])).filter(pk=options["id"]).first()
-        if run is None:
-            raise CommandError(f"there is no run {options['id']!r}")
+        run = _find(options["id"])
         if options["format"] == "json":
             self.stdout.write(json.dumps(run_document(run)))
         else:
@@ -127,12 +125,19 @@ class Command(DurableCommand):
         return len(changed)
 
     def _export(self, using: str, options: dict[str, Any]) -> None:
-        run = WorkflowStatus.objects.using(locate.database_of(options["id"])).filter(pk=options["id"]).first()
-        if run is None:
-            raise CommandError(f"there is no run {options['id']!r}")
+        run = _find(options["id"])
         self.stdout.write(json.dumps(run_document(run), indent=1))
 
     def _import(self, using: str, options: dict[str, Any]) -> None:
         run = write_run(read_document(options["file"]), using, new_id=options["id"])
         status = LABELS[Status(run.status)].lower()
         self.stdout.write(f"{printable(run.pk)}: {run.name}, {status}")
+
+
+def _find(run_id: str) -> WorkflowStatus:
+    run: WorkflowStatus | None = (
+        WorkflowStatus.objects.using(locate.database_of(run_id)).filter(pk=run_id).first()
+    )
+    if run is None:
+        raise CommandError(f"there is no run {run_id!r}")
+    return run
