@@ -1,27 +1,64 @@
-"""The blocks that are not part of a page's Python program: SQL, commands, and the set-up of Sentry."""
+"""The blocks that are neither a page's Python program nor commands, and the list of what has a test."""
 
 from __future__ import annotations
 
 import re
 import subprocess
 import sys
-from pathlib import Path
+from types import ModuleType
 
 import pytest
-from django.core.management import get_commands, load_command_class
+import yaml
+from django.contrib.staticfiles import finders
 from django.db import connection
+from django.template import Context, Template
+from prometheus_client import CollectorRegistry
 
+from django_durable import metrics, workflow
 from django_durable.testing import drain
+from tests.docs.blocks import BLOCKS, NOT_RUN, blocks, commands, parse
+from tests.docs.test_code_blocks import PAGES
 from tests.testapp.workflows import echo
 
-DOCS = Path(__file__).resolve().parents[2] / "docs"
-TEXT = "\n".join(page.read_text() for page in sorted(DOCS.rglob("*.md")))
-BLOCKS = re.findall(r"^```(\S*)[^\n]*\n(.*?)^```$", TEXT, re.MULTILINE | re.DOTALL)
-COMMAND = re.compile(r"\b(run_queues|durable_[a-z]+)\b([^\n#|]*)")
+# Before you add a page here, write a test that takes all its blocks of that language.
+TESTED = {
+    "console": {"docs/commands.md", "docs/guides/limits.md"},
+    "html": {"docs/guides/progress.md"},
+    "ini": {"docs/deploying.md"},
+    "py": {"README.md", "docs/monitoring.md", "docs/quickstart.md"},
+    "python": {"README.md", *(f"docs/{page}" for page in PAGES)},
+    "sh": {
+        "README.md",
+        "docs/agents.md",
+        "docs/benchmarks.md",
+        "docs/guides/databases.md",
+        "docs/quickstart.md",
+        "docs/troubleshooting.md",
+    },
+    "yaml": {"docs/deploying.md", "docs/monitoring.md"},
+}
+PROMQL = {"and", "by", "increase", "on", "sum"}
 
 
-def blocks(*languages):
-    return [text for language, text in BLOCKS if language in languages]
+def needs_a_test(block):
+    if block.language in ("sql", "{toctree}"):  # on any page: the test below and Sphinx take them all
+        return False
+    if (block.language, block.page) == ("text", "docs/claim.md"):  # diagrams
+        return False
+    if block.language == "sh" and set(commands(block.text)) <= set(NOT_RUN):
+        return False
+    return block.page not in TESTED.get(block.language, ())
+
+
+def test_each_block_is_of_a_kind_that_a_test_covers():
+    assert [block for block in BLOCKS if needs_a_test(block)] == []
+
+
+@pytest.mark.parametrize("language", ["", "dockerfile", "python", "sh", "text"])
+@pytest.mark.parametrize("fence", ["```", "   ```", "~~~"])
+def test_a_block_that_no_test_covers_is_reported(fence, language):
+    (block,) = parse("docs/new.md", f"{fence}{language}\n   ls\n{fence}\n")
+    assert needs_a_test(block)
 
 
 @pytest.mark.django_db
@@ -38,29 +75,50 @@ def test_the_sql_blocks_run_and_grant_a_worker_enough():
 
 def test_sentry_accepts_its_set_up(monkeypatch):
     monkeypatch.delenv("SENTRY_DSN", raising=False)
-    (block,) = blocks("py")
+    (block,) = blocks("py", "docs/monitoring.md")
     program = block + "assert sentry_sdk.get_client().get_integration(LoggingIntegration)"
     assert subprocess.run([sys.executable, "-c", program]).returncode == 0
 
 
-def test_each_flag_in_a_shell_block_or_a_service_file_exists():
-    used = {
-        (name, flag)
-        for name, rest in COMMAND.findall("".join(blocks("", "sh", "ini", "yaml")))
-        for flag in re.findall(r"--[a-z-]+", rest)
-        if name in get_commands()
-    }
-    assert used
-    assert [(name, flag) for name, flag in used if flag not in flags_of(parser_of(name))] == []
+@pytest.mark.django_db
+def test_the_template_shows_a_run_and_links_its_view_and_the_script(settings):
+    page = ModuleType("docs.progress")
+    exec("".join(blocks("python", "docs/guides/progress.md")), vars(page))
+    settings.ROOT_URLCONF = page
+    run = page.import_rows.enqueue(4)
+    (block,) = blocks("html")
+    html = Template(block).render(Context({"run_id": run.id}))
+    assert html.count(">Queued<") == 2
+    assert f'data-run="/runs/{run.id}/"' in html
+    assert finders.find(re.search(r'src="/static/(.+?)"', html)[1])
 
 
-def parser_of(name):
-    return load_command_class("django_durable", name).create_parser("manage.py", name)
+@pytest.fixture
+def samples(db):
+    """What Prometheus reads after one run has failed and while another is queued."""
+
+    @workflow(name="docs.fail")
+    def fail():
+        raise LookupError
+
+    registry = CollectorRegistry()
+    registry.register(metrics.Fleet())
+    disconnect = metrics.connect(registry)
+    fail.enqueue()
+    drain()
+    fail.enqueue()
+    yield [sample for family in registry.collect() for sample in family.samples]
+    disconnect()
 
 
-def flags_of(parser):
-    for action in parser._actions:
-        yield from action.option_strings
-        if action.nargs == "A...":  # subcommands
-            for each in action.choices.values():
-                yield from flags_of(each)
+def test_the_alerts_use_metrics_and_labels_that_are_exported(samples):
+    (block,) = blocks("yaml", "docs/monitoring.md")
+    (group,) = yaml.safe_load(block)["groups"]
+    for expression in (rule["expr"] for rule in group["rules"]):
+        words = set(re.findall(r'(?<!")\b[a-z_]+', expression)) - PROMQL
+        names = {word for word in words if word.startswith("durable_")}
+        values = set(re.findall(r'(\w+)="(.*?)"', expression))
+        assert names, expression
+        for name in names:
+            exported = [sample.labels for sample in samples if sample.name == name]
+            assert any(words - names <= set(each) and values <= each.items() for each in exported), expression

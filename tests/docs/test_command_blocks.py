@@ -1,0 +1,269 @@
+"""The command lines of the pages run: those of shell blocks, of transcripts and of service files."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import time
+import tomllib
+from configparser import ConfigParser
+from contextlib import redirect_stdout
+from copy import deepcopy
+from datetime import timedelta
+from io import StringIO
+from pathlib import Path
+
+import psycopg
+import pytest
+import yaml
+from django.core.management import call_command, load_command_class
+from django.db import connection, connections
+
+from django_durable import conf, control, workflow
+from django_durable.database.statements import ClockTimestamp
+from django_durable.models import Limit, Queue, WorkflowStatus
+from django_durable.models.limit import RateStart
+from django_durable.statuses import Status
+from django_durable.worker.child_processes import GRACE
+from django_durable.worker.in_web_server import BackgroundWorker
+from example_project.database import database
+from tests.benchmarks.__main__ import arguments as benchmark_arguments
+from tests.benchmarks.data_sets import DATA_SETS
+from tests.docs.blocks import NOT_RUN, blocks, commands, commands_to_run
+from tests.factories import WorkflowFactory
+from tests.meta.tree import ROOT
+from tests.testapp.workflows import echo
+
+# -S and this path hide the example project of an editable install: its app is called shop, too.
+PROGRAMS = {"python": [sys.executable, "-S"], "django-admin": [sys.executable, "-S", "-m", "django"]}
+PYTHONPATH = os.pathsep.join(folder for folder in sys.path if Path(folder).name != "example_project")
+
+
+@pytest.fixture(autouse=True)
+def _in_an_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def words_of(line):
+    """Split a command line. A worker gets --burst, so that it ends when its work is done."""
+    words = shlex.split(line, comments=True)
+    return [*words, "--burst"] if "run_queues" in words else words
+
+
+def manage(line):
+    """Run a line of manage.py in this process, and return what a terminal would show."""
+    line, _, file = line.removeprefix("python ").partition(" > ")
+    script, *arguments = words_of(line)
+    assert script == "manage.py"
+    with redirect_stdout(StringIO()) as output:
+        call_command(*arguments)
+    if file:
+        Path(file).write_text(output.getvalue())
+    return "" if file else output.getvalue()
+
+
+def spawn(line, folder="."):
+    """Run a line as a process that knows nothing of the tests' settings, and return its output."""
+    program, *arguments = words_of(line)
+    environment = {**os.environ, "PYTHONPATH": PYTHONPATH}
+    del environment["DJANGO_SETTINGS_MODULE"]
+    command = [*PROGRAMS[Path(program).name], *arguments]
+    done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def transcript(page):
+    """Each command of the page's console blocks, with the output that is shown below it."""
+    before, *parts = re.split(r"^\$ ", "".join(blocks("console", page)), flags=re.MULTILINE)
+    assert not before
+    return [part.split("\n", 1) for part in parts]
+
+
+@pytest.fixture(scope="session")
+def empty_project(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("quickstart")
+    for line in commands_to_run("docs/quickstart.md"):
+        spawn(line, folder)
+    return folder
+
+
+@pytest.fixture
+def make_project(empty_project, transactional_db):
+    """Make the quickstart's project with a page's settings, the test database and the README's workflow."""
+
+    def make_project(page):
+        shutil.copytree(empty_project, ".", dirs_exist_ok=True)
+        address = {**database(os.environ["DATABASE_URL"]), "NAME": connection.settings_dict["NAME"]}
+        del address["ENGINE"]
+        lines = [*blocks("py", page), f"DATABASES['default'] |= {address!r}"]
+        with open("mysite/settings.py", "a") as settings:
+            settings.write("\n".join(lines))
+        code = blocks("python", "README.md")[0]
+        Path("shop/workflows.py").write_text(re.sub(r"time\.sleep\(\d+\)", "pass", code))
+
+    return make_project
+
+
+def test_the_commands_of_the_readme_pack_three_items_in_a_new_project(make_project):
+    make_project("README.md")
+    *lines, _ = commands_to_run("README.md")
+    output = "".join(spawn(line) for line in lines)
+    assert re.findall(r"packed (\w+)", output) == ["tea", "cup", "pot"]
+
+
+def test_the_database_url_of_the_readme_is_understood():
+    found = database(commands_to_run("README.md")[-1].removeprefix("DATABASE_URL="))
+    assert (found["USER"], found["HOST"], found["NAME"]) == ("user", "host", "name")
+
+
+def test_the_project_of_the_quickstart_prints_its_mails(make_project):
+    make_project("docs/quickstart.md")
+    code = "from django.core.mail import send_mail; send_mail('Welcome', '', None, ['ada@example.org'])"
+    refuse_smtp = "import smtplib; smtplib.SMTP = None"
+    assert "Subject: Welcome" in spawn(f'python manage.py shell -c "{refuse_smtp}; {code}"')
+
+
+@pytest.fixture(scope="class")  # so that it is there before Django lists the test's databases
+def bulk(django_db_setup):
+    name = f"bulk_{os.getpid()}"
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
+        server.execute(f"CREATE DATABASE {name}")
+        connections.settings["bulk"] = {**deepcopy(connection.settings_dict), "NAME": name}
+        yield
+        connections["bulk"].close()
+        del connections["bulk"], connections.settings["bulk"]
+        server.execute(f"DROP DATABASE {name} WITH (FORCE)")
+
+
+@pytest.mark.django_db(transaction=True, databases="__all__")
+def test_the_commands_for_two_databases_migrate_and_serve_both(bulk, settings):
+    page = {}
+    exec("".join(blocks("python", "docs/guides/databases.md")[:2]), page)
+    settings.DURABLE, settings.DATABASE_ROUTERS = page["DURABLE"], [page["QueueRouter"]()]
+    lines = commands_to_run("docs/guides/databases.md")
+    for line in lines[:2]:
+        manage(line)
+    echo.enqueue(7)
+    echo.using(queue="imports").enqueue(7)
+    for line, alias in zip(lines[2:], ("default", "bulk"), strict=True):
+        manage(line)
+        assert WorkflowStatus.objects.using(alias).get().status == Status.SUCCESS
+
+
+def seconds_to_stop(line):
+    parser = load_command_class("django_durable", "run_queues").create_parser("manage.py", "run_queues")
+    return parser.parse_args(words_of(line)[3:]).shutdown_timeout + GRACE
+
+
+def test_the_systemd_unit_starts_workers_and_gives_them_time_to_stop(make_project):
+    (block,) = blocks("ini")
+    unit = ConfigParser()
+    unit.read_string(block)
+    service = unit["Service"]
+    make_project("README.md")
+    call = '{"args": [["tea"]], "kwargs": {}}'
+    WorkflowFactory(name="shop.workflows.fulfil", status=Status.ENQUEUED, input=call)
+    spawn(service["ExecStart"])
+    assert WorkflowStatus.objects.get().status == Status.SUCCESS
+    assert (service["KillSignal"], service["KillMode"]) == ("SIGTERM", "mixed")
+    assert service.getint("TimeoutStopSec") > seconds_to_stop(service["ExecStart"])
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_container_starts_a_worker_and_gives_it_time_to_stop():
+    compose, _ = map(yaml.safe_load, blocks("yaml", "docs/deploying.md"))
+    (service,) = compose["services"].values()
+    run, line = echo.enqueue(7), shlex.join(service["command"])
+    manage(line)
+    assert run.status == Status.SUCCESS
+    assert int(service["stop_grace_period"].removesuffix("s")) > seconds_to_stop(line)
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_pod_has_time_to_stop_and_its_probe_passes_only_after_a_recent_heartbeat():
+    _, deployment = map(yaml.safe_load, blocks("yaml", "docs/deploying.md"))
+    pod = deployment["spec"]["template"]["spec"]
+    (container,) = pod["containers"]
+    probe = container["livenessProbe"]["exec"]["command"]
+    assert subprocess.call(probe) == 1
+    run, line = echo.enqueue(7), shlex.join(container["command"])
+    manage(line)
+    assert run.status == Status.SUCCESS
+    assert pod["terminationGracePeriodSeconds"] > seconds_to_stop(line)
+    (heartbeat,) = Path().iterdir()
+    for leases, exit_code in ((1, 0), (5, 1)):
+        touched = time.time() - leases * conf.settings().lease
+        os.utime(heartbeat, (touched, touched))
+        assert subprocess.call(probe) == exit_code
+
+
+def without_ages(output):
+    return re.sub(r"[\d.]+ (µs|ms|s|min)\b", "AGE", output).split()
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_commands_for_runs_print_what_their_page_shows(request):
+    @workflow(name="shop.report")
+    def report(team, days):
+        return [team, days]
+
+    id_shown = "01a29a34-6ff5-7566-a24f-26cc1975a00b"
+    Queue.objects.set("orders")
+    WorkflowFactory(id=id_shown, name="shop.fulfil", queue="orders", status=Status.ERROR)
+    worker = BackgroundWorker(slots=1)  # for --wait
+    worker.start()
+    request.addfinalizer(worker.stop)
+    for line, shown in transcript("docs/commands.md"):
+        output = manage(line)
+        assert not shown or without_ages(output) == without_ages(shown)
+    assert output.endswith('["ops", 7]\n')
+    assert WorkflowStatus.objects.get(status=Status.DELAYED).name == "shop.report"
+
+
+@pytest.mark.django_db
+def test_the_commands_for_limits_print_what_their_page_shows():
+    Limit.objects.set("mail", max_running=5)
+    WorkflowFactory.create_batch(3, status=Status.PENDING, limit_key="stripe")
+    echo.using(limit_key="stripe").enqueue_many([((7,), {})] * 979)
+    starts = [RateStart(bucket="limit\x1fstripe", started_at=ClockTimestamp()) for _ in range(41)]
+    RateStart.objects.bulk_create(starts)
+    for line, shown in transcript("docs/guides/limits.md"):
+        assert manage(line) == shown
+
+
+@pytest.mark.django_db
+def test_the_command_for_a_provider_limits_its_rate():
+    (line,) = commands_to_run("docs/agents.md")
+    manage(line)
+    limit = Limit.objects.get(key="openai")
+    assert (limit.max_starts, limit.window) == (500, timedelta(minutes=1))
+
+
+@pytest.mark.django_db
+def test_the_command_for_a_run_that_does_not_start_names_the_reason():
+    (line,) = commands_to_run("docs/troubleshooting.md")
+    control.pause("default")
+    assert "paused" in manage(line.replace("ID OF THE RUN", echo.enqueue(7).id))
+
+
+def test_the_benchmarks_accept_their_command_lines(monkeypatch):
+    """They take minutes each, so they are only parsed."""
+    for words in map(words_of, commands_to_run("docs/benchmarks.md")):
+        assert words[:3] == ["python", "-m", "tests.benchmarks"]
+        monkeypatch.setattr(sys, "argv", words[2:])
+        assert set(benchmark_arguments().only) <= {data_set.name for data_set in DATA_SETS}
+
+
+def test_pip_is_asked_for_extras_that_exist():
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
+    asked = ",".join(re.findall(r"pip install .*?\[(.+?)\]", "".join(blocks("sh"))))
+    assert set(asked.split(",")) <= set(project["optional-dependencies"])
+
+
+def test_each_command_that_is_excused_from_running_is_still_on_a_page():
+    assert set(NOT_RUN) <= set(commands(*blocks("sh")))
