@@ -16,7 +16,6 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.factories import ExecutorFactory
-from tests.mutants import in_sql
 from tests.sent import texts
 from tests.testapp.workflows import echo
 
@@ -194,25 +193,3 @@ END $$;
 CREATE CONSTRAINT TRIGGER note_commit AFTER UPDATE ON durable_workflow_status
 DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION note_commit();
 """
-
-
-@pytest.mark.parametrize(
-    ("test", "old", "new"),
-    [
-        (
-            test_more_rows_than_are_looked_at_may_be_held_by_peers,
-            "(SELECT count(*) FROM free) = least((SELECT count(*) FROM seen), %(slots)s)",
-            "true",
-        ),
-        (
-            test_rows_that_peers_hold_leave_their_slots_to_the_next_and_keep_their_place,
-            "FROM seen\nLEFT JOIN",
-            "FROM seen\nJOIN",
-        ),
-    ],
-    ids=["all or none", "what is seen is told"],
-)
-def test_a_broken_rule_is_noticed(test, old, new, monkeypatch):
-    in_sql("update_claimed_after_cursor", old, new)(monkeypatch)
-    with override_settings(DURABLE={"CURSORS": "always"}), pytest.raises(AssertionError):
-        test(Poll("update_claimed_after_cursor"))

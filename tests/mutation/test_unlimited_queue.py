@@ -1,0 +1,33 @@
+"""The tests of claims in one statement notice each rule that is broken on purpose."""
+
+from __future__ import annotations
+
+import pytest
+from django.test import override_settings
+
+from tests.claims import test_unlimited_queue as claims
+from tests.mutants import in_sql
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.mark.parametrize(
+    ("test", "old", "new"),
+    [
+        (
+            claims.test_more_rows_than_are_looked_at_may_be_held_by_peers,
+            "(SELECT count(*) FROM free) = least((SELECT count(*) FROM seen), %(slots)s)",
+            "true",
+        ),
+        (
+            claims.test_rows_that_peers_hold_leave_their_slots_to_the_next_and_keep_their_place,
+            "FROM seen\nLEFT JOIN",
+            "FROM seen\nJOIN",
+        ),
+    ],
+    ids=["all or none", "what is seen is told"],
+)
+def test_a_broken_rule_is_noticed(test, old, new, monkeypatch):
+    in_sql("update_claimed_after_cursor", old, new)(monkeypatch)
+    with override_settings(DURABLE={"CURSORS": "always"}), pytest.raises(AssertionError):
+        test(claims.Poll("update_claimed_after_cursor"))
