@@ -6,6 +6,7 @@ from typing import Any
 
 from django.db.models import F
 
+from django_durable import Status
 from django_durable.claimed_run import Outcome, Run
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database import statements
@@ -13,7 +14,6 @@ from django_durable.exceptions import ControlFlow
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.runs.step_record import Ended, Ending
-from django_durable.statuses import Status
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.runner import Runner
 from tests.factories import ExecutorFactory

@@ -10,9 +10,10 @@ from django.db import connections
 from factory.declarations import LazyFunction, SelfAttribute, Sequence, SubFactory, Trait
 from factory.django import DjangoModelFactory
 
+from django_durable import Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Limit, Queue, StepOutput, WorkflowStatus
-from django_durable.statuses import ACTIVE, Status
+from django_durable.statuses import ACTIVE
 
 LEASE = timedelta(seconds=30)
 

@@ -8,6 +8,7 @@ import pytest
 from asgiref.sync import async_to_sync
 
 from django_durable import (
+    Status,
     aenqueue_by_name,
     arecv,
     aretrieve,
@@ -20,7 +21,6 @@ from django_durable import (
 )
 from django_durable.exceptions import AwaitNeeded, InsideWorkflow, WorkflowNotFound
 from django_durable.models import AppVersion, Queue, StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db

@@ -12,8 +12,7 @@ import pytest
 from django_durable import control, step, workflow
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import ClockTimestamp
-from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.models.schedule import Schedule
+from django_durable.models import Limit, Queue, Schedule, WorkflowStatus
 from django_durable.testing import drain
 from tests.factories import ExecutorFactory
 from tests.meta.tree import ROOT

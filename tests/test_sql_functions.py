@@ -10,9 +10,8 @@ import pytest
 from django.db import InternalError, connection, transaction
 from django.db.utils import DataError, Error, IntegrityError
 
-from django_durable import recv, workflow
+from django_durable import Status, recv, workflow
 from django_durable.models import Message, WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.workflows.handle import Handle
 from tests.testapp.workflows import echo
 

@@ -11,11 +11,10 @@ from django.contrib.admin.models import LogEntry
 from django.db import OperationalError, connection
 from django.urls import reverse
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.admin import bulk_changes, confirm_page
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db

@@ -7,9 +7,9 @@ from datetime import timedelta
 import pytest
 from django.contrib.auth.models import Permission, User
 
+from django_durable import Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.payloads.recorded_exceptions import describe
-from django_durable.statuses import PARKED, Status
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -69,7 +69,7 @@ def test_the_longest_wait_is_found_behind_runs_of_a_higher_priority(admin_client
 def test_what_needs_a_person_stands_on_top_and_a_pause_ends_there(admin_client):
     QueueFactory(name="mail", paused_at=ClockTimestamp())
     WorkflowFactory(status=Status.ENQUEUED, queue="mail")
-    WorkflowFactory(status=PARKED)
+    WorkflowFactory(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
     page = shown(admin_client)
     assert {reason.cause for _queue, reason in page["needs_you"]} == {"paused", "no_worker"}
     assert page["parked"].number == 1

@@ -12,9 +12,9 @@ from django.db import connection
 from django.urls import reverse
 from django.utils import translation
 
+from django_durable import Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue
-from django_durable.statuses import Status
 from tests.admin import unfold_pages
 from tests.factories import QueueFactory, WorkflowFactory
 

@@ -8,9 +8,9 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
+from django_durable import Status
 from django_durable.admin import chosen_runs
 from django_durable.database.statements import ClockTimestamp
-from django_durable.statuses import Status
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db

@@ -15,12 +15,10 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.database.statements import ClockTimestamp
-from django_durable.models.limit import Limit, RateStart
-from django_durable.models.queue import Queue
+from django_durable.models import Limit, Queue, RateStart
 from django_durable.queues.limits import limit_bucket
-from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
 from tests.sent import texts
 

@@ -6,12 +6,10 @@ import pytest
 from django.contrib.auth.models import Permission, User
 from django.urls import reverse
 
-from django_durable import schedules, workflow
+from django_durable import Status, schedules, workflow
 from django_durable.admin.commands import COMMANDS
 from django_durable.database.statements import ClockTimestamp
-from django_durable.models import Executor, Limit, Queue, WorkflowStatus
-from django_durable.models.schedule import Schedule
-from django_durable.statuses import Status
+from django_durable.models import Executor, Limit, Queue, Schedule, WorkflowStatus
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db

@@ -9,13 +9,11 @@ import pytest
 from django.contrib.auth.models import Permission, User
 from django.urls import reverse
 
-from django_durable import api
+from django_durable import Status, send
 from django_durable.admin.time_scale import CUT, WIDTH, TimeRange, TimeScale
 from django_durable.database.statements import ClockTimestamp
-from django_durable.models import Queue, WorkflowStatus
-from django_durable.models.message import Message
+from django_durable.models import Message, Queue, WorkflowStatus
 from django_durable.payloads.recorded_exceptions import describe
-from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
@@ -204,7 +202,7 @@ class TestWhatWasTold:
 
     def test_a_message_that_nobody_has_received_is_shown_until_somebody_has(self, admin_client):
         run = WorkflowFactory(status=Status.WAITING, wait_topic="message approval")
-        api.send(run.pk, {"ok": True}, "aproval")
+        send(run.pk, {"ok": True}, "aproval")
         (sent,) = shown(admin_client, run)["unread"]
         assert (sent.what, '"ok": true' in sent.text) == ("Message on topic 'aproval'", True)
         Message.objects.update(consumed_step=1)
@@ -219,7 +217,7 @@ class TestWhatWasTold:
 
     def test_whoever_may_not_see_payloads_sees_that_there_was_something(self, client):
         run = WorkflowFactory(status=Status.SUCCESS)
-        api.send(run.pk, "secret")
+        send(run.pk, "secret")
         user = User.objects.create_user("staff", is_staff=True)
         user.user_permissions.add(Permission.objects.get(codename="view_workflowstatus"))
         client.force_login(user)

@@ -13,14 +13,13 @@ from django.contrib.auth.models import Permission, User
 from django.urls import reverse
 from django.utils import timezone
 
+from django_durable import Status
 from django_durable.admin import lists, steps
 from django_durable.database.statements import ClockTimestamp
-from django_durable.models.schedule import Schedule
-from django_durable.models.step import StepOutput
-from django_durable.models.workflow import WorkflowStatus
+from django_durable.models import Schedule, StepOutput, WorkflowStatus
 from django_durable.payloads.recorded_exceptions import describe
 from django_durable.runs import duplicates
-from django_durable.statuses import LABELS, PARKED, Status, sources
+from django_durable.statuses import LABELS, sources
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
@@ -349,7 +348,7 @@ class TestVerbs:
 
     def test_all_rows_of_a_filter_can_be_chosen(self, admin_client):
         runs = [run_in(Status.CANCELLED) for _ in range(3)]
-        run_in(PARKED)
+        run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
         form = {"action": "resume", "_selected_action": [runs[0].pk], "select_across": "1"}
         question = admin_client.post(f"{LIST}?status=CANCELLED", form, follow=True)
         assert WorkflowStatus.objects.filter(status=Status.CANCELLED).count() == 3

@@ -8,8 +8,7 @@ import pytest
 from django.contrib.auth.models import Permission, User
 
 from django_durable import schedules, workflow
-from django_durable.models import WorkflowStatus
-from django_durable.models.schedule import Schedule
+from django_durable.models import Schedule, WorkflowStatus
 
 pytestmark = pytest.mark.django_db
 

@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 from django.db import connection
 
+from django_durable import Status
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue
 from django_durable.signals import transition
-from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 

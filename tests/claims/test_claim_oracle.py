@@ -10,12 +10,12 @@ from uuid import UUID
 import pytest
 from django.db import connection
 
+from django_durable import Status
 from django_durable.claims import count_running, read_from_front
 from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.models import RateStart, WorkflowStatus
 from django_durable.queues import claim_plan
 from django_durable.queues.limits import limit_bucket
-from django_durable.statuses import Status
 from tests.queue_world import ELSEWHERE, HERE, PEER, PERIOD, QueueWorld, Row, random_world
 
 SEEDS = int(os.environ.get("CLAIM_WORLDS", "1000"))

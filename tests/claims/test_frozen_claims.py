@@ -8,11 +8,10 @@ from pathlib import Path
 import pytest
 from django.db import connection, transaction
 
-from django_durable import sql
+from django_durable import Status, sql
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue
-from django_durable.statuses import Status
 from django_durable.testing import drain
 from tests.factories import WorkflowFactory
 from tests.planned import IDS, MINE, QUEUE, READY

@@ -9,12 +9,12 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
+from django_durable import Status
 from django_durable.claims import count_running
 from django_durable.claims.count_from_oldest import OldestInFlight
 from django_durable.claims.count_running import counted_from
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.queues.limits import QueueLimits, limit_bucket
-from django_durable.statuses import Status
 from tests.claims.test_claim_oracle import claimer_of
 from tests.queue_world import ELSEWHERE, HERE, ME, PEER, PERIOD, QueueWorld, Row, load_rows
 from tests.sent import texts

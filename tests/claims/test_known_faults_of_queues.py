@@ -19,12 +19,12 @@ from django.db import connection, transaction
 from django.test import override_settings
 from django.test.utils import CaptureQueriesContext
 
+from django_durable import Status
 from django_durable.claims import skip_dead_rows
 from django_durable.claims.claim_runs import Claimer
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.statuses import Status
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

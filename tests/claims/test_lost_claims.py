@@ -11,10 +11,10 @@ import pytest
 from django.db import connection
 from django.test import override_settings
 
+from django_durable import Status
 from django_durable.claims.claim_runs import Claimer
 from django_durable.conf import settings
 from django_durable.models import Queue
-from django_durable.statuses import Status
 from django_durable.worker import lost_answers as straying
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.lost_answers import UnansweredClaims

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import control, recv, workflow
+from django_durable import Status, control, recv, workflow
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.crashed_workers import Recovery, forget
@@ -13,7 +13,6 @@ from django_durable.maintenance.due_runs import DelayedRuns
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.runs.ownership import free_places
-from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.testapp.workflows import echo
 

@@ -8,14 +8,13 @@ from uuid import uuid4
 import pytest
 from django.db import connection
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.control import Cause
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.models import AppVersion, Executor, Queue, RateStart
 from django_durable.payloads.recorded_exceptions import describe
 from django_durable.queues.limits import limit_bucket, queue_bucket
-from django_durable.statuses import PARKED, Status
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -252,7 +251,9 @@ class TestARunningOne:
         assert (reason.cause, reason.needs_you) == (Cause.WORKER_SILENT, True)
 
 
-@pytest.mark.parametrize("status", [Status.SUCCESS, Status.ERROR, Status.CANCELLED, PARKED])
+@pytest.mark.parametrize(
+    "status", [Status.SUCCESS, Status.ERROR, Status.CANCELLED, Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED]
+)
 def test_a_run_that_ended_has_no_reason(status):
     assert causes(run_in(status)) == []
 

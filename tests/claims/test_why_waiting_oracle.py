@@ -6,11 +6,10 @@ import random
 
 import pytest
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.claims.claim_runs import Claimer
 from django_durable.control import Cause
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -8,12 +8,11 @@ from typing import Any
 import pytest
 from django.db import connection
 
-from django_durable import sleep, sql, workflow
+from django_durable import Status, sleep, sql, workflow
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Queue, RateStart, WorkflowStatus
-from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db

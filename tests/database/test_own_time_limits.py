@@ -5,10 +5,9 @@ from __future__ import annotations
 import pytest
 from django.db import OperationalError, connection, transaction
 
-from django_durable import set_event, step, workflow
+from django_durable import Status, set_event, step, workflow
 from django_durable.database import statements
 from django_durable.database.transactions import bounded
-from django_durable.statuses import Status
 from tests.faults import fault
 from tests.mutants import in_sql
 from tests.testapp.workflows import echo

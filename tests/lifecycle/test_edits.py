@@ -7,8 +7,8 @@ from functools import partial
 
 import pytest
 
+from django_durable import Status
 from django_durable.models import Limit, Queue
-from django_durable.statuses import Status
 from tests.lifecycle.workers import are_all, open_gate, until
 from tests.testapp.lifecycle_workflows import gated
 from tests.testapp.models import Probe

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit, urlunsplit
 import pytest
 from django.db import connection
 
-from django_durable.statuses import Status
+from django_durable import Status
 from tests.lifecycle.workers import are_all, database_url, until
 from tests.testapp.lifecycle_workflows import books
 

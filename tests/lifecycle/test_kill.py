@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from django_durable import Status
 from django_durable.models import StepOutput
-from django_durable.statuses import Status
 from tests.lifecycle.workers import are_all, hits, statuses, until
 from tests.sizes import IS_THOROUGH
 from tests.testapp.lifecycle_workflows import six_steps

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 
-from django_durable import retrieve
+from django_durable import Status, retrieve
 from django_durable.models import EventHistory, Message, StreamEntry, WorkflowStatus
-from django_durable.statuses import Status
 from tests.lifecycle.workers import until
 from tests.testapp.matrix_workflows import ASYNC_MOMENTS, MOMENTS, everything, everything_async, helper
 from tests.testapp.models import Ledger, Probe

@@ -7,8 +7,8 @@ from functools import partial
 
 import pytest
 
+from django_durable import Status
 from django_durable.models import Queue, StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 from tests.lifecycle.workers import WorkerProcess, are_all, hits, open_gate, terminate_backends, until
 from tests.testapp.lifecycle_workflows import gated, gated_books, six_steps
 from tests.testapp.models import Ledger, Probe

@@ -5,8 +5,8 @@ from __future__ import annotations
 import os
 import signal
 
+from django_durable import Status
 from django_durable.models import Executor, WorkflowStatus
-from django_durable.statuses import Status
 from tests.lifecycle.workers import are_all, open_gate, until
 from tests.testapp.lifecycle_workflows import gated, six_steps
 from tests.testapp.models import Probe

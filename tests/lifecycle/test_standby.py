@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 from django.db import connection
 
-from django_durable.statuses import Status
+from django_durable import Status
 from tests.lifecycle.workers import are_all, open_gate, terminate_backends, until
 from tests.testapp.lifecycle_workflows import gated_books, six_steps
 from tests.testapp.models import Ledger, Probe

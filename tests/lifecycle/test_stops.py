@@ -7,9 +7,8 @@ import time
 
 import pytest
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.models import Executor, WorkflowStatus
-from django_durable.statuses import Status
 from tests.lifecycle.workers import LEASE, are_all, hits, open_gate, until
 from tests.testapp.lifecycle_workflows import gated, six_steps
 from tests.testapp.models import Probe

@@ -11,8 +11,8 @@ from urllib.parse import urlsplit
 import pytest
 from django.db import connection
 
+from django_durable import Status
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from tests.lifecycle.proxy import Proxy
 from tests.lifecycle.workers import are_all, database_url, open_gate, terminate_backends, until
 from tests.testapp.lifecycle_workflows import gated, six_steps

@@ -8,12 +8,12 @@ import pytest
 from django.db import DataError
 from django.db.models import F
 
+from django_durable import Status
 from django_durable.claims.claim_runs import Claimer
 from django_durable.maintenance.crashed_workers import Recovery
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.payloads.recorded_exceptions import summary
 from django_durable.signals import executor_lost
-from django_durable.statuses import PARKED, Status
 from tests.factories import ExecutorFactory
 from tests.mutants import in_sql
 from tests.testapp.workflows import echo
@@ -92,7 +92,7 @@ def test_one_dispatched_too_often_is_parked_and_tells_who_waits_for_it(recovery,
     assert (done.returned, done.parked) == (1, 1)
     worn.refresh_from_db()
     fresh.refresh_from_db()
-    assert (worn.status, worn.claim_token, worn.line) == (PARKED, None, None)
+    assert (worn.status, worn.claim_token, worn.line) == (Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, None, None)
     assert worn.completed_at is not None
     assert fresh.status == Status.ENQUEUED
 
@@ -121,7 +121,7 @@ def test_one_that_nobody_known_owned_is_parked_with_a_reason_too(db, settings):
     recovery.run_once()
     clock.go_on(LEASE, recovery)
     worn.refresh_from_db()
-    assert worn.status == PARKED
+    assert worn.status == Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED
     assert str(executor.id) in summary(worn.error).message
 
 

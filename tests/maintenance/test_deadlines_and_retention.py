@@ -9,6 +9,7 @@ import pytest
 from django.db import connection
 from django.db.models.expressions import CombinedExpression
 
+from django_durable import Status
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import ClockTimestamp
 from django_durable.database.transactions import bounded
@@ -29,7 +30,7 @@ from django_durable.models import (
 )
 from django_durable.payloads.serializer import decode_error
 from django_durable.queues.limits import limit_bucket, partition_bucket, queue_bucket
-from django_durable.statuses import ACTIVE, FINAL, Status
+from django_durable.statuses import ACTIVE, FINAL
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 

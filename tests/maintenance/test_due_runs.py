@@ -7,9 +7,9 @@ from datetime import timedelta
 import pytest
 from django.contrib.postgres.functions import TransactionNow
 
+from django_durable import Status
 from django_durable.maintenance.due_runs import DelayedRuns
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.worker.maintenance_timer import LONGEST_SLEEP, MaintenanceTimer
 from django_durable.worker.when_to_poll import LONGEST
 from tests.factories import QueueFactory, WorkflowFactory

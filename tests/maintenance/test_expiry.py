@@ -6,12 +6,11 @@ from datetime import timedelta
 
 import pytest
 
-from django_durable import Snooze, enqueue_by_name, sleep, step, workflow
+from django_durable import Snooze, Status, enqueue_by_name, sleep, step, workflow
 from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.deadlines import Deadlines
 from django_durable.maintenance.release import release
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.testing import shift
 from tests.drain import row
 from tests.testapp.workflows import echo

@@ -7,11 +7,10 @@ from datetime import timedelta
 import pytest
 from django.core.management import call_command
 
-from django_durable import recv, send, workflow
+from django_durable import Status, recv, send, workflow
 from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.worker.maintenance_timer import PRUNE_INTERVAL, Prune
 from tests.factories import StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo

@@ -6,11 +6,10 @@ from datetime import timedelta
 
 import pytest
 
-from django_durable import step, workflow
+from django_durable import Status, step, workflow
 from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 DAY = 86_400.0

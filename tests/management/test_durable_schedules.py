@@ -10,8 +10,7 @@ from django.core.management import CommandError, call_command
 from django.utils import timezone
 
 from django_durable import schedule, schedules, workflow
-from django_durable.models import WorkflowStatus
-from django_durable.models.schedule import Schedule
+from django_durable.models import Schedule, WorkflowStatus
 from django_durable.schedules.declare import declared
 
 pytestmark = pytest.mark.django_db

@@ -6,7 +6,7 @@ import pytest
 from django.db import IntegrityError, connection
 
 from django_durable.options import LATEST, LONGEST
-from django_durable.statuses import Status
+from django_durable import Status
 from django_durable.models import Message, RateStart, StepOutput, WorkflowStatus
 from django_durable.database.statements import ClockTimestamp
 from tests.drain import Drain

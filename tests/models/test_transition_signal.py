@@ -13,7 +13,7 @@ import pytest
 from django.db import DatabaseError, connection
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import control, recv, workflow
+from django_durable import Status, control, recv, workflow
 from django_durable.claimed_run import Deferred, Run, Wait, Waiting
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import ClockTimestamp
@@ -24,7 +24,7 @@ from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
 from django_durable.maintenance.release import release
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.statuses import TRANSITIONS, Status
+from django_durable.statuses import TRANSITIONS
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 from tests.worker.test_result_writer import claimed, desk

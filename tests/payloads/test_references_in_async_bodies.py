@@ -5,10 +5,9 @@ from __future__ import annotations
 import pytest
 from asgiref.sync import async_to_sync
 
-from django_durable import aread_stream, arecv, send, step, workflow, write_stream
+from django_durable import Status, aread_stream, arecv, send, step, workflow, write_stream
 from django_durable.exceptions import ReferenceLost
 from django_durable.payloads.model_references import Reference
-from django_durable.statuses import Status
 from tests.drain import row
 from tests.testapp.models import Ledger
 

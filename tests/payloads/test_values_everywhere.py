@@ -10,6 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from django_durable import (
+    Status,
     get_event,
     read_stream,
     recv,
@@ -21,7 +22,6 @@ from django_durable import (
     write_stream,
 )
 from django_durable.exceptions import NotSerializable
-from django_durable.statuses import Status
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 

@@ -7,10 +7,10 @@ from contextlib import contextmanager
 
 import pytest
 
+from django_durable import Status
 from django_durable.claims.claim_runs import Claimer
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.statuses import Status
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.races.executions import USING, claim, claim_the_head
 from tests.testapp.workflows import echo

@@ -8,12 +8,12 @@ from uuid import uuid4
 import pytest
 from django.db import OperationalError, connection, transaction
 
+from django_durable import Status
 from django_durable.claims import claim_runs as claiming
 from django_durable.claims.claim_runs import Claimer
 from django_durable.claims.claim_transaction import ClaimTransaction
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
-from django_durable.statuses import Status
 from tests.factories import LimitFactory, QueueFactory, WorkflowFactory
 from tests.queue_world import HERE
 from tests.race import Side

@@ -11,11 +11,11 @@ from uuid import uuid4
 import pytest
 from django.db import IntegrityError, OperationalError, connection, transaction
 
+from django_durable import Status
 from django_durable.claimed_run import Run
 from django_durable.claims.claim_runs import Claimer
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.statuses import Status
 from tests.factories import LimitFactory, QueueFactory
 from tests.queue_world import HERE, Row, load_rows
 from tests.races.stage import empty_tables

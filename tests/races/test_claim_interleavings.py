@@ -23,6 +23,7 @@ from uuid import UUID
 import pytest
 from django.db import connection, connections, transaction
 
+from django_durable import Status
 from django_durable.claims import claim_runs as claimer_module
 from django_durable.claims import claim_transaction as attempt_module
 from django_durable.claims import count_running, read_from_front
@@ -30,7 +31,6 @@ from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.claims.limited_queue import WindowedClaim
 from django_durable.models import RateStart, WorkflowStatus
 from django_durable.queues import claim_plan
-from django_durable.statuses import Status
 from tests import oracle
 from tests.queue_world import HERE, QueueWorld, random_world
 from tests.races.stage import PATIENCE, Stage, empty_tables

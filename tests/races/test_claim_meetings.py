@@ -10,9 +10,9 @@ import pytest
 from django.db import connection
 from psycopg import IsolationLevel
 
+from django_durable import Status
 from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
-from django_durable.statuses import Status
 from tests.factories import LimitFactory, QueueFactory
 from tests.queue_world import HERE, Row, load_rows
 from tests.races.stage import Stage, empty_tables, held

@@ -6,12 +6,11 @@ from datetime import timedelta
 
 import pytest
 
-from django_durable import control, send
+from django_durable import Status, control, send
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Message, WorkflowStatus
-from django_durable.statuses import Status
 from tests.factories import WorkflowFactory
 from tests.races.stage import Stage
 

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from django.db import connections
 
-from django_durable import set_event, sleep, step, workflow
+from django_durable import Status, set_event, sleep, step, workflow
 from django_durable.claimed_run import Completed, Outcome, Run
 from django_durable.database import statements
 from django_durable.exceptions import Superseded
@@ -21,7 +21,6 @@ from django_durable.payloads.serializer import decode_error
 from django_durable.registry import workflows
 from django_durable.runs.save_results import settle_params
 from django_durable.runs.step_record import Checkpoint, Ending
-from django_durable.statuses import Status
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.workflows.executions import Execution

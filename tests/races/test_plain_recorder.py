@@ -10,12 +10,11 @@ from typing import Any
 import pytest
 from django.db import OperationalError, connection, connections
 
-from django_durable import step, workflow
+from django_durable import Status, step, workflow
 from django_durable.claimed_run import Run
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.registry import workflows
 from django_durable.runs.save_results import DirectRecorder
-from django_durable.statuses import Status
 from django_durable.workflows.runner import Runner
 from tests.faults import fault
 from tests.races.executions import claim, status

@@ -11,11 +11,11 @@ from typing import Any
 
 import pytest
 
+from django_durable import Status
 from django_durable.claimed_run import Completed, Deferred, Failed, Outcome, Run, Wait, Waiting
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.step_record import Checkpoint, Ending
-from django_durable.statuses import Status
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.returned_runs import ReturnedRuns

@@ -6,12 +6,11 @@ import threading
 
 import pytest
 
-from django_durable import step, workflow
+from django_durable import Status, step, workflow
 from django_durable.claimed_run import Overtaken
 from django_durable.models import StepOutput
 from django_durable.registry import workflows
 from django_durable.runs.save_results import DirectRecorder
-from django_durable.statuses import Status
 from django_durable.workflows.runner import Runner
 from tests.races.executions import (
     ENDINGS,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from django_durable import Status
 from django_durable.exceptions import TransitionRefused
-from django_durable.statuses import PARKED, Status
 from tests.races.executions import ENDINGS, cancel, checkpoint, claim_the_head, end, running, status
 from tests.testapp.workflows import echo
 
@@ -13,7 +13,7 @@ LEFT_IN = {
     "complete": Status.SUCCESS,
     "fail": Status.ERROR,
     "cancel": Status.CANCELLED,
-    "park": PARKED,
+    "park": Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED,
     "defer": Status.DELAYED,
 }
 

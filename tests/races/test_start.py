@@ -9,13 +9,12 @@ import threading
 import pytest
 from django.db import OperationalError, connection, transaction
 
-from django_durable import sleep, step, workflow, workflow_id
+from django_durable import Status, sleep, step, workflow, workflow_id
 from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, InvalidOption, NotSerializable, WorkflowCancelled
 from django_durable.maintenance.crashed_workers import forget
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.registry import workflows
-from django_durable.statuses import Status
 from django_durable.worker import run_in_this_process
 from django_durable.workflows.runner import Runner
 from tests.testapp.workflows import echo

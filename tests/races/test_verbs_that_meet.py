@@ -5,10 +5,9 @@ from __future__ import annotations
 import pytest
 from django.db import connection
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.workflows.handle import Handle
 from tests.factories import StepFactory, WorkflowFactory
 from tests.races.stage import Stage

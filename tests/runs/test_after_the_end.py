@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import control, step, workflow
+from django_durable import Status, control, step, workflow
 from django_durable.exceptions import Deduplicated
-from django_durable.statuses import Status
 from django_durable.testing import drain
 
 pytestmark = pytest.mark.django_db

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.exceptions import TransitionRefused
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import FINAL, Status
+from django_durable.statuses import FINAL
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db

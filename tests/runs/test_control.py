@@ -9,6 +9,7 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 
 from django_durable import (
+    Status,
     control,
     get_event,
     recv,
@@ -30,7 +31,7 @@ from django_durable.exceptions import (
 )
 from django_durable.maintenance.deadlines import Deadlines
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.statuses import ACTIVE, FINAL, Status, sources
+from django_durable.statuses import ACTIVE, FINAL, sources
 from django_durable.testing import shift
 from django_durable.workflows import context
 from tests.factories import WorkflowFactory

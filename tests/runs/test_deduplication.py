@@ -7,11 +7,10 @@ from datetime import timedelta
 import pytest
 from django.db.models.functions import Now
 
-from django_durable import Cancel, Snooze, control, workflow
+from django_durable import Cancel, Snooze, Status, control, workflow
 from django_durable.database import statements
 from django_durable.exceptions import Deduplicated
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import PARKED, Status
 from tests.drain import row
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo, two_steps
@@ -200,8 +199,8 @@ ENDS = {
     cancel_running: Status.CANCELLED,
     expire: Status.CANCELLED,
     time_out: Status.CANCELLED,
-    park_in_the_runner: PARKED,
-    park_in_recovery: PARKED,
+    park_in_the_runner: Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED,
+    park_in_recovery: Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED,
 }
 
 

@@ -12,11 +12,10 @@ from asgiref.sync import async_to_sync
 from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import Options, enqueue_by_name, workflow
+from django_durable import Options, Status, enqueue_by_name, workflow
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
 from django_durable.models import WorkflowStatus
 from django_durable.signals import workflow_enqueued
-from django_durable.statuses import Status
 from tests.drain import row
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo

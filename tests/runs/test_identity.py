@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import Options, enqueue_by_name, retrieve, workflow
+from django_durable import Options, Status, enqueue_by_name, retrieve, workflow
 from django_durable.exceptions import ConflictingWorkflow, WorkflowIDInUse, WorkflowNotFound
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.workflows.handle import Handle
 from tests.drain import row
 from tests.testapp.workflows import echo, two_steps

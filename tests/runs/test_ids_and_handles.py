@@ -6,6 +6,7 @@ import pytest
 from asgiref.sync import async_to_sync
 
 from django_durable import (
+    Status,
     aread_stream,
     control,
     gather,
@@ -21,7 +22,6 @@ from django_durable import (
 from django_durable.control import Filters
 from django_durable.exceptions import InvalidIdentifier, InvalidOption, PayloadTooLarge
 from django_durable.models import AppVersion, Message, Queue
-from django_durable.statuses import Status
 from django_durable.workflows.handle import Handle
 from tests.factories import WorkflowFactory
 

@@ -5,9 +5,8 @@ from __future__ import annotations
 import pytest
 from django.db import connection
 
-from django_durable import step, workflow
+from django_durable import Status, step, workflow
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 from tests.drain import row
 from tests.factories import LimitFactory, QueueFactory
 from tests.testapp.workflows import echo

@@ -8,9 +8,8 @@ from typing import Any
 import pytest
 from asgiref.sync import async_to_sync
 
-from django_durable import enqueue_by_name, workflow
+from django_durable import Options, enqueue_by_name, workflow
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.options import Options
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db

@@ -6,6 +6,7 @@ import pytest
 
 from django_durable import (
     Snooze,
+    Status,
     gather,
     get_event,
     recv,
@@ -19,7 +20,6 @@ from django_durable import (
 )
 from django_durable.maintenance.deadlines import Deadlines
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.testing import shift
 from tests.drain import row
 

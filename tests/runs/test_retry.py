@@ -9,10 +9,20 @@ from datetime import timedelta
 import pytest
 from django.db.models import F
 
-from django_durable import agather, control, gather, recv, send, set_event, step, workflow, write_stream
+from django_durable import (
+    Status,
+    agather,
+    control,
+    gather,
+    recv,
+    send,
+    set_event,
+    step,
+    workflow,
+    write_stream,
+)
 from django_durable.exceptions import ChildCancelled, WorkflowFailed
 from django_durable.models import Message, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.workflows.handle import Handle
 from tests.drain import row
 from tests.factories import StepFactory, WorkflowFactory

@@ -4,11 +4,20 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import control, recv, set_event, sleep, step, workflow, workflow_id, write_stream
+from django_durable import (
+    Options,
+    Status,
+    control,
+    recv,
+    set_event,
+    sleep,
+    step,
+    workflow,
+    workflow_id,
+    write_stream,
+)
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.options import Options
 from django_durable.runs import cancel, enqueue, fork_delete_edit
-from django_durable.statuses import Status
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.claimed_run import Fence
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs import resume_retry_rewind
 from django_durable.runs.ownership import free_places
-from django_durable.statuses import ACTIVE, FINAL, PARKED, TRANSITIONS, Status, sources
+from django_durable.statuses import ACTIVE, FINAL, PARKED, TRANSITIONS, sources
 from django_durable.workflows.handle import Handle
 from tests.factories import StepFactory, WorkflowFactory
 

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from django_durable import workflow
-from django_durable.models.schedule import Schedule
+from django_durable.models import Schedule
 from django_durable.schedules.celery_beat import take_over_rows
 
 pytestmark = pytest.mark.django_db

@@ -10,9 +10,7 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable import schedule, schedules, workflow
 from django_durable.exceptions import DurableError, InvalidSchedule, UnknownWorkflow
-from django_durable.models import Queue
-from django_durable.models.schedule import Schedule
-from django_durable.models.workflow import WorkflowStatus
+from django_durable.models import Queue, Schedule, WorkflowStatus
 from django_durable.runs import enqueue as launcher
 from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler

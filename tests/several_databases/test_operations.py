@@ -14,8 +14,7 @@ from django.utils import timezone
 
 from django_durable import control, health, schedule, schedules, step, workflow
 from django_durable.exceptions import InvalidSchedule, WrongDatabase
-from django_durable.models import Executor, Queue, WorkflowStatus
-from django_durable.models.schedule import Schedule
+from django_durable.models import Executor, Queue, Schedule, WorkflowStatus
 from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain
 from django_durable.views import MetricsView

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import sleep, step_context, workflow
+from django_durable import Status, sleep, step_context, workflow
 from django_durable.exceptions import InvalidOption, OutsideWorkflow
 from django_durable.models import WorkflowStatus
 from django_durable.registry import workflows
-from django_durable.statuses import Status
 from django_durable.testing import assert_enqueued, drain, shift
 
 pytestmark = pytest.mark.django_db

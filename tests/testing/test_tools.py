@@ -12,7 +12,7 @@ from django.core.management import call_command
 from django.db import connection, transaction
 from django.test import TestCase, TransactionTestCase
 
-from django_durable import arecv, asend, recv, retrieve, send, sleep, step, workflow
+from django_durable import Status, arecv, asend, recv, retrieve, send, sleep, step, workflow
 from django_durable.exceptions import (
     InsideTransaction,
     InvalidOption,
@@ -21,7 +21,6 @@ from django_durable.exceptions import (
 )
 from django_durable.models import Queue
 from django_durable.registry import workflows
-from django_durable.statuses import Status
 from django_durable.testing import (
     adrain,
     assert_enqueued,

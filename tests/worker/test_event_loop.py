@@ -13,11 +13,10 @@ import pytest
 from asgiref.sync import sync_to_async
 from django.db import connection, transaction
 
-from django_durable import control, step, workflow
+from django_durable import Status, control, step, workflow
 from django_durable.claims.claim_runs import Claimer
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.blocked_loop import ReportBlockedLoop
 from django_durable.worker.event_loop import AsyncRuns, EventLoop

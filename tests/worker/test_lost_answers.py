@@ -10,10 +10,9 @@ import time
 import pytest
 from django.db import OperationalError, connection, transaction
 
-from django_durable import control, send, step, workflow, workflow_id
+from django_durable import Status, control, send, step, workflow, workflow_id
 from django_durable.database.outages import is_outage
 from django_durable.models import Message
-from django_durable.statuses import Status
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -9,11 +9,11 @@ from uuid import UUID
 
 import pytest
 
+from django_durable import Status
 from django_durable.claimed_run import Run
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.statuses import Status
 from django_durable.worker.poller import Poller
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.returned_runs import ReturnedRuns

@@ -7,9 +7,9 @@ from datetime import timedelta
 
 import pytest
 
+from django_durable import Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.worker.when_to_poll import FOLLOW_UP
 from tests.factories import QueueFactory, WorkflowFactory
 from tests.worker.test_poller import LONGEST, Watch, ready

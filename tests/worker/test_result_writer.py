@@ -11,7 +11,7 @@ from uuid import UUID
 import pytest
 from django.db import connection
 
-from django_durable import sql
+from django_durable import Status, sql
 from django_durable.claimed_run import Completed, Deferred, Fence, Overtaken, Run
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
@@ -20,7 +20,6 @@ from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
 from django_durable.runs.save_results import settle_params
 from django_durable.runs.step_record import Checkpoint, Ending
-from django_durable.statuses import Status
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.result_writer import ResultWriter
 from tests.factories import ExecutorFactory

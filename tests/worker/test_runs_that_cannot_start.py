@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from django_durable import Status
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from tests.drain import row
 from tests.testapp.workflows import echo
 

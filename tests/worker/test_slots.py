@@ -15,12 +15,11 @@ from django.db import connection, connections, transaction
 from django.utils import timezone, translation
 from psycopg import IsolationLevel
 
-from django_durable import Snooze, workflow
+from django_durable import Snooze, Status, workflow
 from django_durable.claimed_run import Run
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.worker import connection_reset
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.result_writer import ResultWriter

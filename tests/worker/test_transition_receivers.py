@@ -9,12 +9,11 @@ from uuid import uuid4
 import pytest
 from django.db import DatabaseError, connection
 
-from django_durable import recv, send, workflow
+from django_durable import Status, recv, send, workflow
 from django_durable.claimed_run import Completed, Deferred, Failed
 from django_durable.exceptions import Refused
 from django_durable.models import WorkflowStatus
 from django_durable.signals import transition
-from django_durable.statuses import Status
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 from tests.worker.test_result_writer import claimed, desk, statuses

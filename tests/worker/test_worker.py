@@ -14,9 +14,8 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection
 
-from django_durable import workflow
+from django_durable import Status, workflow
 from django_durable.models import Executor, Queue, WorkflowStatus
-from django_durable.statuses import Status
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.poller import FullPoll
 from django_durable.worker.shutdown import StopRequests

@@ -9,6 +9,7 @@ from itertools import permutations
 import pytest
 
 from django_durable import (
+    Status,
     aget_event,
     apatch,
     arecv,
@@ -23,7 +24,6 @@ from django_durable import (
 )
 from django_durable.exceptions import UnorderedTask
 from django_durable.models import Message, StepOutput
-from django_durable.statuses import Status
 from django_durable.testing import freeze, shift
 from django_durable.workflows.step_numbers import FIRST, LAST, SCATTERED, WIDTH, number_of
 

@@ -12,6 +12,7 @@ from django_durable import (
     Cancel,
     Fail,
     Snooze,
+    Status,
     agather,
     aget_event,
     arecv,
@@ -35,7 +36,6 @@ from django_durable.exceptions import (
     StepTimeout,
 )
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 

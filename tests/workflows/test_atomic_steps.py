@@ -6,11 +6,10 @@ import psycopg
 import pytest
 from django.db import DatabaseError, OperationalError, connection, transaction
 
-from django_durable import set_event, step, workflow, workflow_id
+from django_durable import Status, set_event, step, workflow, workflow_id
 from django_durable.database import transactions
 from django_durable.exceptions import InsideTransaction, NotSerializable, StepRetriesExhausted
 from django_durable.models import StepOutput
-from django_durable.statuses import Status
 from tests.faults import fault
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import book, echo

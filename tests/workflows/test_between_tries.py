@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import step, workflow
+from django_durable import Status, step, workflow
 from django_durable.runs import cancel as cancels
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 

@@ -12,10 +12,9 @@ import pytest
 from django.contrib.auth.models import Group
 from django.db import connection
 
-from django_durable import send, step, workflow, workflow_id
+from django_durable import Status, send, step, workflow, workflow_id
 from django_durable.exceptions import AnotherThread, StepRetriesExhausted
-from django_durable.models.step import StepOutput
-from django_durable.statuses import Status
+from django_durable.models import StepOutput
 from django_durable.workflows import lost_connections, sleep
 from django_durable.workflows.step_attempts import KEPT_ERRORS
 from tests.drain import Death

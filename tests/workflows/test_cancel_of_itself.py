@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import control, recv, workflow, workflow_id
+from django_durable import Status, control, recv, workflow, workflow_id
 from django_durable.models import StepOutput
-from django_durable.statuses import Status
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db

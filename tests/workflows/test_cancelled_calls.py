@@ -7,9 +7,8 @@ from threading import Event
 
 import pytest
 
-from django_durable import arecv, send, step, workflow
+from django_durable import Status, arecv, send, step, workflow
 from django_durable.models import Message, StepOutput
-from django_durable.statuses import Status
 from django_durable.workflows import async_tasks
 from django_durable.workflows.context import GIVEN_UP, surrounding
 from django_durable.workflows.dry_run import replay

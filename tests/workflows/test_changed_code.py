@@ -6,9 +6,8 @@ import pytest
 from django.contrib.auth.models import User
 from django.db import IntegrityError, transaction
 
-from django_durable import recv, send, step, workflow
+from django_durable import Status, recv, send, step, workflow
 from django_durable.exceptions import UnexpectedStep
-from django_durable.statuses import Status
 from tests.factories import StepFactory, WorkflowFactory
 
 

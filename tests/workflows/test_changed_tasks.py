@@ -7,9 +7,8 @@ from datetime import timedelta
 
 import pytest
 
-from django_durable import arecv, control, keyed, recv, send, sleep, step, workflow
+from django_durable import Status, arecv, control, keyed, recv, send, sleep, step, workflow
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep
-from django_durable.statuses import Status
 from django_durable.testing import freeze
 
 pytestmark = pytest.mark.django_db
@@ -287,7 +286,7 @@ def test_the_steps_of_a_run_can_be_read(drain):
 
 
 def test_runs_that_older_releases_began_find_what_their_tasks_recorded(deployed, drain):
-    from django_durable.models.step import StepOutput
+    from django_durable.models import StepOutput
 
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: only_these(one("a"), one("b")))
     for number, task in enumerate("ab", 1):

@@ -8,7 +8,18 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from django.db import InterfaceError, OperationalError
 
-from django_durable import aget_event, gather, recv, send, set_event, step, wait_first, workflow, workflow_id
+from django_durable import (
+    Status,
+    aget_event,
+    gather,
+    recv,
+    send,
+    set_event,
+    step,
+    wait_first,
+    workflow,
+    workflow_id,
+)
 from django_durable.exceptions import (
     ChildCancelled,
     InvalidOption,
@@ -19,7 +30,6 @@ from django_durable.exceptions import (
     WorkflowNotFound,
 )
 from django_durable.models import Queue, StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 

@@ -5,9 +5,8 @@ from __future__ import annotations
 import pytest
 from django.utils.translation import gettext_lazy
 
-from django_durable import Cancel, Fail, Snooze, control, recv, workflow, workflow_id
+from django_durable import Cancel, Fail, Snooze, Status, control, recv, workflow, workflow_id
 from django_durable.exceptions import InvalidOption, WorkflowCancelled, WorkflowFailed
-from django_durable.statuses import Status
 from tests.drain import row
 
 

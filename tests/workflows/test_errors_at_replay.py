@@ -12,10 +12,9 @@ import pytest
 import requests
 from django.core.exceptions import ValidationError
 
-from django_durable import step, workflow
+from django_durable import Status, step, workflow
 from django_durable.exceptions import ControlFlow
-from django_durable.statuses import Status
-from django_durable.testing.draining import drain
+from django_durable.testing import drain
 from tests.payloads import broken
 
 

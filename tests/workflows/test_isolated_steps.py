@@ -11,10 +11,19 @@ from datetime import date
 
 import pytest
 
-from django_durable import cancelled, control, get_event, progress, step, step_context, workflow, workflow_id
+from django_durable import (
+    Status,
+    cancelled,
+    control,
+    get_event,
+    progress,
+    step,
+    step_context,
+    workflow,
+    workflow_id,
+)
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import Status
 from tests.lifecycle.workers import until
 from tests.still_clock import StillClock
 

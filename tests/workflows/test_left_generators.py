@@ -6,9 +6,8 @@ from collections.abc import AsyncIterator, Iterator
 
 import pytest
 
-from django_durable import asleep, sleep, step, workflow
+from django_durable import Status, asleep, sleep, step, workflow
 from django_durable.models import StepOutput
-from django_durable.statuses import Status
 from tests.drain import row
 
 pytestmark = pytest.mark.django_db

@@ -7,8 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from django_durable import asleep, step, workflow
-from django_durable.statuses import Status
+from django_durable import Status, asleep, step, workflow
 from django_durable.testing import drain as drain_all
 from django_durable.testing import freeze
 

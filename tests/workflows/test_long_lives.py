@@ -9,6 +9,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import (
+    Status,
     arecv,
     continue_as_new,
     get_event,
@@ -22,7 +23,6 @@ from django_durable import (
 )
 from django_durable.exceptions import BegunAnew, OutsideWorkflow
 from django_durable.models import Message, StepOutput
-from django_durable.statuses import Status
 from django_durable.testing import drain
 
 pytestmark = pytest.mark.django_db

@@ -6,10 +6,9 @@ import asyncio
 
 import pytest
 
-from django_durable import arecv, asleep, send, step, workflow
+from django_durable import Status, arecv, asleep, send, step, workflow
 from django_durable.exceptions import CallLeftBehind
 from django_durable.models import StepOutput
-from django_durable.statuses import Status
 from django_durable.testing import drain as drain_all
 from django_durable.testing import freeze
 from django_durable.workflows import replay as recorded_order

@@ -11,7 +11,7 @@ from datetime import timedelta
 import pytest
 from django.db import InterfaceError, OperationalError
 
-from django_durable import Cancel, Fail, Snooze, recv, send, step, workflow, workflow_id
+from django_durable import Cancel, Fail, Snooze, Status, recv, send, step, workflow, workflow_id
 from django_durable.exceptions import (
     NotSerializable,
     StepFailed,
@@ -20,7 +20,6 @@ from django_durable.exceptions import (
     WorkflowParked,
 )
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import PARKED, Status
 from tests.drain import row
 from tests.factories import StepFactory
 from tests.testapp.workflows import echo
@@ -439,7 +438,7 @@ class TestWhatCannotBeRun:
         run = body.enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(claims=101)
         drain()
-        assert (run.status, hits) == (PARKED, [1])
+        assert (run.status, hits) == (Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, [1])
         with pytest.raises(WorkflowParked):
             run.result()
 

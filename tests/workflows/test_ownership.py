@@ -7,11 +7,10 @@ from uuid import uuid4
 
 import pytest
 
-from django_durable import Cancel, Fail, Snooze, retrieve, step, workflow
+from django_durable import Cancel, Fail, Snooze, Status, retrieve, step, workflow
 from django_durable.claimed_run import Overtaken
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import book, echo
 

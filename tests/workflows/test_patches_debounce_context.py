@@ -11,13 +11,12 @@ from uuid import uuid4
 import pytest
 from django.utils import timezone, translation
 
-from django_durable import control, deprecate_patch, patch, recv, send, step, workflow
+from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.claim_runs import Claimer
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.models import AppVersion, StepOutput, WorkflowStatus
 from django_durable.registry import workflows
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 

@@ -8,8 +8,7 @@ import logging
 
 import pytest
 
-from django_durable import arecv, asleep, retrieve, send, step, workflow
-from django_durable.statuses import Status
+from django_durable import Status, arecv, asleep, retrieve, send, step, workflow
 from django_durable.testing import drain as drain_all
 from django_durable.testing import shift
 from django_durable.workflows import suspend_branches

@@ -8,10 +8,9 @@ from typing import Any
 import pytest
 from django.dispatch import Signal
 
-from django_durable import aretrieve, retrieve, workflow, workflow_id
+from django_durable import Status, aretrieve, retrieve, workflow, workflow_id
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.signals import transition, workflow_enqueued
-from django_durable.statuses import Status
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db

@@ -26,7 +26,6 @@ from django_durable.exceptions import (
     WorkflowParked,
 )
 from django_durable.payloads.recorded_exceptions import describe
-from django_durable.statuses import PARKED
 from django_durable.testing import adrain
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.wait_for_result import RESULT
@@ -118,7 +117,9 @@ def test_a_cancelled_run_says_so_with_its_reason(db):
 
 
 def test_a_parked_run_says_so(db):
-    parked = WorkflowFactory.create(status=PARKED, error=describe(WorkflowParked("a")))
+    parked = WorkflowFactory.create(
+        status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, error=describe(WorkflowParked("a"))
+    )
     with pytest.raises(WorkflowParked, match="set aside"):
         Handle(parked.id).result()
 

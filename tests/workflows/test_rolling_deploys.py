@@ -6,9 +6,8 @@ import logging
 
 import pytest
 
-from django_durable import control, deprecate_patch, patch, recv, send, step, workflow
+from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
 from django_durable.exceptions import UnexpectedStep
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 hits: list[str] = []

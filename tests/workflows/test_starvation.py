@@ -7,10 +7,9 @@ from uuid import uuid4
 
 import pytest
 
-from django_durable import control, gather, sleep, workflow
+from django_durable import Status, control, gather, sleep, workflow
 from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Limit
-from django_durable.statuses import Status
 from tests.factories import QueueFactory
 
 pytestmark = pytest.mark.django_db

@@ -8,6 +8,7 @@ import pytest
 from asgiref.sync import async_to_sync
 
 from django_durable import (
+    Status,
     aread_stream,
     awrite_stream,
     close_stream,
@@ -20,7 +21,6 @@ from django_durable import (
 )
 from django_durable.exceptions import InsideWorkflow, OutsideWorkflow, StreamClosed, WorkflowNotFound
 from django_durable.models import StreamEntry
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 

@@ -7,9 +7,8 @@ from typing import Any
 
 import pytest
 
-from django_durable import step, workflow
+from django_durable import Status, step, workflow
 from django_durable.exceptions import UncountedTask
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 

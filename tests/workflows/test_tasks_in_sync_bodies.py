@@ -7,9 +7,8 @@ import asyncio
 import pytest
 from asgiref.sync import async_to_sync
 
-from django_durable import step, workflow
+from django_durable import Status, step, workflow
 from django_durable.exceptions import AsyncBodyNeeded
-from django_durable.statuses import Status
 from django_durable.testing import drain as drain_all
 
 pytestmark = pytest.mark.django_db

@@ -9,10 +9,9 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from asgiref.sync import async_to_sync
 
-from django_durable import set_event, sleep, step, workflow
+from django_durable import Status, set_event, sleep, step, workflow
 from django_durable.exceptions import AnotherThread
 from django_durable.models import StepOutput
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 

@@ -10,6 +10,7 @@ from django.db import connection
 from django.db.models import F
 
 from django_durable import (
+    Status,
     control,
     get_event,
     recv,
@@ -25,7 +26,6 @@ from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, OutsideWorkflow, WorkflowNotFound
 from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Message, Queue, StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 HOUR = timedelta(hours=1)

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from django_durable import (
+    Status,
     agather,
     control,
     gather,
@@ -22,7 +23,6 @@ from django_durable import (
 )
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 
 pytestmark = pytest.mark.django_db
 

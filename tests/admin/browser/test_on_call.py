@@ -8,11 +8,11 @@ from datetime import timedelta
 import pytest
 from django.db import connections
 
+from django_durable import Status
 from django_durable.admin import run_page
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.recorded_exceptions import describe
-from django_durable.statuses import Status
 from tests.drain import Drain
 from tests.factories import ExecutorFactory, QueueFactory, StepFactory, WorkflowFactory
 
