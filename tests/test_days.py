@@ -17,7 +17,6 @@ from django_durable.models import Executor, WorkflowStatus
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.runs.step_record import Ending
 from django_durable.testing import shift
-from django_durable.workflows.handle import Handle
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
@@ -60,7 +59,7 @@ def is_near(row: models.Model, column: str, length: timedelta) -> bool:
         return abs(float(cursor.fetchone()[0]) - length.total_seconds()) < NEAR.total_seconds()
 
 
-def due_in(run: Handle, length: timedelta, column: str = "delay_until") -> bool:
+def due_in(run, length: timedelta, column: str = "delay_until") -> bool:
     return is_near(WorkflowStatus(pk=run.id), column, length)
 
 
@@ -112,7 +111,7 @@ def test_the_sql_door():
     with connection.cursor() as cursor:
         cursor.execute("SELECT durable_enqueue('testapp.echo', delay => %s)", [f"{AHEAD.days} days"])
         (run,) = cursor.fetchone()
-    assert due_in(Handle(run), AHEAD)
+    assert due_in(control.handle(run), AHEAD)
 
 
 def test_runs_are_pruned_when_their_retention_is_over():

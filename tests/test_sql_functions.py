@@ -10,9 +10,8 @@ import pytest
 from django.db import InternalError, connection, transaction
 from django.db.utils import DataError, Error, IntegrityError
 
-from django_durable import Status, recv, workflow
+from django_durable import Status, control, recv, workflow
 from django_durable.models import Message, WorkflowStatus
-from django_durable.workflows.handle import Handle
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
@@ -26,7 +25,7 @@ def call(function, **given):
 
 
 def enqueue(**given):
-    return Handle(call("durable_enqueue", **{"name": "testapp.echo", **given}))
+    return control.handle(call("durable_enqueue", **{"name": "testapp.echo", **given}))
 
 
 def test_a_run_enqueued_by_sql_is_like_one_enqueued_here(drain):

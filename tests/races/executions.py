@@ -5,13 +5,13 @@ from __future__ import annotations
 from typing import Any
 from uuid import UUID, uuid4
 
+from django_durable import control
 from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run
 from django_durable.claims.claim_runs import Claimer
 from django_durable.database import statements
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.runs.save_results import write_checkpoints, write_endings
 from django_durable.runs.step_record import Checkpoint, Ending
-from django_durable.workflows.handle import Handle
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
 
@@ -71,7 +71,7 @@ def recover(executor: UUID) -> list[tuple[Any, ...]]:
 
 
 def cancel(workflow_id: str = "w") -> None:
-    Handle(workflow_id).cancel(reason="not wanted")
+    control.handle(workflow_id).cancel(reason="not wanted")
 
 
 def status(workflow_id: str = "w") -> str:

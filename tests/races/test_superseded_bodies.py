@@ -27,7 +27,6 @@ from django_durable.models import Event, EventHistory, Message, StepOutput, Stre
 from django_durable.registry import workflows
 from django_durable.runs import cancel
 from django_durable.runs.save_results import DirectRecorder
-from django_durable.workflows.handle import Handle
 from django_durable.workflows.ownership import guarded
 from django_durable.workflows.runner import Runner
 from tests.factories import WorkflowFactory
@@ -60,7 +59,7 @@ IN_A_STEP = {
     "write_stream": lambda: write_stream("log", 1),
     "close_stream": lambda: close_stream("log"),
     "cancel of another": lambda: control.cancel(["other"]),
-    "cancel by a handle": lambda: Handle("other").cancel(cascade=True),
+    "cancel by a handle": lambda: control.handle("other").cancel(cascade=True),
     "fork of another": lambda: control.fork(["bystander"]),
     "rewind of another": lambda: control.rewind(["bystander"], to_step=1),
     "delay of another": lambda: control.set_delay(["other"], delay=1),
@@ -76,9 +75,9 @@ CALLS = {
     "enqueue": lambda: echo.enqueue(1),
     "enqueue_many": lambda: echo.enqueue_many([((1,), {})]),
     "child": lambda: echo(1),
-    "result": lambda: Handle("bystander").result(),
-    "gather": lambda: gather(Handle("bystander")),
-    "wait_first": lambda: wait_first(Handle("bystander")),
+    "result": lambda: control.handle("bystander").result(),
+    "gather": lambda: gather(control.handle("bystander")),
+    "wait_first": lambda: wait_first(control.handle("bystander")),
     "cancel of another": lambda: control.cancel(["other"]),
     "fork of another": lambda: control.fork(["bystander"]),
     "edit of another": lambda: control.set_attributes(["bystander"], {"zombie": True}),

@@ -8,7 +8,6 @@ from django.db import connection
 from django_durable import Status, control
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.workflows.handle import Handle
 from tests.factories import StepFactory, WorkflowFactory
 from tests.races.stage import Stage
 
@@ -67,7 +66,7 @@ def test_a_copy_has_its_history_though_its_original_is_deleted_meanwhile(stage):
 
 def test_who_waits_for_the_result_of_a_run_that_goes_on_waits_on(stage):
     run = WorkflowFactory.create(status=Status.ERROR).id
-    stage.enter("reader", Handle(run).result)
+    stage.enter("reader", control.handle(run).result)
     stage.step("reader")
     control.retry(run)
     control.cancel(run, reason="enough")
@@ -77,7 +76,7 @@ def test_who_waits_for_the_result_of_a_run_that_goes_on_waits_on(stage):
 
 def test_who_read_an_end_that_was_taken_back_waits_for_the_next(stage):
     run = WorkflowFactory.create(status=Status.ERROR).id
-    stage.enter("reader", Handle(run).result)
+    stage.enter("reader", control.handle(run).result)
     stage.step("reader")
     control.retry(run)
     stage.step("reader")

@@ -19,7 +19,6 @@ from django_durable import (
     workflow,
 )
 from django_durable.models import EventHistory, Message, StepOutput, StreamEntry
-from django_durable.workflows.dry_run import replay
 from django_durable.workflows.step_numbers import FIRST, WIDTH, number_of
 
 pytestmark = pytest.mark.django_db
@@ -100,7 +99,7 @@ def test_a_rewind_between_branches_keeps_those_before(run, drain):
     drain()
     assert run.result() == ["a 1", "b 1", "c 1"]
     assert hits == ["between", "c", "c 1", "last"]
-    assert replay(run.id, "default").fits
+    assert control.replay(run.id).fits
 
 
 def test_a_fork_between_branches_takes_those_before_with_it(run, drain):

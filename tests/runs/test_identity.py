@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import Options, Status, enqueue_by_name, retrieve, workflow
+from django_durable import Options, Status, control, enqueue_by_name, retrieve, workflow
 from django_durable.exceptions import ConflictingWorkflow, WorkflowIDInUse, WorkflowNotFound
 from django_durable.models import WorkflowStatus
-from django_durable.workflows.handle import Handle
 from tests.drain import row
 from tests.testapp.workflows import echo, two_steps
 
@@ -96,7 +95,7 @@ def test_long_ids_that_begin_alike_are_two():
 
 def test_a_handle_is_had_of_a_run_that_exists():
     echo.using(id="a").enqueue()
-    assert retrieve("a") == Handle("a")
+    assert retrieve("a") == control.handle("a")
     assert row(retrieve("a")).name == "testapp.echo"
 
 
@@ -104,12 +103,12 @@ def test_a_handle_is_had_of_a_run_that_exists():
 def test_an_id_that_no_run_has_is_not_found_and_the_transaction_stays_usable(workflow_id):
     for ask in (
         retrieve,
-        lambda given: Handle(given).status,
-        lambda given: Handle(given).record,
-        lambda given: Handle(given).result(timeout=0),
-        lambda given: Handle(given).cancel(),
-        lambda given: Handle(given).resume(),
-        lambda given: Handle(given).retry(),
+        lambda given: control.handle(given).status,
+        lambda given: control.handle(given).record,
+        lambda given: control.handle(given).result(timeout=0),
+        lambda given: control.handle(given).cancel(),
+        lambda given: control.handle(given).resume(),
+        lambda given: control.handle(given).retry(),
     ):
         with pytest.raises(WorkflowNotFound):
             ask(workflow_id)

@@ -46,7 +46,7 @@ NO_IDS = [None, 5, True, b"ab", [None], [1], ["a", 1], {"a": 1}.items(), [["a"]]
 def test_a_verb_takes_one_alone_and_handles(verb, form):
     act, status = VERBS[verb]
     run = WorkflowFactory.create(status=status)
-    one = run.id if form.startswith("id") else Handle(run.id)
+    one = run.id if form.startswith("id") else control.handle(run.id)
     changed = act([one] if form.endswith("s") else one)
     assert len(changed) == 1
     assert verb == "fork" or changed == [run.id]
@@ -109,7 +109,7 @@ def test_a_filter_for_runs_takes_handles(name):
             "forked_from": {"forked_from": other.id},
         }[name]
     )
-    meant = Handle(run.id if name == "ids" else other.id)
+    meant = control.handle(run.id if name == "ids" else other.id)
     for given in (meant, [meant], meant.id, [meant.id]):
         assert [row.id for row in control.list_workflows(**{name: given})] == [run.id]
 

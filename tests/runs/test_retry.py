@@ -23,7 +23,6 @@ from django_durable import (
 )
 from django_durable.exceptions import ChildCancelled, WorkflowFailed
 from django_durable.models import Message, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.workflows.handle import Handle
 from tests.drain import row
 from tests.factories import StepFactory, WorkflowFactory
 
@@ -300,7 +299,7 @@ def test_a_child_that_was_cancelled_stays_so_until_it_is_resumed(drain, shop, ch
 
     run = parent.enqueue()
     drain.run(*drain.claim())
-    own = Handle(WorkflowStatus.objects.get(parent=run.id).id)
+    own = control.handle(WorkflowStatus.objects.get(parent=run.id).id)
     own.cancel()
     drain()
     for _ in range(2):
@@ -323,7 +322,7 @@ def test_a_run_of_somebody_else_is_not_begun_again(drain, shop, child):
 
     @workflow
     def waits():
-        return Handle(other.id).result()
+        return control.handle(other.id).result()
 
     run = waits.enqueue()
     drain()

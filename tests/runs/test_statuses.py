@@ -11,7 +11,6 @@ from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs import resume_retry_rewind
 from django_durable.runs.ownership import free_places
 from django_durable.statuses import ACTIVE, FINAL, PARKED, TRANSITIONS, sources
-from django_durable.workflows.handle import Handle
 from tests.factories import StepFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -33,11 +32,11 @@ def test_a_handle_does_what_the_table_allows_and_refuses_the_rest(verb, status):
     run = one(status)
     before = columns_of(run.id)
     if status in sources(verb):
-        getattr(Handle(run.id), verb)()
+        getattr(control.handle(run.id), verb)()
         assert columns_of(run.id)["status"] == TRANSITIONS[verb][1]
     else:
         with pytest.raises(TransitionRefused) as refused:
-            getattr(Handle(run.id), verb)()
+            getattr(control.handle(run.id), verb)()
         assert (refused.value.verb, refused.value.status) == (verb, status)
         assert columns_of(run.id) == before
 
@@ -65,7 +64,7 @@ def test_nothing_at_all_and_nobody_are_no_change(verb):
 @pytest.mark.parametrize("status", sorted(ACTIVE | {PARKED}))
 def test_a_cancelled_run_holds_nothing_any_more_once_its_body_has_ended(status):
     run = one(status, deduplication_id="k", limit_key="stripe")
-    Handle(run.id).cancel(reason="not wanted")
+    control.handle(run.id).cancel(reason="not wanted")
     if status == Status.PENDING:
         free_places({Fence(run.id, columns_of(run.id)["cancelled_claim"])}, "default")
     row = columns_of(run.id)
@@ -82,19 +81,19 @@ def test_a_resumed_run_starts_anew_with_what_it_recorded(drain, status):
     run = one(status, claims=102, attempt=3, error="{}", deadline="2020-01-01T00:00:00Z", seq=0)
     StepFactory.create(workflow=run, step=1)
     StepFactory.create(workflow=run, step=2, output=None, error="{}")
-    Handle(run.id).resume()
+    control.handle(run.id).resume()
     row = columns_of(run.id)
     reset = ("claims", "attempt", "error", "output", "deadline", "completed_at", "started_at")
     assert {name: row[name] for name in reset} == {**dict.fromkeys(reset), "claims": 0, "attempt": 0}
     assert row["line"] == row["seq"] > 0
     assert StepOutput.objects.count() == 2
     drain()
-    assert Handle(run.id).status == Status.SUCCESS
+    assert control.handle(run.id).status == Status.SUCCESS
 
 
 def test_a_run_in_line_can_be_moved_to_another_queue():
     run = one(Status.ENQUEUED)
-    Handle(run.id).resume(queue="other")
+    control.handle(run.id).resume(queue="other")
     row = columns_of(run.id)
     assert (row["queue"], row["status"], row["line"]) == ("other", Status.ENQUEUED, row["seq"])
 
@@ -104,7 +103,7 @@ def test_a_retried_run_drops_the_failure_it_ended_with_and_only_that():
     StepFactory.create(workflow=run, step=1, output=None, error="{}")
     StepFactory.create(workflow=run, step=2)
     StepFactory.create(workflow=run, step=3, output=None, error="{}")
-    Handle(run.id).retry()
+    control.handle(run.id).retry()
     assert sorted(StepOutput.objects.values_list("step", flat=True)) == [1, 2]
     assert columns_of(run.id)["attempt"] == 0
 

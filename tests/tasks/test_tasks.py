@@ -7,9 +7,8 @@ from typing import Any
 
 import pytest
 
-from django_durable import Status
+from django_durable import Status, control
 from django_durable.testing import drain, shift
-from django_durable.workflows.handle import Handle
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
@@ -35,8 +34,8 @@ def test_a_task_runs_as_a_workflow_under_its_path(jobs):
     drain()
     result.refresh()
     assert result.return_value == 3
-    assert Handle(result.id).result() == 3
-    assert Handle(result.id).record.name == "tests.testapp.jobs.add"
+    assert control.handle(result.id).result() == 3
+    assert control.handle(result.id).record.name == "tests.testapp.jobs.add"
 
 
 def test_an_async_task_runs(jobs):
@@ -74,7 +73,7 @@ def test_a_task_may_write_where_it_has_no_steps(jobs, caplog):
 def test_a_task_that_waits_goes_on_behind_its_steps(jobs):
     result = jobs.draw_and_wait.enqueue()
     drain()
-    assert Handle(result.id).status == Status.WAITING
+    assert control.handle(result.id).status == Status.WAITING
     shift(timedelta(hours=2))
     drain()
     result.refresh()

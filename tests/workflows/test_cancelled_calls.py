@@ -7,11 +7,10 @@ from threading import Event
 
 import pytest
 
-from django_durable import Status, arecv, send, step, workflow
+from django_durable import Status, arecv, control, send, step, workflow
 from django_durable.models import Message, StepOutput
 from django_durable.workflows import async_tasks
 from django_durable.workflows.context import GIVEN_UP, surrounding
-from django_durable.workflows.dry_run import replay
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db
@@ -98,7 +97,7 @@ def test_a_replay_takes_the_way_of_who_gave_a_call_up(die_once, mean, slow):
     assert len(calls) <= 1  # a busy machine may give it up before it begins
     assert StepOutput.objects.get(workflow_id=run.id, name=GIVEN_UP).error is not None
     assert not Ledger.objects.filter(run_id="given-up").exists()
-    assert replay(run.id, "default").fits
+    assert control.replay(run.id).fits
 
 
 def test_a_call_that_nobody_gives_up_again_is_made(die_once, monkeypatch):

@@ -11,6 +11,7 @@ from django.db import InterfaceError, OperationalError
 from django_durable import (
     Status,
     aget_event,
+    control,
     gather,
     recv,
     send,
@@ -384,12 +385,11 @@ def test_wait_first_of_nothing_or_of_the_same_twice_is_refused(drain, double, co
 
 
 def test_the_result_of_a_run_that_does_not_exist_is_a_recorded_error(drain):
-    from django_durable.workflows.handle import Handle
 
     @workflow(name="parent")
     def parent():
         try:
-            Handle("nobody").result()
+            control.handle("nobody").result()
         except WorkflowNotFound as error:
             return str(error)
 

@@ -6,13 +6,12 @@ import asyncio
 
 import pytest
 
-from django_durable import Status, arecv, asleep, send, step, workflow
+from django_durable import Status, arecv, asleep, control, send, step, workflow
 from django_durable.exceptions import CallLeftBehind
 from django_durable.models import StepOutput
 from django_durable.testing import drain as drain_all
 from django_durable.testing import freeze
 from django_durable.workflows import replay as recorded_order
-from django_durable.workflows.dry_run import replay
 
 pytestmark = pytest.mark.django_db
 ORDER = [2, 0, 3, 1]
@@ -119,7 +118,7 @@ def test_a_replay_sees_the_branches_end_in_the_order_of_the_first_time(die_once,
     assert run.status == Status.SUCCESS
     assert seen[0] == seen[1]
     assert [number for each in seen[0] for number in (each if isinstance(each, list) else [each])] == ORDER
-    assert replay(run.id, "default").fits
+    assert control.replay(run.id).fits
 
 
 def test_a_call_without_a_record_ends_after_all_that_have_one(die_once):
@@ -169,7 +168,7 @@ def test_a_sleep_ends_where_it_ended_among_the_others():
             drain_all()
     assert run.result() == [["early", "slept", "after"], "last"]
     assert seen == [["early", "slept", "after"]] * 2
-    assert replay(run.id, "default").fits
+    assert control.replay(run.id).fits
 
 
 def test_a_sleep_that_ends_while_nobody_looks_keeps_the_place_it_got():
@@ -227,7 +226,7 @@ def test_what_ended_after_a_call_was_given_up_waits_for_it_to_be_given_up_again(
     run = die_once.then_run(racing.enqueue())
     assert run.result() == ["late", 1]
     assert seen == [["late", 1]] * 2
-    assert replay(run.id, "default").fits
+    assert control.replay(run.id).fits
 
 
 def test_an_earlier_call_that_is_not_made_again_holds_nothing_up(die_once, monkeypatch):

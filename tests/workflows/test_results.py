@@ -14,7 +14,7 @@ from django.db import connection, connections, transaction
 from django.test import TestCase
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import Status, gather, retrieve, workflow
+from django_durable import Status, control, gather, retrieve, workflow
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import (
     InsideTransaction,
@@ -27,7 +27,6 @@ from django_durable.exceptions import (
 )
 from django_durable.payloads.recorded_exceptions import describe
 from django_durable.testing import adrain
-from django_durable.workflows.handle import Handle
 from django_durable.workflows.wait_for_result import RESULT
 from tests.drain import Drain
 from tests.factories import WorkflowFactory
@@ -121,14 +120,14 @@ def test_a_parked_run_says_so(db):
         status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, error=describe(WorkflowParked("a"))
     )
     with pytest.raises(WorkflowParked, match="set aside"):
-        Handle(parked.id).result()
+        control.handle(parked.id).result()
 
 
 @pytest.mark.parametrize("error", ["", "no JSON", "{}", "[]", None])
 def test_an_error_column_of_any_content_is_an_error(db, error):
     failed = WorkflowFactory.create(status=Status.ERROR, error=error)
     with pytest.raises(WorkflowFailed, match=failed.id):
-        Handle(failed.id).result()
+        control.handle(failed.id).result()
 
 
 def test_inside_a_transaction_only_a_run_that_ended_has_a_result(drain):
