@@ -8,10 +8,10 @@ from datetime import UTC, datetime, timedelta
 from urllib.request import urlopen
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import control, step, workflow
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, Schedule, WorkflowStatus
 from django_durable.testing import drain
 from tests.factories import ExecutorFactory
@@ -45,7 +45,7 @@ def test_the_fleet_s_figures_come_from_the_database(registry, charge):
     registry.register(metrics.Fleet())
     ExecutorFactory()
     charge.enqueue_many([((True,), {})] * 3)
-    WorkflowStatus.objects.update(updated_at=ClockTimestamp() - timedelta(minutes=1))
+    WorkflowStatus.objects.update(updated_at=Now() - timedelta(minutes=1))
     control.pause("default")
     read = {
         name: registry.get_sample_value(f"durable_queue_{name}", {"queue": "default"})

@@ -9,12 +9,12 @@ import pytest
 from asgiref.sync import async_to_sync, sync_to_async
 from django.contrib.auth.models import AnonymousUser, Permission, User
 from django.core.exceptions import PermissionDenied
+from django.db.models.functions import Now
 from django.http import Http404
 from django.template import Context, Template
 from django.test import AsyncRequestFactory, RequestFactory
 
 from django_durable import control, set_event, sleep, workflow
-from django_durable.database.statements import ClockTimestamp
 from django_durable.health import problems
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.registry import workflows
@@ -137,7 +137,7 @@ def test_a_run_that_waits_too_long_or_without_a_worker_is_not_healthy(load):
     Queue.objects.set("mail")
     load.enqueue(0)
     load.using(queue="mail").enqueue(0)
-    WorkflowStatus.objects.update(updated_at=ClockTimestamp() - timedelta(minutes=6))
+    WorkflowStatus.objects.update(updated_at=Now() - timedelta(minutes=6))
     assert problems() == ["runs wait in queue 'mail', which no worker serves"]
     assert len(problems(timedelta(minutes=5))) == 2
     control.pause("mail")

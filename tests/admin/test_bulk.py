@@ -9,11 +9,11 @@ import psycopg
 import pytest
 from django.contrib.admin.models import LogEntry
 from django.db import OperationalError, connection
+from django.db.models.functions import Now
 from django.urls import reverse
 
 from django_durable import Status, control
 from django_durable.admin import bulk_changes, confirm_page
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 
@@ -66,7 +66,7 @@ def test_a_list_without_a_filter_is_never_changed(admin_client):
 def test_what_failed_after_the_question_is_not_touched(admin_client):
     failed(2)
     address = ask(admin_client, "retry", status="ERROR").context["address"]
-    late = WorkflowFactory(status=Status.ERROR, updated_at=ClockTimestamp() + timedelta(seconds=1))
+    late = WorkflowFactory(status=Status.ERROR, updated_at=Now() + timedelta(seconds=1))
     admin_client.post(address)
     assert statuses(pk=late.pk) == [Status.ERROR]
     assert WorkflowStatus.objects.filter(status=Status.ENQUEUED).count() == 2
@@ -88,7 +88,7 @@ def test_many_are_changed_by_a_run_that_shows_how_far_it_is(admin_client, drain)
 @pytest.mark.usefixtures("_few_at_once")
 def test_the_run_changes_each_of_them_once_and_counts_the_others(admin_client, drain):
     ExecutorFactory()
-    QueueFactory(name="mail", paused_at=ClockTimestamp())
+    QueueFactory(name="mail", paused_at=Now())
     runs = [WorkflowFactory(status=Status.ENQUEUED, queue="mail") for _ in range(5)]
     WorkflowFactory(status=Status.SUCCESS, queue="mail")
     admin_client.post(ask(admin_client, "cancel", queue="mail").context["address"])
@@ -118,7 +118,7 @@ def test_a_command_that_there_is_not_is_not_found(admin_client, address):
 class TestASearchKeepsItsKind:
     @pytest.fixture(autouse=True)
     def _runs(self):
-        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        QueueFactory(name="mail", paused_at=Now())
         queued(id="shown", queue="mail", deduplication_id="customer-7")
         queued(id="other", queue="mail", partition_key="customer-7")
 
@@ -144,9 +144,9 @@ class TestASearchKeepsItsKind:
     @pytest.mark.usefixtures("_few_at_once")
     def test_from_batch_to_batch(self, admin_client, drain):
         for queue in "abc":
-            QueueFactory(name=queue, paused_at=ClockTimestamp())
+            QueueFactory(name=queue, paused_at=Now())
             queued(queue=queue, deduplication_id="customer-7")
-        WorkflowStatus.objects.filter(pk="other").update(created_at=ClockTimestamp())
+        WorkflowStatus.objects.filter(pk="other").update(created_at=Now())
         admin_client.post(ask(admin_client, "cancel", q="customer-7").context["address"])
         drain()
         assert WorkflowStatus.objects.filter(status=Status.CANCELLED).count() == 4
@@ -173,7 +173,7 @@ def test_a_command_on_a_short_list_writes_one_log_entry(admin_client):
 class TestAnErrorForOneRun:
     @pytest.fixture(autouse=True)
     def _runs(self):
-        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        QueueFactory(name="mail", paused_at=Now())
         with connection.cursor() as cursor:
             table = WorkflowStatus._meta.db_table
             cursor.execute(f"ALTER TABLE {table} ADD CHECK (id <> 'b' OR status <> 'CANCELLED')")
@@ -202,7 +202,7 @@ class TestAnErrorForOneRun:
 
 @pytest.mark.usefixtures("_few_at_once")
 def test_a_deadlock_is_tried_again_and_counts_no_run_as_failed(admin_client, drain, monkeypatch):
-    QueueFactory(name="mail", paused_at=ClockTimestamp())
+    QueueFactory(name="mail", paused_at=Now())
     failed(3, queue="mail")
     retry, deadlocks = control.retry, [psycopg.errors.DeadlockDetected() for _ in range(2)]
 

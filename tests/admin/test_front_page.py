@@ -6,9 +6,9 @@ from datetime import timedelta
 
 import pytest
 from django.contrib.auth.models import Permission, User
+from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.database.statements import ClockTimestamp
 from django_durable.payloads.recorded_exceptions import describe
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 
@@ -57,9 +57,7 @@ def test_each_number_of_a_queue_leads_to_just_the_runs_that_it_counts(admin_clie
 
 def test_the_longest_wait_is_found_behind_runs_of_a_higher_priority(admin_client):
     QueueFactory(name="mail")
-    old = WorkflowFactory(
-        status=Status.ENQUEUED, queue="mail", updated_at=ClockTimestamp() - timedelta(hours=5)
-    )
+    old = WorkflowFactory(status=Status.ENQUEUED, queue="mail", updated_at=Now() - timedelta(hours=5))
     WorkflowFactory(status=Status.ENQUEUED, queue="mail", priority=9)
     queue = row(admin_client, "mail")
     assert queue.oldest == "5 h"
@@ -67,7 +65,7 @@ def test_the_longest_wait_is_found_behind_runs_of_a_higher_priority(admin_client
 
 
 def test_what_needs_a_person_stands_on_top_and_a_pause_ends_there(admin_client):
-    QueueFactory(name="mail", paused_at=ClockTimestamp())
+    QueueFactory(name="mail", paused_at=Now())
     WorkflowFactory(status=Status.ENQUEUED, queue="mail")
     WorkflowFactory(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
     page = shown(admin_client)
@@ -82,7 +80,7 @@ def test_failures_of_the_last_hour_are_grouped_by_workflow_and_type_of_error(adm
     for _ in range(2):
         failed(ValueError("one"), name="a")
     last = failed(KeyError("two"), name="a")
-    failed(ValueError("long ago"), name="a", completed_at=ClockTimestamp() - timedelta(hours=2))
+    failed(ValueError("long ago"), name="a", completed_at=Now() - timedelta(hours=2))
     groups = {(group.name, group.error): group for group in shown(admin_client)["failures"]}
     assert {key: group.count.number for key, group in groups.items()} == {
         ("a", "ValueError"): 2,
@@ -95,9 +93,7 @@ def test_failures_of_the_last_hour_are_grouped_by_workflow_and_type_of_error(adm
 def test_what_holds_up_several_queues_is_reported_once(admin_client):
     for name, hours in (("mail", 2), ("billing", 5)):
         QueueFactory(name=name)
-        WorkflowFactory(
-            status=Status.ENQUEUED, queue=name, updated_at=ClockTimestamp() - timedelta(hours=hours)
-        )
+        WorkflowFactory(status=Status.ENQUEUED, queue=name, updated_at=Now() - timedelta(hours=hours))
     ((line, reason),) = shown(admin_client)["needs_you"]
     assert (reason.text, line.waiting.number, line.oldest) == ("No worker is alive.", 2, "5 h")
     assert admin_client.get(line.waiting.url).context["cl"].result_count == 2
@@ -115,7 +111,7 @@ def test_a_queue_that_nobody_has_made_is_reported_with_the_runs_that_wait_there(
 @pytest.mark.parametrize(("span", "count"), [("hour", 1), ("day", 2), ("week", 3), ("", 1), ("year", 1)])
 def test_the_time_of_the_failures_can_be_chosen(admin_client, span, count):
     for age in (timedelta(), timedelta(hours=2), timedelta(days=3), timedelta(days=30)):
-        failed(ValueError("no"), completed_at=ClockTimestamp() - age)
+        failed(ValueError("no"), completed_at=Now() - age)
     (group,) = shown(admin_client, f"{FRONT}?failures={span}")["failures"]
     assert group.count.number == count
     assert admin_client.get(group.count.url).context["cl"].result_count == count

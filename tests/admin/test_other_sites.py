@@ -9,11 +9,11 @@ import sys
 import pytest
 from django.contrib.auth.models import User
 from django.db import connection
+from django.db.models.functions import Now
 from django.urls import reverse
 from django.utils import translation
 
 from django_durable import Status
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue
 from tests.admin import unfold_pages
 from tests.factories import QueueFactory, WorkflowFactory
@@ -22,7 +22,7 @@ from tests.factories import QueueFactory, WorkflowFactory
 @pytest.mark.django_db
 @pytest.mark.urls("tests.admin.two_sites")
 def test_each_link_of_another_site_stays_there(admin_client):
-    QueueFactory(name="mail", paused_at=ClockTimestamp())
+    QueueFactory(name="mail", paused_at=Now())
     run = WorkflowFactory(status=Status.ENQUEUED, queue="mail")
     question = "workflowstatus/ask/cancel/?queue=mail"
     for page in ("", "workflowstatus/", f"workflowstatus/{run.pk}/change/", question):

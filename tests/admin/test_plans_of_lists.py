@@ -6,11 +6,11 @@ from datetime import timedelta
 
 import pytest
 from django.db import connection
+from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
 from django_durable.admin import chosen_runs
-from django_durable.database.statements import ClockTimestamp
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -92,7 +92,7 @@ class TestFewRunsOfAQueueOrWorkflow:
         return sorted(run.pk for run in response.context["cl"].result_list), response
 
     def old(self, days, **columns):
-        return WorkflowFactory(created_at=ClockTimestamp() - timedelta(days=days), **columns)
+        return WorkflowFactory(created_at=Now() - timedelta(days=days), **columns)
 
     @pytest.mark.parametrize("column", ["queue", "name"])
     def test_the_page_shows_those_that_have_not_ended_and_the_newest(self, admin_client, column):

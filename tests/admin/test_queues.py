@@ -12,11 +12,11 @@ from django.contrib.admin.utils import quote
 from django.contrib.auth.models import Permission, User
 from django.contrib.staticfiles import finders
 from django.db import connection
+from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
 from django_durable import Status, control
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, RateStart
 from django_durable.queues.limits import limit_bucket
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
@@ -221,9 +221,7 @@ class TestLimits:
             WorkflowFactory(status=Status.PENDING, limit_key=key)
         WorkflowFactory(status=Status.SUCCESS, limit_key="rate")
         for age in (1, 30, 90):
-            RateStart.objects.create(
-                bucket=limit_bucket("rate"), started_at=ClockTimestamp() - timedelta(seconds=age)
-            )
+            RateStart.objects.create(bucket=limit_bucket("rate"), started_at=Now() - timedelta(seconds=age))
         html = admin_client.get(LIMITS).content.decode()
         assert '<td class="field-running"><span class="durable-chip durable-busy">2 of 2</span></td>' in html
         assert '<td class="field-running">1</td><td class="field-starts">2 of 3 in 1 min</td>' in html

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 from django.contrib.auth.models import Permission, User
+from django.db.models.functions import Now
 from django.urls import reverse
 
 from django_durable import Status, schedules, workflow
 from django_durable.admin.commands import COMMANDS
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Limit, Queue, Schedule, WorkflowStatus
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
 
@@ -68,7 +68,7 @@ def test_a_command_is_given_by_who_holds_its_right_and_only_by_post(client, user
 
 @pytest.mark.parametrize("user", USERS)
 def test_a_pause_needs_its_right_and_a_post(client, user):
-    QueueFactory(name="mail", paused_at=ClockTimestamp())
+    QueueFactory(name="mail", paused_at=Now())
     log_in(client, user, "pause_queue")
     address = reverse("admin:durable_queue_unpause", args=["mail"])
     assert client.get(address).status_code in (302, 405)

@@ -7,11 +7,11 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 from django.contrib.auth.models import Permission, User
+from django.db.models.functions import Now
 from django.urls import reverse
 
 from django_durable import Status, send
 from django_durable.admin.time_scale import CUT, WIDTH, TimeRange, TimeScale
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Message, Queue, WorkflowStatus
 from django_durable.payloads.recorded_exceptions import describe
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
@@ -53,7 +53,7 @@ class TestTheReason:
         assert [row.pk for row in held] == [holder.pk]
 
     def test_of_a_child_it_tells_the_reason_of_the_child(self, admin_client):
-        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        QueueFactory(name="mail", paused_at=Now())
         parent = WorkflowFactory(status=Status.WAITING, wake_at=None, wait_topic="children")
         WorkflowFactory(status=Status.ENQUEUED, queue="mail", parent_id=parent.pk, parent_step=1)
         ExecutorFactory()
@@ -61,7 +61,7 @@ class TestTheReason:
         assert "Queue 'mail' is paused" in reason.because[0].text
 
     def test_a_pause_ends_by_the_button_beside_it(self, admin_client):
-        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        QueueFactory(name="mail", paused_at=Now())
         run = WorkflowFactory(status=Status.ENQUEUED, queue="mail")
         reason = next(reason for reason in shown(admin_client, run)["reasons"] if reason.unpause)
         response = admin_client.post(reason.unpause, {"back": page(run)})
@@ -69,7 +69,7 @@ class TestTheReason:
         assert Queue.objects.get(pk="mail").paused_at is None
 
     def test_a_button_leads_back_to_this_site_only(self, admin_client):
-        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        QueueFactory(name="mail", paused_at=Now())
         address = reverse("admin:durable_queue_unpause", args=["mail"])
         response = admin_client.post(address, {"back": "https://elsewhere.example/"})
         assert response.headers["Location"] == reverse("admin:durable_queue_change", args=["mail"])
@@ -177,10 +177,10 @@ class TestCommands:
 class TestWhatWasTold:
     def test_events_and_the_latest_values_of_a_stream_are_shown(self, admin_client):
         run = WorkflowFactory(status=Status.PENDING)
-        run.events.create(key="progress", value="0.5", updated_at=ClockTimestamp())
+        run.events.create(key="progress", value="0.5", updated_at=Now())
         for position in (1, 2):
             run.stream_entries.create(
-                key="log", position=position, step=1, value=f'"line {position}"', written_at=ClockTimestamp()
+                key="log", position=position, step=1, value=f'"line {position}"', written_at=Now()
             )
         published = [(value.what, value.text) for value in shown(admin_client, run)["published"]]
         assert published == [
@@ -192,7 +192,7 @@ class TestWhatWasTold:
     def test_each_stream_shows_its_own_last_five_values(self, admin_client):
         run = WorkflowFactory(status=Status.PENDING)
         for key, count in {"a": 6, "b": 2, "c": 7}.items():
-            entry = {"key": key, "step": 1, "written_at": ClockTimestamp()}
+            entry = {"key": key, "step": 1, "written_at": Now()}
             for position in range(count):
                 run.stream_entries.create(position=position, value=str(position), **entry)
             run.stream_entries.create(position=count, closes=True, **entry)

@@ -10,12 +10,12 @@ import pytest
 from django.contrib.admin.models import LogEntry
 from django.contrib.admin.utils import quote as admin_quote
 from django.contrib.auth.models import Permission, User
+from django.db.models.functions import Now
 from django.urls import reverse
 from django.utils import timezone
 
 from django_durable import Status
 from django_durable.admin import lists, steps
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Schedule, StepOutput, WorkflowStatus
 from django_durable.payloads.recorded_exceptions import describe
 from django_durable.runs import duplicates
@@ -140,9 +140,7 @@ class TestTheList:
             assert ("no code here" in html) == is_told
 
     def test_a_duration_is_never_negative(self, admin_client):
-        run_in(
-            started_at=ClockTimestamp() + timedelta(hours=1), created_at=ClockTimestamp() + timedelta(hours=1)
-        )
+        run_in(started_at=Now() + timedelta(hours=1), created_at=Now() + timedelta(hours=1))
         assert "took 0 ms<" in admin_client.get(LIST).content.decode()
 
 
@@ -276,7 +274,7 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
         StepFactory(workflow=run, step=1, name=EVIL, output=EVIL, child=EVIL)
         StepFactory(workflow=run, step=2, name=EVIL, output=None, error=describe(kind(EVIL)))
         for topic in (EVIL, duplicates.DROPPED_ARGUMENTS):
-            run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=ClockTimestamp())
+            run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=Now())
         of_run = ("change", "history", "again")
         urls = [reverse(f"admin:durable_workflowstatus_{name}", args=[run.pk]) for name in of_run]
         ask = reverse("admin:durable_workflowstatus_ask", args=["cancel"], query={"q": EVIL, "name": EVIL})
@@ -291,10 +289,8 @@ def test_no_event_stream_or_approval_is_markup(admin_client):
     run = run_in(Status.WAITING, wait_topic=f"message approval {EVIL}")
     calls = [{"id": EVIL, "tool": EVIL, "arguments": {EVIL: EVIL}}]
     for key, value in ((EVIL, EVIL), ("approval", calls)):
-        run.events.create(key=key, value=json.dumps(value), updated_at=ClockTimestamp())
-    run.stream_entries.create(
-        key=EVIL, position=1, step=1, value=json.dumps(EVIL), written_at=ClockTimestamp()
-    )
+        run.events.create(key=key, value=json.dumps(value), updated_at=Now())
+    run.stream_entries.create(key=EVIL, position=1, step=1, value=json.dumps(EVIL), written_at=Now())
     shown = admin_client.get(page(run)).context["durable"]
     assert (len(shown["published"]), len(shown["approvals"])) == (3, 1)
     for url in (page(run), f"{LIST}?status=approval", "/admin/durable/"):

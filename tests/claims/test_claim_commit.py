@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 from django.db import connection
+from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue
 from django_durable.signals import transition
 from tests.factories import ExecutorFactory, WorkflowFactory
@@ -52,11 +52,7 @@ def waited() -> Iterator[list[bool]]:
 def test_a_claim_commits_without_waiting_for_the_disk_and_nothing_after_it_does(kind, waited):
     Queue.objects.update_or_create(name="default", defaults={"fair": kind == "windows"})
     is_woken = kind == "woken"
-    put = (
-        WorkflowFactory.create(status=Status.WAITING, wake_at=ClockTimestamp())
-        if is_woken
-        else echo.enqueue(1)
-    )
+    put = WorkflowFactory.create(status=Status.WAITING, wake_at=Now()) if is_woken else echo.enqueue(1)
     claims = Claimer(ExecutorFactory.create().id, "default").claim("default", 5)
     assert [claimed.id for claimed in claims.runs] == [put.id]
     assert waited == [False]

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 from django.db import connection, transaction
+from django.db.models.functions import Now
 
 from django_durable import Status, sql
 from django_durable.database import statements
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue
 from django_durable.testing import drain
 from tests.factories import WorkflowFactory
@@ -42,7 +42,7 @@ def test_whatever_a_claim_locks_first_bounds_its_rest(name, transactional_db):
     if name == "lock_limits":
         Limit.objects.set("k", max_running=1)
     echo.using(id=IDS[0]).enqueue(1)
-    WorkflowFactory(status=Status.WAITING, queue=QUEUE, wake_at=ClockTimestamp() - timedelta(seconds=1))
+    WorkflowFactory(status=Status.WAITING, queue=QUEUE, wake_at=Now() - timedelta(seconds=1))
     with transaction.atomic():
         assert statements.fetch(name, ASKED[name], "default")
         assert rests() == "30s"

@@ -16,6 +16,7 @@ from uuid import uuid4
 import psycopg
 import pytest
 from django.db import connection, transaction
+from django.db.models.functions import Now
 from django.test import override_settings
 from django.test.utils import CaptureQueriesContext
 
@@ -53,7 +54,7 @@ def settle(workflow_id: str) -> None:
         claim_seq=None,
         claim_token=None,
         executor=None,
-        completed_at=statements.ClockTimestamp(),
+        completed_at=Now(),
     )
 
 
@@ -155,7 +156,7 @@ def test_what_is_delayed_is_not_claimed_before_it_is_due_and_what_is_past_keeps_
     assert claimed(worker) == []
     late = WorkflowStatus.objects.filter(status=Status.DELAYED)
     assert set(late.values_list("id", flat=True)) == {run.id for run in runs.values()} - set(past)
-    late.update(delay_until=statements.ClockTimestamp() - timedelta(milliseconds=1))
+    late.update(delay_until=Now() - timedelta(milliseconds=1))
     statements.change("update_delayed_now_due", {"batch": 100, "refused": []}, "default")
     assert len(claimed(worker)) == len(runs) - len(past)
 

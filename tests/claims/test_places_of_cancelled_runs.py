@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import Status, control, recv, workflow
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.crashed_workers import Recovery, forget
 from django_durable.maintenance.deadlines import Deadlines
 from django_durable.maintenance.due_runs import DelayedRuns
@@ -27,7 +27,7 @@ LIMITS = {
 
 
 def time_out(run):
-    WorkflowStatus.objects.filter(pk=run.id).update(deadline=ClockTimestamp())
+    WorkflowStatus.objects.filter(pk=run.id).update(deadline=Now())
     assert Deadlines("default").run_once().timed_out == (run.id,)
 
 
@@ -71,7 +71,7 @@ def cancelled(claim, end):
 
 def test_the_next_run_starts_once_its_worker_is_lost(cancelled, claim):
     echo.enqueue(2)
-    Executor.objects.update(lease_expires_at=ClockTimestamp())
+    Executor.objects.update(lease_expires_at=Now())
     assert len(Recovery("default", 30.0).run_once().executors) == 1
     assert len(claim()) == 1
 

@@ -8,11 +8,11 @@ from datetime import timedelta
 
 import pytest
 from django.db import connection, transaction
+from django.db.models.functions import Now
 from django.test import override_settings
 from django.test.utils import CaptureQueriesContext
 
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.factories import ExecutorFactory
@@ -112,14 +112,14 @@ def test_more_rows_than_are_looked_at_may_be_held_by_peers(poll):
 
 def test_a_row_whose_time_is_over_is_not_taken(poll):
     ids = enqueue(2)
-    WorkflowStatus.objects.filter(pk=ids[0]).update(expires_at=ClockTimestamp() - timedelta(seconds=1))
+    WorkflowStatus.objects.filter(pk=ids[0]).update(expires_at=Now() - timedelta(seconds=1))
     assert poll() == ids[1:]
 
 
 @pytest.mark.parametrize(
     ("change", "taken"),
     [
-        (lambda: Queue.objects.update(paused_at=ClockTimestamp()), 0),
+        (lambda: Queue.objects.update(paused_at=Now()), 0),
         (lambda: Queue.objects.update(concurrency=1), 1),
         (lambda: Queue.objects.update(worker_concurrency=2), 2),
         (lambda: Queue.objects.update(partition_concurrency=3), 3),

@@ -7,10 +7,10 @@ from uuid import uuid4
 
 import pytest
 from django.db import connection
+from django.db.models.functions import Now
 
 from django_durable import Status, control
 from django_durable.control import Cause
-from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.models import AppVersion, Executor, Queue, RateStart
 from django_durable.payloads.recorded_exceptions import describe
@@ -76,9 +76,7 @@ class TestWhatOnlyAPersonEnds:
     def test_a_run_without_a_version_waits_for_a_worker_of_the_latest(self):
         ExecutorFactory.create(app_version="old")
         for name, age in (("old", 2), ("new", 1)):
-            AppVersion.objects.create(
-                name=name, registered_at=ClockTimestamp(), promoted_at=ClockTimestamp() - age * HOUR
-            )
+            AppVersion.objects.create(name=name, registered_at=Now(), promoted_at=Now() - age * HOUR)
         assert causes(queued())[0] == Cause.NO_VERSION
         assert causes(queued(app_version="old")) == [Cause.NEXT]
 
@@ -131,7 +129,7 @@ class TestLimits:
         queue = QueueFactory.create(**({} if of_key else rate))
         LimitFactory(key="k", max_running=None, max_starts=1, window=HOUR)
         bucket = limit_bucket("k") if of_key else queue_bucket(queue.name)
-        start = RateStart.objects.create(bucket=bucket, started_at=ClockTimestamp() - HOUR / 2)
+        start = RateStart.objects.create(bucket=bucket, started_at=Now() - HOUR / 2)
         start.refresh_from_db()
         reason = control.why_waiting(queued(queue=queue.name, limit_key="k" if of_key else None).pk)[0]
         assert (reason.cause, reason.used, reason.limit) == (Cause.RATE_FULL, 1, 1)
@@ -193,7 +191,7 @@ class TestTheLine:
         assert [reason.cause for reason in control.why_queue_waits("default")] == [Cause.NEXT]
 
     def test_one_that_had_to_start_by_now_is_about_to_be_cancelled(self):
-        assert causes(queued(expires_at=ClockTimestamp() - HOUR)) == [Cause.EXPIRED]
+        assert causes(queued(expires_at=Now() - HOUR)) == [Cause.EXPIRED]
 
 
 @pytest.mark.usefixtures("worker")
@@ -207,7 +205,7 @@ class TestWhatIsNotInLine:
             ({"wait_topic": "run other one"}, Cause.RUN),
             ({"wait_topic": "children"}, Cause.RUN),
             ({"wait_topic": "any", "wait_topics": ["run other one"]}, Cause.MESSAGE),
-            ({"wake_at": ClockTimestamp() - HOUR}, Cause.NEXT),
+            ({"wake_at": Now() - HOUR}, Cause.NEXT),
         ],
         ids=str,
     )
@@ -238,7 +236,7 @@ class TestARunningOne:
         assert causes(run_in(Status.PENDING, executor_id=worker.pk)) == []
 
     def test_with_a_silent_worker_tells_when_another_takes_over(self, worker):
-        silent = ExecutorFactory.create(heartbeat_at=ClockTimestamp() - timedelta(seconds=25))
+        silent = ExecutorFactory.create(heartbeat_at=Now() - timedelta(seconds=25))
         (reason,) = control.why_waiting(run_in(Status.PENDING, executor_id=silent.pk).pk)
         silent.refresh_from_db()
         assert (reason.cause, reason.until) == (Cause.WORKER_SILENT, silent.lease_expires_at)

@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 from django.db import connection
+from django.db.models.functions import Now
 
 from django_durable import Status, sleep, sql, workflow
 from django_durable.claims.allowed_versions import WorkerIdentity
-from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Queue, RateStart, WorkflowStatus
 from tests.factories import ExecutorFactory, WorkflowFactory
@@ -35,7 +35,7 @@ def worker() -> Worker:
 
 
 def put(run: str, partition: str | None = None, seconds_ago: int = 5, **changes: Any) -> None:
-    wake_at = ClockTimestamp() - timedelta(seconds=seconds_ago)
+    wake_at = Now() - timedelta(seconds=seconds_ago)
     row = {"status": Status.WAITING, "queue": "woken", "partition_key": partition, "wake_at": wake_at}
     WorkflowFactory.create(id=run, **{**row, **changes})
 
@@ -43,7 +43,7 @@ def put(run: str, partition: str | None = None, seconds_ago: int = 5, **changes:
 def end(*runs: str) -> None:
     changes = {
         "status": Status.SUCCESS,
-        "completed_at": ClockTimestamp(),
+        "completed_at": Now(),
         "claim_seq": None,
         "claim_token": None,
     }
@@ -121,7 +121,7 @@ def test_who_still_sleeps_is_not_taken_and_who_is_in_a_paused_queue_neither(work
     put("asleep", seconds_ago=-60)
     assert worker.takes() == []
     put("awake")
-    Queue.objects.filter(name="woken").update(paused_at=ClockTimestamp())
+    Queue.objects.filter(name="woken").update(paused_at=Now())
     assert worker.takes() == []
     Queue.objects.filter(name="woken").update(paused_at=None)
     assert worker.takes() == ["awake"]
@@ -153,7 +153,7 @@ def test_each_wake_without_a_held_place_counts_as_a_start(drain):
     for starts in (1, 2):
         drain()
         assert (run.status, RateStart.objects.count()) == (Status.WAITING, starts)
-        WorkflowStatus.objects.filter(id=run.id).update(wake_at=ClockTimestamp())
+        WorkflowStatus.objects.filter(id=run.id).update(wake_at=Now())
         assert WokenRuns("default").run_once().queues == {"loose": 1}
     assert drain() == []
     assert run.status == Status.ENQUEUED
@@ -165,5 +165,5 @@ def test_a_wake_that_kept_its_place_is_no_start(drain):
     run = sleeps.enqueue()
     for _ in range(3):
         drain()
-        WorkflowStatus.objects.filter(id=run.id).update(wake_at=ClockTimestamp())
+        WorkflowStatus.objects.filter(id=run.id).update(wake_at=Now())
     assert (run.status, RateStart.objects.count()) == (Status.WAITING, 1)

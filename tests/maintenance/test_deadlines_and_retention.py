@@ -8,10 +8,10 @@ from datetime import timedelta
 import pytest
 from django.db import connection
 from django.db.models.expressions import CombinedExpression
+from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import ClockTimestamp
 from django_durable.database.transactions import bounded
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.maintenance import retention as pruner
@@ -38,7 +38,7 @@ DAY = 86_400.0
 
 
 def ago(seconds: float) -> CombinedExpression:
-    return ClockTimestamp() - timedelta(seconds=seconds)
+    return Now() - timedelta(seconds=seconds)
 
 
 class TestDeadlines:
@@ -62,7 +62,7 @@ class TestDeadlines:
         assert run.status == status
 
     def test_one_with_time_left_runs_on(self, db):
-        WorkflowFactory.create(status=Status.PENDING, deadline=ClockTimestamp() + timedelta(seconds=60))
+        WorkflowFactory.create(status=Status.PENDING, deadline=Now() + timedelta(seconds=60))
         assert Deadlines("default").run_once().total == 0
 
     @pytest.mark.parametrize("status", [Status.DELAYED, Status.ENQUEUED])
@@ -251,7 +251,7 @@ class TestRelease:
 
 
 def hang_everything_on(run: WorkflowStatus) -> None:
-    now = ClockTimestamp()
+    now = Now()
     StepFactory.create(workflow=run)
     Event.objects.create(workflow=run, key="k", value="1", updated_at=now)
     EventHistory.objects.create(workflow=run, key="k", step=1, value="1", set_at=now)

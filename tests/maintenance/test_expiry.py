@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import Snooze, Status, enqueue_by_name, sleep, step, workflow
-from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.deadlines import Deadlines
 from django_durable.maintenance.release import release
 from django_durable.models import WorkflowStatus
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.django_db
 
 def let_expire():
     """The instant by which runs had to start passes; then overdue ones are ended."""
-    past = ClockTimestamp() - timedelta(seconds=1)
+    past = Now() - timedelta(seconds=1)
     WorkflowStatus.objects.filter(expires_at__isnull=False).update(expires_at=past)
     Deadlines("default").run_once()
 
@@ -104,7 +104,7 @@ def test_a_run_given_back_at_a_stop_goes_on_if_anything_of_it_is_recorded(drain)
 
 def test_a_run_whose_code_nobody_has_expires_though_it_was_claimed(drain):
     run = enqueue_by_name("elsewhere.code")
-    WorkflowStatus.objects.update(expires_at=ClockTimestamp() + timedelta(seconds=60))
+    WorkflowStatus.objects.update(expires_at=Now() + timedelta(seconds=60))
     drain()
     assert row(run).status == Status.DELAYED
     let_expire()

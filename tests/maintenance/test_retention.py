@@ -6,9 +6,9 @@ from datetime import timedelta
 
 import pytest
 from django.core.management import call_command
+from django.db.models.functions import Now
 
 from django_durable import Status, recv, send, workflow
-from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.worker.maintenance_timer import PRUNE_INTERVAL, Prune
@@ -19,7 +19,7 @@ DAY = 86_400.0
 
 
 def ended(days, status=Status.SUCCESS):
-    run = WorkflowFactory.create(status=status, completed_at=ClockTimestamp() - timedelta(days=days))
+    run = WorkflowFactory.create(status=status, completed_at=Now() - timedelta(days=days))
     StepFactory.create(workflow=run)
     return run.id
 
@@ -50,7 +50,7 @@ def test_a_child_is_kept_until_its_parent_has_ended(drain):
 
     run = parent.enqueue()
     drain()
-    WorkflowStatus.objects.filter(parent=run.id).update(completed_at=ClockTimestamp() - timedelta(days=9))
+    WorkflowStatus.objects.filter(parent=run.id).update(completed_at=Now() - timedelta(days=9))
     pruner = Pruner("default", {"SUCCESS": DAY})
     assert not pruner.run_once().runs.total()
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import Status, step, workflow
-from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import WorkflowStatus
 
@@ -36,9 +36,7 @@ def parent():
 
 def prune(*statuses: str) -> None:
     """All that ended so has done it long ago."""
-    WorkflowStatus.objects.filter(status__in=statuses).update(
-        completed_at=ClockTimestamp() - timedelta(days=9)
-    )
+    WorkflowStatus.objects.filter(status__in=statuses).update(completed_at=Now() - timedelta(days=9))
     pruner = Pruner("default", dict.fromkeys(statuses, DAY))
     while pruner.run_once().runs.total():
         pass
@@ -69,7 +67,7 @@ def test_children_go_once_nobody_can_ask_for_them(failed):
 def test_children_of_a_run_that_succeeded_go_before_it(drain):
     run = parent.enqueue()
     drain()
-    WorkflowStatus.objects.filter(parent=run.id).update(completed_at=ClockTimestamp() - timedelta(days=9))
+    WorkflowStatus.objects.filter(parent=run.id).update(completed_at=Now() - timedelta(days=9))
     pruner = Pruner("default", {"SUCCESS": DAY})
     while pruner.run_once().runs.total():
         pass

@@ -8,9 +8,9 @@ import pytest
 from django.contrib.auth.models import Group
 from django.core.management import CommandError, call_command
 from django.db import transaction
+from django.db.models.functions import Now
 
 from django_durable import Cancel, Fail, Snooze, control, gather, recv, sleep, step, wait_first, workflow
-from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import AppVersion, Queue, WorkflowStatus
 from django_durable.testing import drain
@@ -109,7 +109,7 @@ def test_another_error_is_still_reported(now):
 
 
 def test_a_replay_pauses_unpauses_and_promotes_nothing():
-    AppVersion.objects.create(name="one", registered_at=ClockTimestamp(), promoted_at=ClockTimestamp())
+    AppVersion.objects.create(name="one", registered_at=Now(), promoted_at=Now())
 
     def manages():
         first()

@@ -8,10 +8,10 @@ from django.db import IntegrityError, connection
 from django_durable.options import LATEST, LONGEST
 from django_durable import Status
 from django_durable.models import Message, RateStart, StepOutput, WorkflowStatus
-from django_durable.database.statements import ClockTimestamp
 from tests.drain import Drain
 from tests.factories import LimitFactory, WorkflowFactory
 from tests.testapp.workflows import echo, two_steps
+from django.db.models.functions import Now
 
 pytestmark = pytest.mark.django_db
 
@@ -48,7 +48,7 @@ def test_a_sequence_may_count_on_past_any_width(start):
     assert len(outcomes) == 40
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.SUCCESS}
     assert StepOutput.objects.count() == 40
-    message = Message.objects.create(workflow_id="a", payload="1", sent_at=ClockTimestamp())
+    message = Message.objects.create(workflow_id="a", payload="1", sent_at=Now())
     assert message.id >= start
     assert RateStart.objects.count() == 20
     assert RateStart.objects.order_by("-id").values_list("id", flat=True)[0] > start + 18

@@ -11,12 +11,12 @@ from typing import Any
 
 import pytest
 from django.db import DatabaseError, connection
+from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status, control, recv, workflow
 from django_durable.claimed_run import Deferred, Run, Wait, Waiting
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import Refused
 from django_durable.maintenance.crashed_workers import Recovery
 from django_durable.maintenance.deadlines import Deadlines
@@ -32,7 +32,7 @@ from tests.worker.test_result_writer import claimed, desk
 __all__ = ["desk"]
 pytestmark = pytest.mark.django_db(transaction=True)
 
-PAST = ClockTimestamp() - timedelta(seconds=1)
+PAST = Now() - timedelta(seconds=1)
 
 
 class Ear:

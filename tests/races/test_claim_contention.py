@@ -7,13 +7,13 @@ from uuid import uuid4
 
 import pytest
 from django.db import OperationalError, connection, transaction
+from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.claims import claim_runs as claiming
 from django_durable.claims.claim_runs import Claimer
 from django_durable.claims.claim_transaction import ClaimTransaction
 from django_durable.database import statements
-from django_durable.database.statements import ClockTimestamp
 from tests.factories import LimitFactory, QueueFactory, WorkflowFactory
 from tests.queue_world import HERE
 from tests.race import Side
@@ -92,7 +92,7 @@ def test_a_peer_that_does_not_end_is_waited_for_once_and_then_passed_by(peer, mo
 
 def test_a_claim_that_holds_woken_runs_does_not_wait(peer):
     claimer = after_meeting(LOCK_LIMIT, "k")
-    woken = WorkflowFactory.create(queue=HERE, status=Status.WAITING, wake_at=ClockTimestamp())
+    woken = WorkflowFactory.create(queue=HERE, status=Status.WAITING, wake_at=Now())
     assert ids(claimer.claim(HERE, 2)) == [woken.id, "w1"]
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import Status, control, send
-from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Message, WorkflowStatus
@@ -42,7 +42,7 @@ def test_a_run_that_went_on_before_its_deletion_came_to_it_goes_whole_or_stays(r
 
 
 def test_what_is_sent_to_a_run_that_is_pruned_finds_it_gone(race):
-    run = WorkflowFactory.create(completed_at=ClockTimestamp() - timedelta(days=2)).id
+    run = WorkflowFactory.create(completed_at=Now() - timedelta(days=2)).id
     stage = Stage()
     try:
         stage.enter("pruner", Pruner("default", {"SUCCESS": 60.0}).run_once)

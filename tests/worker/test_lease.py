@@ -8,9 +8,9 @@ from datetime import timedelta
 import psycopg
 import pytest
 from django.db import OperationalError, connection
+from django.db.models.functions import Now
 
 from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.crashed_workers import Recovery
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 from django_durable.signals import executor_lost
@@ -31,7 +31,7 @@ def heartbeat() -> Heartbeat:
 
 
 def lease_left() -> timedelta:
-    ends, now = Executor.objects.values_list("lease_expires_at", ClockTimestamp()).get()
+    ends, now = Executor.objects.values_list("lease_expires_at", Now()).get()
     left: timedelta = ends - now
     return left
 
@@ -74,7 +74,7 @@ def test_it_renews_several_times_a_lease_and_the_first_time_early(heartbeat):
 
 def test_a_renewal_extends_the_lease_from_now(heartbeat):
     heartbeat.tick()
-    Executor.objects.update(lease_expires_at=ClockTimestamp() + timedelta(seconds=1))
+    Executor.objects.update(lease_expires_at=Now() + timedelta(seconds=1))
     heartbeat.tick()
     assert lease_left() > timedelta(seconds=2990)
 
@@ -84,7 +84,7 @@ def test_a_lease_that_ran_out_is_not_claimed_under_and_reported_once(caplog):
     with caplog.at_level(logging.INFO, "django_durable"):
         heartbeat.tick()
         assert heartbeat.executor is None
-        Executor.objects.update(lease_expires_at=ClockTimestamp() + timedelta(seconds=60))
+        Executor.objects.update(lease_expires_at=Now() + timedelta(seconds=60))
         heartbeat.tick()
         heartbeat.tick()
     events = [record.event for record in caplog.records]
@@ -94,7 +94,7 @@ def test_a_lease_that_ran_out_is_not_claimed_under_and_reported_once(caplog):
 def test_a_lapsed_lease_that_nobody_took_goes_on(heartbeat):
     heartbeat.tick()
     executor = heartbeat.executor
-    Executor.objects.update(lease_expires_at=ClockTimestamp() - timedelta(seconds=60))
+    Executor.objects.update(lease_expires_at=Now() - timedelta(seconds=60))
     heartbeat.tick()
     assert heartbeat.executor == executor
     assert lease_left() > timedelta(seconds=2990)

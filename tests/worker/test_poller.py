@@ -8,10 +8,10 @@ from datetime import timedelta
 from uuid import UUID
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.claimed_run import Run
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker.poller import Poller
@@ -61,7 +61,7 @@ class StillPool(Slots):
             claim_token=None,
             executor=None,
             claim_seq=None,
-            completed_at=ClockTimestamp(),
+            completed_at=Now(),
         )
         (execution,) = [each for each in self._busy if each.fence == run.fence]
         self._busy.remove(execution)
@@ -366,15 +366,15 @@ def test_a_worker_limit_that_is_reached_is_known_without_asking():
 def test_a_waiting_run_is_claimed_when_it_wakes(clock):
     WorkflowFactory.create(
         status=Status.WAITING,
-        wake_at=ClockTimestamp() + timedelta(seconds=50),
+        wake_at=Now() + timedelta(seconds=50),
         input="",
-        started_at=ClockTimestamp(),
+        started_at=Now(),
     )
     watch = Watch(slots=1, interval=100.0)
     rest = watch.tick()
     assert rest <= 50
     assert watch.taken == []
-    WorkflowStatus.objects.update(wake_at=ClockTimestamp())
+    WorkflowStatus.objects.update(wake_at=Now())
     clock.now += rest
     watch.tick()
     assert watch.taken == ["default"]
@@ -387,9 +387,9 @@ def test_a_run_that_goes_to_wait_here_wakes_in_time_though_its_queue_is_seldom_a
     assert watch.tick() > 90
     WorkflowFactory.create(
         status=Status.WAITING,
-        wake_at=ClockTimestamp() + timedelta(seconds=50),
+        wake_at=Now() + timedelta(seconds=50),
         input="",
-        started_at=ClockTimestamp(),
+        started_at=Now(),
     )
     watch.poller.run_waits()
     assert watch.tick() <= 50

@@ -8,9 +8,9 @@ from datetime import timedelta
 
 import pytest
 from django.db import connection
+from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, RateStart
 from django_durable.queues.limits import limit_bucket, partition_bucket, queue_bucket
 from django_durable.worker.thread_events import Wakeup
@@ -41,7 +41,7 @@ def line(count: int) -> None:
 
 def started(bucket: str, *seconds_ago: float) -> None:
     for ago in seconds_ago:
-        RateStart.objects.create(bucket=bucket, started_at=ClockTimestamp() - timedelta(seconds=ago))
+        RateStart.objects.create(bucket=bucket, started_at=Now() - timedelta(seconds=ago))
 
 
 @pytest.mark.parametrize("kind", KINDS)

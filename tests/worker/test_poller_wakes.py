@@ -6,9 +6,9 @@ import time
 from datetime import timedelta
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.worker.when_to_poll import FOLLOW_UP
 from tests.factories import QueueFactory, WorkflowFactory
@@ -20,9 +20,9 @@ pytestmark = pytest.mark.django_db
 def sleeper(seconds: float = -1.0, queue: str = "default", **options: object) -> WorkflowStatus:
     return WorkflowFactory.create(
         status=Status.WAITING,
-        wake_at=ClockTimestamp() + timedelta(seconds=seconds),
+        wake_at=Now() + timedelta(seconds=seconds),
         input="",
-        started_at=ClockTimestamp(),
+        started_at=Now(),
         queue=queue,
         **options,
     )

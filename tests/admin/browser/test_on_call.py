@@ -7,10 +7,10 @@ from datetime import timedelta
 
 import pytest
 from django.db import connections
+from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.admin import run_page
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.recorded_exceptions import describe
 from tests.drain import Drain
@@ -37,7 +37,7 @@ def run_all():
 
 
 def test_1_see_the_newest_failures(hands):
-    failed("long ago", completed_at=ClockTimestamp() - timedelta(minutes=50))
+    failed("long ago", completed_at=Now() - timedelta(minutes=50))
     failed("just now")
     hands.open().click("link", "2", within="#durable-queues")
     rows = hands.page.locator("#result_list tbody tr")
@@ -47,7 +47,7 @@ def test_1_see_the_newest_failures(hands):
 
 def test_2_how_long_does_a_new_one_wait_in_each_queue(hands):
     QueueFactory(name="mail")
-    WorkflowFactory(status=Status.ENQUEUED, queue="mail", updated_at=ClockTimestamp() - timedelta(hours=2))
+    WorkflowFactory(status=Status.ENQUEUED, queue="mail", updated_at=Now() - timedelta(hours=2))
     hands.open().sees("2 h")
     assert hands.clicks <= 1
 
@@ -111,7 +111,7 @@ def test_8_retry_only_those_with_this_error(hands):
 
 def test_9_drop_many_wrong_ones_of_a_paused_queue(hands, monkeypatch):
     monkeypatch.setattr(run_page, "REFRESH", 1)
-    QueueFactory(name="mail", paused_at=ClockTimestamp())
+    QueueFactory(name="mail", paused_at=Now())
     WorkflowFactory.create_batch(150, status=Status.ENQUEUED, queue="mail")
     hands.open().click("link", "150", within="#durable-queues")
     hands.click("link", "Cancel…")
@@ -124,7 +124,7 @@ def test_9_drop_many_wrong_ones_of_a_paused_queue(hands, monkeypatch):
 
 
 def test_10_it_runs_they_say_but_its_worker_is_dead(hands):
-    worker = ExecutorFactory(hostname="lost", lost=True, heartbeat_at=ClockTimestamp() - timedelta(minutes=2))
+    worker = ExecutorFactory(hostname="lost", lost=True, heartbeat_at=Now() - timedelta(minutes=2))
     WorkflowFactory(status=Status.PENDING, executor_id=worker.pk)
     hands.open().click("link", "1", within="#durable-queues td[data-label=Running]")
     hands.sees("is silent.")
