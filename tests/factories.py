@@ -13,9 +13,18 @@ from factory.django import DjangoModelFactory
 from django_durable import Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Limit, Queue, StepOutput, WorkflowStatus
+from django_durable.payloads.recorded_exceptions import describe
 from django_durable.statuses import ACTIVE
 
 LEASE = timedelta(seconds=30)
+
+
+class RecordsErrors:
+    """`raised=ValueError("no")` fills the column `error` as a worker would."""
+
+    @classmethod
+    def _adjust_kwargs(cls, raised: BaseException | None = None, **columns: Any) -> dict[str, Any]:
+        return columns if raised is None else {**columns, "error": describe(raised)}
 
 
 class QueueFactory(DjangoModelFactory[Queue]):
@@ -50,7 +59,7 @@ class ExecutorFactory(DjangoModelFactory[Executor]):
     lease_expires_at = ClockTimestamp() + LEASE
 
 
-class WorkflowFactory(DjangoModelFactory[WorkflowStatus]):
+class WorkflowFactory(RecordsErrors, DjangoModelFactory[WorkflowStatus]):
     """A run in any status, with the marks that its status demands; enqueue it instead where that will do."""
 
     class Meta:
@@ -72,7 +81,7 @@ class WorkflowFactory(DjangoModelFactory[WorkflowStatus]):
         return row
 
 
-class StepFactory(DjangoModelFactory[StepOutput]):
+class StepFactory(RecordsErrors, DjangoModelFactory[StepOutput]):
     class Meta:
         model = StepOutput
 

@@ -9,7 +9,6 @@ from django.contrib.auth.models import Permission, User
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.payloads.recorded_exceptions import describe
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -28,7 +27,7 @@ def row(client, queue):
 
 
 def failed(error, **columns):
-    return WorkflowFactory(status=Status.ERROR, error=describe(error), **columns)
+    return WorkflowFactory(status=Status.ERROR, raised=error, **columns)
 
 
 @pytest.fixture

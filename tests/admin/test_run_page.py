@@ -13,7 +13,6 @@ from django.urls import reverse
 from django_durable import Status, send
 from django_durable.admin.time_scale import CUT, WIDTH, TimeRange, TimeScale
 from django_durable.models import Message, Queue, WorkflowStatus
-from django_durable.payloads.recorded_exceptions import describe
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
@@ -90,7 +89,7 @@ class TestTheReason:
         assert "It starts when a worker has a free slot." in html
 
     def test_the_list_tells_how_a_run_failed(self, admin_client):
-        WorkflowFactory(status=Status.ERROR, error=describe(ValueError('no "van"')))
+        WorkflowFactory(status=Status.ERROR, raised=ValueError('no "van"'))
         html = admin_client.get("/admin/durable/workflowstatus/").content.decode()
         assert "<strong>ValueError</strong> no &quot;van&quot;" in html
 
@@ -238,7 +237,7 @@ class TestSteps:
     def test_only_the_failed_ones_can_be_shown(self, admin_client):
         run = WorkflowFactory(status=Status.SUCCESS)
         StepFactory(workflow=run, step=1)
-        StepFactory(workflow=run, step=2, output=None, error=describe(ValueError("no")), attempts=3)
+        StepFactory(workflow=run, step=2, output=None, raised=ValueError("no"), attempts=3)
         assert shown(admin_client, run)["steps"].failed == 1
         (row,) = shown(admin_client, run, failed="")["steps"].rows
         assert (row.number, row.attempts, row.failure.type) == (2, 3, "ValueError")

@@ -17,7 +17,6 @@ from django.utils import timezone
 from django_durable import Status
 from django_durable.admin import lists, steps
 from django_durable.models import Schedule, StepOutput, WorkflowStatus
-from django_durable.payloads.recorded_exceptions import describe
 from django_durable.runs import duplicates
 from django_durable.statuses import LABELS, sources
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
@@ -74,7 +73,7 @@ class TestTheList:
 
     def test_no_payload_is_read_for_it(self, admin_client, django_assert_max_num_queries):
         for _ in range(30):
-            run_in(input='"x"', error=describe(ValueError("no")))
+            run_in(input='"x"', raised=ValueError("no"))
         with django_assert_max_num_queries(8):  # session, user, queues, count, page and what the frame asks
             response = admin_client.get(LIST)
         row = response.context["cl"].result_list[0]
@@ -148,7 +147,7 @@ class TestThePageOfARun:
     def test_it_shows_what_went_in_and_came_out_and_each_step(self, admin_client):
         run = run_in(input='{"args": ["ä"], "kwargs": {}}', output='"parcel"')
         StepFactory(workflow=run, step=1, name="pay", output='"receipt"')
-        StepFactory(workflow=run, step=2, name="ship", output=None, error=describe(ValueError("no van")))
+        StepFactory(workflow=run, step=2, name="ship", output=None, raised=ValueError("no van"))
         html = admin_client.get(page(run)).content.decode()
         for text in ("ä", "parcel", "receipt", "pay", "ship", "ValueError", "no van"):
             assert text in html
@@ -160,9 +159,9 @@ class TestThePageOfARun:
         assert ">July 2, 2026, 07:00:05.004<" in html
 
     def test_without_the_permission_no_payload_is_in_it(self, staff):
-        run = run_in(input='"secret in"', output='"secret out"', error=describe(ValueError("secret error")))
+        run = run_in(input='"secret in"', output='"secret out"', raised=ValueError("secret error"))
         StepFactory(workflow=run, step=1, output='"secret step"')
-        StepFactory(workflow=run, step=2, output=None, error=describe(ValueError("secret step error")))
+        StepFactory(workflow=run, step=2, output=None, raised=ValueError("secret step error"))
         client = staff("view_workflowstatus")
         for url in (page(run), LIST):
             html = client.get(url).content.decode()
@@ -224,7 +223,7 @@ DAMAGED = [
     {"error": "no JSON"},
     {"error": ""},
     {"error": '{"type": 1}'},
-    {"error": describe(ValueError("x" * 10**6))},
+    {"raised": ValueError("x" * 10**6)},
     {"input": '"' + "x" * 10_000_000 + '"'},
     {"error": "y" * 20_000_000},
     {"attributes": {"a": 1}},
@@ -269,10 +268,10 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
             attributes={EVIL: EVIL},
             input=f'["{EVIL!r}"]',
             output=EVIL,
-            error=describe(kind(EVIL)),
+            raised=kind(EVIL),
         )
         StepFactory(workflow=run, step=1, name=EVIL, output=EVIL, child=EVIL)
-        StepFactory(workflow=run, step=2, name=EVIL, output=None, error=describe(kind(EVIL)))
+        StepFactory(workflow=run, step=2, name=EVIL, output=None, raised=kind(EVIL))
         for topic in (EVIL, duplicates.DROPPED_ARGUMENTS):
             run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=Now())
         of_run = ("change", "history", "again")

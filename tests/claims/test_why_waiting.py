@@ -13,7 +13,6 @@ from django_durable import Status, control
 from django_durable.control import Cause
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.models import AppVersion, Executor, Queue, RateStart
-from django_durable.payloads.recorded_exceptions import describe
 from django_durable.queues.limits import limit_bucket, queue_bucket
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
 
@@ -82,8 +81,8 @@ class TestWhatOnlyAPersonEnds:
 
     @pytest.mark.usefixtures("worker")
     def test_a_name_that_no_worker_knows_is_reported_once_one_tried_it(self):
-        error = describe(UnknownWorkflow("gone.app"))
-        reason = control.why_waiting(run_in(Status.DELAYED, name="gone.app", seq=1, error=error).pk)[0]
+        error = UnknownWorkflow("gone.app")
+        reason = control.why_waiting(run_in(Status.DELAYED, name="gone.app", seq=1, raised=error).pk)[0]
         assert (reason.cause, reason.needs_you) == (Cause.NO_CODE, True)
         assert "'gone.app'" in reason.text
 

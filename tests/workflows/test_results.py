@@ -25,7 +25,6 @@ from django_durable.exceptions import (
     WorkflowNotFound,
     WorkflowParked,
 )
-from django_durable.payloads.recorded_exceptions import describe
 from django_durable.testing import adrain
 from django_durable.workflows.wait_for_result import RESULT
 from tests.drain import Drain
@@ -116,9 +115,7 @@ def test_a_cancelled_run_says_so_with_its_reason(db):
 
 
 def test_a_parked_run_says_so(db):
-    parked = WorkflowFactory.create(
-        status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, error=describe(WorkflowParked("a"))
-    )
+    parked = WorkflowFactory.create(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, raised=WorkflowParked("a"))
     with pytest.raises(WorkflowParked, match="set aside"):
         control.handle(parked.id).result()
 

@@ -12,13 +12,12 @@ from django.db.models.functions import Now
 from django_durable import Status
 from django_durable.admin import run_page
 from django_durable.models import WorkflowStatus
-from django_durable.payloads.recorded_exceptions import describe
 from tests.drain import Drain
 from tests.factories import ExecutorFactory, QueueFactory, StepFactory, WorkflowFactory
 
 
 def failed(error="no answer", kind=ConnectionError, **columns):
-    return WorkflowFactory(status=Status.ERROR, error=describe(kind(error)), **columns)
+    return WorkflowFactory(status=Status.ERROR, raised=kind(error), **columns)
 
 
 def count(status):
