@@ -17,9 +17,9 @@ from django.test import AsyncRequestFactory, RequestFactory
 from django_durable import control, set_event, sleep, workflow
 from django_durable.health import problems
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.testing import adrain, drain, shift
 from django_durable.views import HealthView, MetricsView, RunView
+from tests.declarations import undeclare
 from tests.factories import ExecutorFactory
 
 pytestmark = pytest.mark.django_db
@@ -34,7 +34,7 @@ def load():
         sleep(timedelta(hours=1))
 
     yield load
-    workflows.remove(workflows.get("viewed.load"))
+    undeclare("viewed.load")
 
 
 def anyone(request, run_id):

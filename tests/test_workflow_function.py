@@ -8,7 +8,6 @@ import inspect
 import pytest
 
 from django_durable import step, workflow
-from django_durable.registry import workflows
 
 
 def tagged(**attributes):
@@ -36,9 +35,7 @@ def declare():
         made.append(workflow(name=f"likeness.{len(made)}", **options)(function))
         return made[-1]
 
-    yield declare
-    for each in made:
-        workflows.remove(each.declaration)
+    return declare
 
 
 OTHERS = {

@@ -11,8 +11,8 @@ from django.db import connection
 
 from django_durable import recv, send, set_event, sleep, step, workflow
 from django_durable.models import Message, StepOutput, WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.testing import drain
+from tests.declarations import undeclare
 
 pytestmark = pytest.mark.django_db
 ran: list[str] = []
@@ -31,18 +31,12 @@ def second():
 
 
 @pytest.fixture(autouse=True)
-def _only_the_declarations_of_the_project():
+def _nothing_ran_yet():
     ran.clear()
-    before = {id(declaration) for declaration in workflows}
-    yield
-    for declaration in [each for each in workflows if id(each) not in before]:
-        workflows.remove(declaration)
 
 
 def deploy(function):
-    for declaration in list(workflows):
-        if declaration.name == "replayed":
-            workflows.remove(declaration)
+    undeclare("replayed")
     return workflow(name="replayed")(function)
 
 

@@ -15,14 +15,14 @@ from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import AppVersion, Queue, WorkflowStatus
 from django_durable.testing import drain
 from tests.management.test_durable_replay import (
-    _only_the_declarations_of_the_project,
+    _nothing_ran_yet,
     deploy,
     first,
     recorded,
     replay,
 )
 
-__all__ = ["_only_the_declarations_of_the_project"]
+__all__ = ["_nothing_ran_yet"]
 pytestmark = pytest.mark.django_db
 
 

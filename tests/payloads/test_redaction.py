@@ -12,8 +12,8 @@ from django.urls import reverse
 from django_durable import logs, step, workflow
 from django_durable.admin import payloads
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.testing import drain
+from tests.declarations import undeclare
 
 pytestmark = pytest.mark.django_db
 SECRET = "4929-7226-5379-7141"
@@ -34,12 +34,8 @@ def break_down(value, **_):
 
 
 @pytest.fixture(autouse=True)
-def _only_the_declarations_of_the_project():
+def _nothing_asked_yet():
     asked.clear()
-    before = {id(declaration) for declaration in workflows}
-    yield
-    for declaration in [each for each in workflows if id(each) not in before]:
-        workflows.remove(declaration)
 
 
 @pytest.fixture(params=["hide", "break_down"])
@@ -124,8 +120,7 @@ def test_no_log_line_shows_it(redacting, caplog):
 
 def test_a_replay_that_diverges_does_not_show_it(redacting):
     run = pays(SECRET, "fails")
-    (declaration,) = [each for each in workflows if each.name == "redacted.pay"]
-    workflows.remove(declaration)
+    undeclare("redacted.pay")
 
     @workflow(name="redacted.pay")
     def pay(number):

@@ -18,7 +18,6 @@ from django_durable.database import statements
 from django_durable.exceptions import Superseded
 from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
-from django_durable.registry import workflows
 from django_durable.runs.save_results import settle_params
 from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.worker.background_loop import JobThread
@@ -71,13 +70,10 @@ class Slot:
 
 @pytest.fixture
 def slot() -> Iterator[Slot]:
-    before = {id(declaration) for declaration in workflows}
     slot = Slot()
     yield slot
     slot.recorder.finish()
     slot.thread.shutdown()
-    for declaration in [each for each in workflows if id(each) not in before]:
-        workflows.remove(declaration)
 
 
 @pytest.fixture

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import Any
@@ -13,7 +13,6 @@ from django.db import OperationalError, connection, connections
 from django_durable import Status, step, workflow
 from django_durable.claimed_run import Run
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.workflows.runner import Runner
 from tests.faults import fault
@@ -26,10 +25,9 @@ ran: list[str] = []
 
 
 @pytest.fixture
-def execute() -> Iterator[Execute]:
+def execute() -> Execute:
     """Run a body on a thread of its own."""
     ran.clear()
-    before = {id(declaration) for declaration in workflows}
 
     def execute(body: Callable[[], Any]) -> None:
         workflow(name="test.plain")(body).using(id="w").enqueue()
@@ -37,9 +35,7 @@ def execute() -> Iterator[Execute]:
         with ThreadPoolExecutor(1) as thread:
             thread.submit(_run, run).result()
 
-    yield execute
-    for declaration in [each for each in workflows if id(each) not in before]:
-        workflows.remove(declaration)
+    return execute
 
 
 def _run(run: Run) -> None:

@@ -9,7 +9,6 @@ import pytest
 from django_durable import Status, step, workflow
 from django_durable.claimed_run import Overtaken
 from django_durable.models import StepOutput
-from django_durable.registry import workflows
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.workflows.runner import Runner
 from tests.races.executions import (
@@ -140,7 +139,6 @@ def test_an_atomic_step_of_a_worker_that_was_overtaken_meanwhile_leaves_no_row(r
         assert late.result(30) == Overtaken()
     finally:
         go_on.set()
-        workflows.remove(body.declaration)
     assert run.status == Status.SUCCESS
     assert Ledger.objects.count() == 1
     assert StepOutput.objects.count() == 1

@@ -14,7 +14,6 @@ from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, InvalidOption, NotSerializable, WorkflowCancelled
 from django_durable.maintenance.crashed_workers import forget
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.worker import run_in_this_process
 from django_durable.workflows.runner import Runner
 from tests.testapp.workflows import echo
@@ -31,20 +30,11 @@ def default_queue(transactional_db):
     run_in_this_process._processes.clear()
 
 
-@pytest.fixture
-def declare():
-    declared = []
-
-    def declare(function):
-        declared.append(workflow(name=function.__name__)(function))
-        return declared[-1]
-
-    yield declare
-    for each in declared:
-        workflows.remove(each.declaration)
+def declare(function):
+    return workflow(name=function.__name__)(function)
 
 
-def test_a_started_run_is_cancelled_at_its_deadline_where_no_worker_is(declare):
+def test_a_started_run_is_cancelled_at_its_deadline_where_no_worker_is():
     let_go = threading.Event()
 
     @declare
@@ -60,7 +50,7 @@ def test_a_started_run_is_cancelled_at_its_deadline_where_no_worker_is(declare):
     assert run.status == Status.CANCELLED
 
 
-def test_a_started_run_runs_here_on_another_thread_and_ends(declare):
+def test_a_started_run_runs_here_on_another_thread_and_ends():
     @step
     def place():
         return os.getpid(), threading.current_thread().name
@@ -105,7 +95,7 @@ def test_what_is_held_back_by_the_commit_is_left_in_line(change):
     assert run.status == Status.ENQUEUED
 
 
-def test_the_process_is_registered_while_something_runs_and_not_longer(declare):
+def test_the_process_is_registered_while_something_runs_and_not_longer():
     held, go = threading.Event(), threading.Event()
 
     @step
@@ -158,13 +148,13 @@ class Frozen:
 
 
 @pytest.fixture
-def frozen(declare):
+def frozen():
     frozen = Frozen(declare)
     yield frozen
     frozen.end()
 
 
-def test_a_process_that_was_taken_for_lost_starts_under_a_new_executor(declare, frozen, caplog):
+def test_a_process_that_was_taken_for_lost_starts_under_a_new_executor(frozen, caplog):
     @step
     def owner():
         return WorkflowStatus.objects.get(pk=workflow_id()).executor_id
@@ -194,7 +184,7 @@ def test_a_lease_that_cannot_be_renewed_is_followed_by_another(frozen):
     assert not Executor.objects.exists()
 
 
-def test_a_process_whose_row_could_not_be_deleted_registers_anew(declare, monkeypatch, caplog):
+def test_a_process_whose_row_could_not_be_deleted_registers_anew(monkeypatch, caplog):
     @declare
     def returns():
         return 1
@@ -210,7 +200,7 @@ def test_a_process_whose_row_could_not_be_deleted_registers_anew(declare, monkey
     assert run_in_this_process._processes[0]._lease.executor is None
 
 
-def test_a_started_run_that_waits_long_leaves_the_process(declare):
+def test_a_started_run_that_waits_long_leaves_the_process():
     @declare
     def sleeps():
         sleep(3600)
@@ -221,7 +211,7 @@ def test_a_started_run_that_waits_long_leaves_the_process(declare):
     assert (run.status, run.record.executor_id) == (Status.WAITING, None)
 
 
-def test_a_body_gets_its_arguments_as_they_were_given_once_the_database_is_back(declare):
+def test_a_body_gets_its_arguments_as_they_were_given_once_the_database_is_back():
     cuts = []
 
     @declare
@@ -237,7 +227,7 @@ def test_a_body_gets_its_arguments_as_they_were_given_once_the_database_is_back(
     assert cuts == [1]
 
 
-def test_an_execution_that_breaks_is_told_and_its_run_left_to_a_worker(declare, caplog, monkeypatch):
+def test_an_execution_that_breaks_is_told_and_its_run_left_to_a_worker(caplog, monkeypatch):
     @declare
     def returns():
         return 1
@@ -267,7 +257,7 @@ def test_what_cannot_be_started_is_refused_before_any_query(django_assert_num_qu
         echo.using(**options).start(given)
 
 
-def test_a_body_starts_nothing_beside_its_history(declare):
+def test_a_body_starts_nothing_beside_its_history():
     @declare
     def wrong():
         echo.start(1)

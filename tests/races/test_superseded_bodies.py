@@ -23,8 +23,7 @@ from django_durable import (
     write_stream,
 )
 from django_durable.claimed_run import Completed, Overtaken
-from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.registry import workflows
+from django_durable.models import Event, EventHistory, Message, Queue, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.runs import cancel
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.workflows.ownership import guarded
@@ -122,16 +121,11 @@ def test_a_superseded_execution_changes_nothing(world, how, call):
         CALLS[call]()
 
     declared = workflow(name="zombie", queue="zombies")(body)
-    try:
-        from django_durable.models import Queue
-
-        Queue.objects.create(name="zombies")
-        declared.using(id="zombie").enqueue()
-        send("zombie", "for its successor", "waiting")
-        (run,) = claim("zombies")
-        outcome = Runner(DirectRecorder(USING), USING).run(run)
-    finally:
-        workflows.remove(declared.declaration)
+    Queue.objects.create(name="zombies")
+    declared.using(id="zombie").enqueue()
+    send("zombie", "for its successor", "waiting")
+    (run,) = claim("zombies")
+    outcome = Runner(DirectRecorder(USING), USING).run(run)
     assert isinstance(outcome, Overtaken)
     assert everything() == seen[0]
 
@@ -150,14 +144,11 @@ def test_steps_that_change_each_others_runs_at_once_are_both_done(race):
         does(lambda: guarded(lambda: change(own, other)))
 
     declared = workflow(name="zombie")(body)
-    try:
-        for own, other in (("a", "b"), ("b", "a")):
-            declared.using(id=own).enqueue(own, other)
-        runs = claim()
-        sides = [race.side().start(Runner(DirectRecorder(USING), USING).run, run) for run in runs]
-        outcomes = [side.result(60) for side in sides]
-    finally:
-        workflows.remove(declared.declaration)
+    for own, other in (("a", "b"), ("b", "a")):
+        declared.using(id=own).enqueue(own, other)
+    runs = claim()
+    sides = [race.side().start(Runner(DirectRecorder(USING), USING).run, run) for run in runs]
+    outcomes = [side.result(60) for side in sides]
     assert all(isinstance(outcome, Completed) for outcome in outcomes)
     found = dict(WorkflowStatus.objects.filter(pk__in="ab").values_list("id", "attributes"))
     assert found == {"a": {"by": "b"}, "b": {"by": "a"}}

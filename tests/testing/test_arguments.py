@@ -7,7 +7,6 @@ import pytest
 from django_durable import Status, sleep, step_context, workflow
 from django_durable.exceptions import InvalidOption, OutsideWorkflow
 from django_durable.models import WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.testing import assert_enqueued, drain, shift
 
 pytestmark = pytest.mark.django_db
@@ -19,8 +18,7 @@ def pack():
     def pack(item, /, size=1, *rest, wrap=False, **labels):
         return item
 
-    yield pack
-    workflows.remove(pack.declaration)
+    return pack
 
 
 CALLS = [
@@ -69,11 +67,8 @@ def test_no_length_of_time_is_none(pack):
     def sleeps():
         sleep(None)
 
-    try:
-        run = sleeps.enqueue()
-        drain()
-    finally:
-        workflows.remove(sleeps.declaration)
+    run = sleeps.enqueue()
+    drain()
     assert run.status == Status.ERROR
     with pytest.raises(InvalidOption, match=r"the delay of sleep\(\) must be"):
         run.result()

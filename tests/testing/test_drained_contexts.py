@@ -8,7 +8,6 @@ import pytest
 from django.utils import timezone, translation
 
 from django_durable import step, workflow
-from django_durable.registry import workflows
 from django_durable.testing import drain
 
 pytestmark = pytest.mark.django_db
@@ -40,16 +39,12 @@ async def aactivate():
 
 @pytest.fixture(params=[activate, aactivate], ids=["blocking", "async"])
 def activates(request):
-    made = workflow(name="contexts.activates")(request.param)
-    yield made
-    workflows.remove(made.declaration)
+    return workflow(name="contexts.activates")(request.param)
 
 
 @pytest.fixture
 def looks():
-    made = workflow(name="contexts.looks")(as_it_is)
-    yield made
-    workflows.remove(made.declaration)
+    return workflow(name="contexts.looks")(as_it_is)
 
 
 def test_neither_the_next_run_nor_the_test_sees_it(activates, looks):

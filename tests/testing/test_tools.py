@@ -20,7 +20,6 @@ from django_durable.exceptions import (
     WorkflowCancelled,
 )
 from django_durable.models import Queue
-from django_durable.registry import workflows
 from django_durable.testing import (
     adrain,
     assert_enqueued,
@@ -39,14 +38,6 @@ from tests.testapp.workflows import book, echo, two_steps
 
 __all__ = ["durable_clock", "durable_drain"]
 HOUR = timedelta(hours=1)
-
-
-@pytest.fixture(autouse=True)
-def _only_the_declarations_of_the_project():
-    before = {id(declaration) for declaration in workflows}
-    yield
-    for declaration in [each for each in workflows if id(each) not in before]:
-        workflows.remove(declaration)
 
 
 class DrainTests(TestCase):

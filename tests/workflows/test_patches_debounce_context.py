@@ -16,7 +16,7 @@ from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.claim_runs import Claimer
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.models import AppVersion, StepOutput, WorkflowStatus
-from django_durable.registry import workflows
+from tests.declarations import undeclare
 
 pytestmark = pytest.mark.django_db
 
@@ -38,9 +38,7 @@ def last():
 
 def deploy(function):
     """Replace the body of `release` by another, as a deploy does."""
-    for declaration in list(workflows):
-        if declaration.name == "release":
-            workflows.remove(declaration)
+    undeclare("release")
     return workflow(name="release")(function)
 
 
