@@ -11,7 +11,6 @@ from django.db import connection, models
 
 from django_durable import control
 from django_durable.claimed_run import Deferred
-from django_durable.claims.claim_runs import Claimer
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.runs.save_results import DirectRecorder
@@ -19,6 +18,7 @@ from django_durable.runs.step_record import Ending
 from django_durable.testing import shift
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -90,7 +90,7 @@ def test_a_timeout_becomes_a_deadline(door):
     run = echo.using(timeout=AHEAD).enqueue(1)
     executor = ExecutorFactory.create().id
     if door == "update_claimed_from_front":
-        (claimed,) = Claimer(executor, "default").claim("default", 1).runs
+        (claimed,) = claim_ready(1, executor=executor)
     else:
         from django_durable.worker.run_in_this_process import _claim
 
@@ -101,7 +101,7 @@ def test_a_timeout_becomes_a_deadline(door):
 
 def test_a_run_that_is_deferred():
     run = echo.enqueue(1)
-    (claimed,) = Claimer(ExecutorFactory.create().id, "default").claim("default", 1).runs
+    (claimed,) = claim_ready(1)
     outcome = Deferred(AHEAD.total_seconds(), failures=1)
     DirectRecorder("default").end(Ending(claimed.fence, outcome), lambda held: None)
     assert due_in(run, AHEAD)

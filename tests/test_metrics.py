@@ -11,11 +11,11 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import control, step, workflow
-from django_durable.claims.claim_runs import Claimer
 from django_durable.models import Limit, Queue, Schedule, WorkflowStatus
 from django_durable.testing import drain
 from tests.factories import ExecutorFactory
 from tests.meta.tree import ROOT
+from tests.worker_jobs import claim_ready
 
 prometheus_client = pytest.importorskip("prometheus_client")
 metrics = pytest.importorskip("django_durable.metrics")
@@ -62,7 +62,7 @@ def test_what_runs_is_shown_beside_its_limit(registry, charge):
     Limit.objects.set("card", max_running=2)
     Limit.objects.set("mail", max_starts=2, per=60)
     charge.using(limit_key="card").enqueue_many([((True,), {})] * 3)
-    Claimer(ExecutorFactory().pk, "default").claim("default", 3)
+    claim_ready(3)
     assert registry.get_sample_value("durable_queue_limit_runs", {"queue": "default"}) == 5
     assert registry.get_sample_value("durable_limit_key_running_runs", {"limit_key": "card"}) == 2
     assert registry.get_sample_value("durable_limit_key_limit_runs", {"limit_key": "card"}) == 2

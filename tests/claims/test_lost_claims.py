@@ -22,6 +22,7 @@ from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.threads import WorkerThreads
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LEASE = 1.0
@@ -111,7 +112,7 @@ class TestStrays:
         lost = echo.enqueue(2)
         claimer.claim("default", 5)
         echo.enqueue(3)
-        Claimer(ExecutorFactory.create().id, "default").claim("default", 5)
+        claim_ready(5)
         (stray,) = strays.find(claimer.identity.executor, known)
         assert stray.id == lost.id
 

@@ -8,13 +8,12 @@ from django.db.models.functions import Now
 from django_durable import Status, control, recv, workflow
 from django_durable.claims.claim_runs import Claimer
 from django_durable.maintenance.crashed_workers import Recovery, forget
-from django_durable.maintenance.deadlines import Deadlines
-from django_durable.maintenance.due_runs import DelayedRuns
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.runs.ownership import free_places
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready, enforce_deadlines, queue_delayed
 
 LIMITS = {
     "concurrency": {"concurrency": 1},
@@ -28,7 +27,7 @@ LIMITS = {
 
 def time_out(run):
     WorkflowStatus.objects.filter(pk=run.id).update(deadline=Now())
-    assert Deadlines("default").run_once().timed_out == (run.id,)
+    assert enforce_deadlines() == (run.id,)
 
 
 ENDS = {"cancelled": lambda run: control.cancel(run.id), "late": time_out}
@@ -84,10 +83,10 @@ def test_a_worker_that_leaves_before_the_body_does_is_kept_on_record(cancelled):
 
 def test_one_that_is_resumed_begins_once_its_former_body_has_ended(cancelled, claim):
     control.resume(cancelled.id)
-    assert DelayedRuns("default").run_once().queues.total() == 0
+    assert queue_delayed().total() == 0
     assert claim() == []
     free_places({cancelled.fence}, "default")
-    assert DelayedRuns("default").run_once().queues == {"default": 1}
+    assert queue_delayed() == {"default": 1}
     (again,) = claim()
     assert (again.id, again.token != cancelled.token) == (cancelled.id, True)
 
@@ -127,7 +126,7 @@ def test_a_row_that_another_transaction_holds_is_freed_later(transactional_db):
     from tests.race import Side
 
     handle = echo.enqueue(1)
-    (run,) = Claimer(ExecutorFactory.create().id, "default").claim("default", 1).runs
+    (run,) = claim_ready(1)
     handle.cancel()
     other = Side()
     try:

@@ -8,12 +8,11 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from django.db import connection
 
-from django_durable.claims.claim_runs import Claimer
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, Queue
 from django_durable.queues.limits import limit_bucket, partition_bucket, queue_bucket
-from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -66,7 +65,7 @@ def start(bucket: str, ago: timedelta) -> None:
 
 def claims() -> bool:
     echo.using(limit_key="k").enqueue(1)
-    return bool(Claimer(ExecutorFactory.create().id, "default").claim("default", 5).runs)
+    return bool(claim_ready(5))
 
 
 def test_a_start_counts_until_its_window_has_passed(clocks_were_put, bucket):

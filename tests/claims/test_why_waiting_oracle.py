@@ -7,10 +7,10 @@ import random
 import pytest
 
 from django_durable import Status, control
-from django_durable.claims.claim_runs import Claimer
 from django_durable.control import Cause
 from django_durable.models import WorkflowStatus
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 HELD = {Cause.LIMIT_FULL, Cause.NO_VERSION, Cause.LIMIT_BLOCKS_ITSELF}
@@ -42,7 +42,7 @@ def test_what_a_worker_takes_was_next_and_what_it_leaves_has_a_full_limit(seed):
     worker = ExecutorFactory.create()
     waiting = list(WorkflowStatus.objects.filter(status=Status.ENQUEUED).values_list("pk", flat=True))
     next_ones = {pk for pk in waiting if control.why_waiting(pk)[0].cause == Cause.NEXT}
-    taken = {run.id for run in Claimer(worker.pk, "default").claim(queue.name, 100).runs}
+    taken = {run.id for run in claim_ready(100, queue.name, executor=worker.pk)}
     assert next_ones == taken
     for pk in set(waiting) - taken:
         assert HELD & {reason.cause for reason in control.why_waiting(pk)}, control.why_waiting(pk)

@@ -11,9 +11,9 @@ from django.db.models.functions import Now
 
 from django_durable import Status, sleep, sql, workflow
 from django_durable.claims.allowed_versions import WorkerIdentity
-from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Queue, RateStart, WorkflowStatus
 from tests.factories import ExecutorFactory, WorkflowFactory
+from tests.worker_jobs import queue_woken
 
 pytestmark = pytest.mark.django_db
 
@@ -154,7 +154,7 @@ def test_each_wake_without_a_held_place_counts_as_a_start(drain):
         drain()
         assert (run.status, RateStart.objects.count()) == (Status.WAITING, starts)
         WorkflowStatus.objects.filter(id=run.id).update(wake_at=Now())
-        assert WokenRuns("default").run_once().queues == {"loose": 1}
+        assert queue_woken() == {"loose": 1}
     assert drain() == []
     assert run.status == Status.ENQUEUED
 

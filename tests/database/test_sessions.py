@@ -8,10 +8,9 @@ from datetime import timedelta
 import pytest
 from django.db import connection
 
-from django_durable.claims.claim_runs import Claimer
 from django_durable.models import Limit, Queue
-from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 STYLES = ("postgres", "iso_8601", "sql_standard", "postgres_verbose")
@@ -42,9 +41,8 @@ def test_limits_are_read_and_held_whatever_the_style_of_intervals():
     Limit.objects.set("k", max_starts=1, per=90)
     for _ in range(3):
         echo.using(limit_key="k").enqueue(1)
-    claimed = Claimer(ExecutorFactory.create().id, "default").claim("default", 3)
-    assert len(claimed.runs) == 1
-    assert Claimer(ExecutorFactory.create().id, "default").claim("default", 3).runs == []
+    assert len(claim_ready(3)) == 1
+    assert claim_ready(3) == []
     assert Queue.objects.get(name="default").rate_period == timedelta(days=1, seconds=1)
     assert Limit.objects.get(key="k").window == timedelta(seconds=90)
 

@@ -9,7 +9,6 @@ from django.db import DataError
 from django.db.models import F
 
 from django_durable import Status
-from django_durable.claims.claim_runs import Claimer
 from django_durable.maintenance.crashed_workers import Recovery
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.payloads.recorded_exceptions import summary
@@ -17,6 +16,7 @@ from django_durable.signals import executor_lost
 from tests.factories import ExecutorFactory
 from tests.mutants import in_sql
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 LEASE = 30.0
 HEARTBEAT = 10.0
@@ -46,7 +46,7 @@ def recovery(db: None) -> Recovery:
 
 def running(count: int, executor: Executor) -> list[WorkflowStatus]:
     echo.enqueue_many([((number,), {}) for number in range(count)])
-    Claimer(executor.id, "default").claim("default", count)
+    claim_ready(count, executor=executor.id)
     return list(WorkflowStatus.objects.filter(executor=executor).order_by("seq"))
 
 

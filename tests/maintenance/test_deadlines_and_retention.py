@@ -11,7 +11,6 @@ from django.db.models.expressions import CombinedExpression
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.claims.claim_runs import Claimer
 from django_durable.database.transactions import bounded
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.maintenance import retention as pruner
@@ -31,8 +30,9 @@ from django_durable.models import (
 from django_durable.payloads.serializer import decode_error
 from django_durable.queues.limits import limit_bucket, partition_bucket, queue_bucket
 from django_durable.statuses import ACTIVE, FINAL
-from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
+from tests.factories import LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 DAY = 86_400.0
 
@@ -232,16 +232,16 @@ class TestRelease:
     def test_runs_given_back_stand_where_they_stood_and_their_claim_does_not_count(self, db):
         echo.enqueue_many([((number,), {}) for number in range(3)])
         before = list(WorkflowStatus.objects.order_by("seq").values("id", "seq", "line", "claims", "attempt"))
-        runs = Claimer(ExecutorFactory.create().id, "default").claim("default", 2).runs
+        runs = claim_ready(2)
         assert release(runs, "default") == {run.id for run in runs}
         after = list(WorkflowStatus.objects.order_by("seq").values("id", "seq", "line", "claims", "attempt"))
         assert after == before
 
     def test_one_that_is_somebody_elses_by_now_is_not_given_back(self, db):
         echo.enqueue(1)
-        (mine,) = Claimer(ExecutorFactory.create().id, "default").claim("default", 1).runs
+        (mine,) = claim_ready(1)
         release([mine], "default")
-        (theirs,) = Claimer(ExecutorFactory.create().id, "default").claim("default", 1).runs
+        (theirs,) = claim_ready(1)
         assert release([mine], "default") == set()
         assert WorkflowStatus.objects.get().claim_token == theirs.token
 

@@ -10,6 +10,7 @@ from django_durable.claims.claim_runs import Claimer
 from django_durable.models import WorkflowStatus
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -31,8 +32,7 @@ def test_what_is_enqueued_later_starts_later(dump):
     file, loaded = dump
     call_command("loaddata", str(file), verbosity=0)
     later = echo.enqueue()
-    claimer = Claimer(ExecutorFactory.create().id, "default")
-    assert [run.id for run in claimer.claim("default", 10).runs] == [*loaded, later.id]
+    assert [run.id for run in claim_ready(10)] == [*loaded, later.id]
 
 
 def test_a_worker_that_was_there_before_finds_them(dump, settings):

@@ -16,11 +16,7 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status, control, recv, workflow
 from django_durable.claimed_run import Deferred, Run, Wait, Waiting
-from django_durable.claims.claim_runs import Claimer
 from django_durable.exceptions import Refused
-from django_durable.maintenance.crashed_workers import Recovery
-from django_durable.maintenance.deadlines import Deadlines
-from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
 from django_durable.maintenance.release import release
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
@@ -28,6 +24,7 @@ from django_durable.statuses import TRANSITIONS
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 from tests.worker.test_result_writer import claimed, desk
+from tests.worker_jobs import claim_ready, enforce_deadlines, queue_delayed, queue_woken, recover_lost
 
 __all__ = ["desk"]
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -70,19 +67,19 @@ def sleepers() -> list[str]:
 
 
 def recovers(ids: list[str]) -> None:
-    Recovery("default", lease=30).run_once()
+    recover_lost()
 
 
 def promotes(ids: list[str]) -> None:
-    DelayedRuns("default").run_once()
+    queue_delayed()
 
 
 def cancels_the_late(ids: list[str]) -> None:
-    Deadlines("default").run_once()
+    enforce_deadlines()
 
 
 def wakes(ids: list[str]) -> None:
-    WokenRuns("default").run_once()
+    queue_woken()
 
 
 def releases(ids: list[str]) -> None:
@@ -307,7 +304,7 @@ def test_a_woken_run_is_reported_of_as_a_claim(ear):
     Queue.objects.get_or_create(name="default")
     ids = two(Status.WAITING, wake_at=PAST)
     transition.connect(ear)
-    Claimer(ExecutorFactory.create().id, "default").claim("default", 5)
+    claim_ready(5)
     assert sorted(ear.heard) == [("claim", each, Status.PENDING) for each in sorted(ids)]
 
 

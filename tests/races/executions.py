@@ -7,13 +7,12 @@ from uuid import UUID, uuid4
 
 from django_durable import control
 from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run
-from django_durable.claims.claim_runs import Claimer
 from django_durable.database import statements
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.runs.save_results import write_checkpoints, write_endings
 from django_durable.runs.step_record import Checkpoint, Ending
-from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 USING = "default"
 ANYBODY = {"version": None, "newest": True}
@@ -28,7 +27,7 @@ ENDINGS: dict[str, Outcome] = {
 
 def claim(queue: str = "default", slots: int = 10) -> list[Run]:
     """As another worker would, in a transaction of its own."""
-    return Claimer(ExecutorFactory.create().id, USING).claim(queue, slots).runs
+    return claim_ready(slots, queue)
 
 
 def claim_the_head(slots: int = 10) -> list[Run]:

@@ -9,7 +9,6 @@ import pytest
 from django.db import transaction
 from django.db.models.functions import Now
 
-from django_durable.claims.claim_runs import Claimer
 from django_durable.database import statements
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.save_results import write_checkpoints, write_endings
@@ -29,6 +28,7 @@ from tests.races.executions import (
     status,
 )
 from tests.testapp.models import Ledger
+from tests.worker_jobs import claim_ready
 
 
 def recovered(run):
@@ -43,7 +43,7 @@ def claimed_again(run):
 def claimed_again_by_the_same_worker(run):
     mine = owner(run)
     recover(mine)
-    Claimer(mine, USING).claim(run.queue, 1)
+    claim_ready(1, run.queue, executor=mine)
 
 
 def cancelled(run):

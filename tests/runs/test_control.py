@@ -29,12 +29,12 @@ from django_durable.exceptions import (
     WorkflowIDInUse,
     WorkflowNotFound,
 )
-from django_durable.maintenance.deadlines import Deadlines
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.statuses import ACTIVE, FINAL, sources
 from django_durable.testing import shift
 from django_durable.workflows import context
 from tests.factories import WorkflowFactory
+from tests.worker_jobs import enforce_deadlines
 
 pytestmark = pytest.mark.django_db
 
@@ -317,7 +317,7 @@ def test_a_run_without_a_timeout_is_never_overdue(drain):
     run, other = hurries.using(timeout=None).enqueue(), hurries.enqueue()
     drain()
     shift(10**8)
-    assert Deadlines("default").run_once().timed_out == (other.id,)
+    assert enforce_deadlines() == (other.id,)
     assert (run.status, run.record.deadline) == (Status.WAITING, None)
 
 

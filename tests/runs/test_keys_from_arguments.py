@@ -9,8 +9,8 @@ import pytest
 from django_durable import schedules, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
-from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain
+from tests.worker_jobs import fire_schedules
 
 pytestmark = pytest.mark.django_db
 
@@ -49,7 +49,7 @@ def test_a_scheduled_run_has_its_own_too(bill):
     schedules.set("bills", bill, every=timedelta(hours=1), args=[5])
     schedules.run_now("bills")
     assert keys() == [("account:5", "eu")]
-    assert Scheduler("default").run_once() == 1
+    assert fire_schedules() == 1
 
 
 def test_a_key_that_a_call_gives_is_taken_as_it_is(bill):

@@ -18,10 +18,10 @@ from django_durable import (
     workflow,
     workflow_id,
 )
-from django_durable.maintenance.deadlines import Deadlines
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.testing import shift
 from tests.drain import row
+from tests.worker_jobs import enforce_deadlines
 
 pytestmark = pytest.mark.django_db
 
@@ -123,7 +123,7 @@ def cancelled(run):
 
 def timed_out(run):
     shift(TIMEOUT + 1)
-    assert Deadlines("default").run_once().timed_out == (run.id,)
+    assert enforce_deadlines() == (run.id,)
 
 
 @pytest.mark.parametrize("end", [cancelled, timed_out])

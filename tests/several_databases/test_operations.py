@@ -15,12 +15,12 @@ from django.utils import timezone
 from django_durable import control, health, schedule, schedules, step, workflow
 from django_durable.exceptions import InvalidSchedule, WrongDatabase
 from django_durable.models import Executor, Queue, Schedule, WorkflowStatus
-from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain
 from django_durable.views import MetricsView
 from django_durable.worker import run_in_this_process
 from tests.factories import ExecutorFactory
 from tests.several_databases.project import SETTING, async_parent, double, parent
+from tests.worker_jobs import fire_schedules
 
 BOTH = ["default", "second"]
 pytestmark = pytest.mark.django_db(databases=BOTH)
@@ -107,7 +107,7 @@ def test_a_declared_schedule_exists_and_fires_only_in_the_database_of_its_queue(
     for alias in BOTH:
         due = Schedule.objects.using(alias).filter(pk="hourly")
         assert due.update(next_at=timezone.now() - timedelta(hours=1))
-        Scheduler(alias).run_once()
+        fire_schedules(alias)
     assert [WorkflowStatus.objects.using(alias).filter(name="hourly").count() for alias in BOTH] == [0, 1]
     manage("migrate")
     assert ["hourly" in found for found in names(Schedule)] == [False, True]

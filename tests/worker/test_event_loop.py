@@ -14,7 +14,6 @@ from asgiref.sync import sync_to_async
 from django.db import connection, transaction
 
 from django_durable import Status, control, step, workflow
-from django_durable.claims.claim_runs import Claimer
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.models import WorkflowStatus
 from django_durable.worker.background_loop import JobThread
@@ -24,7 +23,7 @@ from django_durable.worker.lost_runs import StopLostRuns
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.workflows.executions import Execution
 from django_durable.workflows.runner import Runner
-from tests.factories import ExecutorFactory
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
@@ -51,8 +50,7 @@ class Worker:
             self.ended.notify_all()
 
     def claim(self, *handles):
-        claimer = Claimer(ExecutorFactory.create().id, "default")
-        claimed = claimer.claim("default", len(handles)).runs
+        claimed = claim_ready(len(handles))
         assert {run.id for run in claimed} == {handle.id for handle in handles}
         return claimed
 

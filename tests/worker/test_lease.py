@@ -10,13 +10,12 @@ import pytest
 from django.db import OperationalError, connection
 from django.db.models.functions import Now
 
-from django_durable.claims.claim_runs import Claimer
-from django_durable.maintenance.crashed_workers import Recovery
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 from django_durable.signals import executor_lost
 from django_durable.worker.lease import Heartbeat, Registration
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready, recover_lost
 
 pytestmark = pytest.mark.django_db
 
@@ -169,9 +168,9 @@ def test_what_it_still_owns_at_its_end_need_not_wait_for_the_lease(heartbeat):
     heartbeat.tick()
     executor = heartbeat.executor
     assert executor is not None
-    Claimer(executor, "default").claim("default", 1)
+    claim_ready(1, executor=executor)
     heartbeat.finish()
-    assert Recovery("default", 30.0).run_once().returned == 1
+    assert recover_lost() == 1
     assert WorkflowStatus.objects.get().executor_id is None
 
 

@@ -13,7 +13,6 @@ from django.db import connection
 
 from django_durable import Status, sql
 from django_durable.claimed_run import Completed, Deferred, Fence, Overtaken, Run
-from django_durable.claims.claim_runs import Claimer
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
@@ -25,6 +24,7 @@ from django_durable.worker.result_writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.faults import ENDS, fault
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
@@ -82,7 +82,7 @@ def job_thread() -> Iterator[ResultWriter]:
 
 def claimed(count: int) -> list[Run]:
     echo.enqueue_many([((number,), {}) for number in range(count)])
-    return Claimer(ExecutorFactory.create().id, "default").claim("default", count).runs
+    return claim_ready(count)
 
 
 def steps() -> list[tuple[str, int, str]]:

@@ -6,12 +6,12 @@ import psycopg
 import pytest
 from django.db import connection
 
-from django_durable.claims.claim_runs import Claimer
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.worker.returned_runs import ReturnedRuns
 from tests.factories import ExecutorFactory
 from tests.race import Side
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -50,7 +50,7 @@ def test_other_workers_hear_of_room_under_a_limit(notices, key, workers, expecte
 
 def test_the_place_of_a_cancelled_run_whose_row_others_hold_is_freed_later():
     handle = echo.enqueue()
-    (run,) = Claimer(ExecutorFactory.create().id, "default").claim("default", 1).runs
+    (run,) = claim_ready(1)
     handle.cancel()
     returns, other = ReturnedRuns("default"), Side()
     try:

@@ -17,7 +17,6 @@ from psycopg import IsolationLevel
 
 from django_durable import Snooze, Status, workflow
 from django_durable.claimed_run import Run
-from django_durable.claims.claim_runs import Claimer
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
 from django_durable.worker import connection_reset
@@ -25,9 +24,9 @@ from django_durable.worker.background_loop import JobThread
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.returned_runs import ReturnedRuns
 from django_durable.worker.slots import Slots
-from tests.factories import ExecutorFactory
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
@@ -95,7 +94,7 @@ def declare(body: Callable[[], Any]) -> Any:
 
 
 def claim(count: int) -> list[Run]:
-    return Claimer(ExecutorFactory.create().id, "default").claim("default", count).runs
+    return claim_ready(count)
 
 
 @pytest.fixture

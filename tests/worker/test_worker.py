@@ -25,6 +25,7 @@ from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.lifecycle.workers import until
 from tests.races.executions import running
 from tests.testapp.workflows import echo, two_steps
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
@@ -127,9 +128,8 @@ def test_a_limit_has_room_again_once_the_body_of_a_cancelled_run_has_ended():
 def test_what_is_overdue_and_what_was_lost_is_taken_up_before_anything_is_claimed():
     lost = ExecutorFactory.create(lost=True)
     orphan = echo.enqueue(1)
-    from django_durable.claims.claim_runs import Claimer
 
-    Claimer(lost.id, "default").claim("default", 1)
+    claim_ready(1, executor=lost.id)
     delayed = echo.using(delay=0.001).enqueue(2)
     burst()
     assert (orphan.status, delayed.status) == (Status.SUCCESS, Status.SUCCESS)

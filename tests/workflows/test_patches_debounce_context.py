@@ -13,10 +13,10 @@ from django.utils import timezone, translation
 
 from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
 from django_durable.claims.allowed_versions import WorkerIdentity
-from django_durable.claims.claim_runs import Claimer
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.models import AppVersion, StepOutput, WorkflowStatus
 from tests.declarations import undeclare
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
 
@@ -361,6 +361,6 @@ def test_a_worker_takes_runs_of_its_own_version_only(drain, settings, imports):
     settings.DURABLE = {"APP_VERSION": "one"}
     run = imports.enqueue("a")
     settings.DURABLE = {"APP_VERSION": "two"}
-    assert Claimer(uuid4(), "default").claim("default", 5).runs == []
+    assert claim_ready(5, executor=uuid4()) == []
     copy = run.fork(app_version="two")
-    assert [claimed.id for claimed in Claimer(uuid4(), "default").claim("default", 5).runs] == [copy.id]
+    assert [claimed.id for claimed in claim_ready(5, executor=uuid4())] == [copy.id]

@@ -8,9 +8,9 @@ from uuid import uuid4
 import pytest
 
 from django_durable import Status, control, gather, sleep, workflow
-from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Limit
 from tests.factories import QueueFactory
+from tests.worker_jobs import queue_woken
 
 pytestmark = pytest.mark.django_db
 
@@ -60,7 +60,7 @@ def test_either_way_out_of_it_lets_the_parent_end_without_a_warning(drain, neste
     with caplog.at_level(logging.WARNING, "django_durable.enqueue"):
         run = nested.using(queue=own).enqueue(other)
         for _ in range(3):
-            WokenRuns("default").run_once()
+            queue_woken()
             drain(own)
             drain(other)
     assert run.result() == "done"
@@ -103,7 +103,7 @@ def test_a_parent_whose_child_finds_a_place_is_not(drain, caplog):
 
     run = parent.using(limit_key="two").enqueue()
     drain()
-    WokenRuns("default").run_once()
+    queue_woken()
     drain()
     assert run.result() == "done"
     assert "two" not in caplog.text

@@ -24,8 +24,8 @@ from django_durable import (
 )
 from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, OutsideWorkflow, WorkflowNotFound
-from django_durable.maintenance.due_runs import WokenRuns
 from django_durable.models import Message, Queue, StepOutput, WorkflowStatus
+from tests.worker_jobs import queue_woken
 
 pytestmark = pytest.mark.django_db
 HOUR = timedelta(hours=1)
@@ -289,10 +289,9 @@ def test_a_run_of_a_queue_where_waiting_holds_no_slot_gives_its_place_back(drain
     drain()
     assert [first.status, second.status] == [Status.WAITING, Status.WAITING]
     assert first.record.claim_seq is None
-    waker = WokenRuns("default")
-    assert not waker.run_once().queues
+    assert not queue_woken()
     woken()
-    assert waker.run_once().queues == {"loose": 2}
+    assert queue_woken() == {"loose": 2}
     assert (first.status, first.record.seq) == (Status.ENQUEUED, place)
     drain()
     assert [first.result(), second.result()] == [first.id, second.id]

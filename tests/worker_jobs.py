@@ -1,0 +1,44 @@
+"""One turn of each job of a worker, for tests that need its effect and are about something else."""
+
+from __future__ import annotations
+
+from collections import Counter
+from uuid import UUID
+
+from django_durable.claimed_run import Run
+from django_durable.claims.claim_runs import Claimer
+from django_durable.maintenance.crashed_workers import Recovery
+from django_durable.maintenance.deadlines import Deadlines
+from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
+from django_durable.schedules.firing import Scheduler
+from tests.factories import LEASE, ExecutorFactory
+
+
+def claim_ready(slots: int, queue: str = "default", *, executor: UUID | None = None) -> list[Run]:
+    """Claim runs without running them, as the first claim of this executor or of a new one."""
+    return Claimer(executor or ExecutorFactory.create().id, "default").claim(queue, slots).runs
+
+
+def enforce_deadlines() -> tuple[str, ...]:
+    """Cancel the runs whose time is over; the ids of those that passed a deadline."""
+    return Deadlines("default").run_once().timed_out
+
+
+def queue_delayed() -> Counter[str]:
+    """Put the delayed runs that are due in line; how many, by queue."""
+    return DelayedRuns("default").run_once().queues
+
+
+def queue_woken() -> Counter[str]:
+    """Put the woken runs that gave up their slot in line; how many, by queue."""
+    return WokenRuns("default").run_once().queues
+
+
+def recover_lost() -> int:
+    """Take the runs from workers whose lease ran out; how many went back in line."""
+    return Recovery("default", LEASE.total_seconds()).run_once().returned
+
+
+def fire_schedules(using: str = "default") -> int:
+    """Fire the schedules that are due, and count them."""
+    return Scheduler(using).run_once()
