@@ -7,15 +7,12 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 from django.contrib.auth.models import Permission, User
+from django.db.models.functions import Now
 from django.urls import reverse
 
-from django_durable import api
+from django_durable import Status, send
 from django_durable.admin.time_scale import CUT, WIDTH, TimeRange, TimeScale
-from django_durable.database.statements import ClockTimestamp
-from django_durable.models import Queue, WorkflowStatus
-from django_durable.models.message import Message
-from django_durable.payloads.recorded_exceptions import describe
-from django_durable.statuses import Status
+from django_durable.models import Message, Queue, WorkflowStatus
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
@@ -55,7 +52,7 @@ class TestTheReason:
         assert [row.pk for row in held] == [holder.pk]
 
     def test_of_a_child_it_tells_the_reason_of_the_child(self, admin_client):
-        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        QueueFactory(name="mail", paused_at=Now())
         parent = WorkflowFactory(status=Status.WAITING, wake_at=None, wait_topic="children")
         WorkflowFactory(status=Status.ENQUEUED, queue="mail", parent_id=parent.pk, parent_step=1)
         ExecutorFactory()
@@ -63,7 +60,7 @@ class TestTheReason:
         assert "Queue 'mail' is paused" in reason.because[0].text
 
     def test_a_pause_ends_by_the_button_beside_it(self, admin_client):
-        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        QueueFactory(name="mail", paused_at=Now())
         run = WorkflowFactory(status=Status.ENQUEUED, queue="mail")
         reason = next(reason for reason in shown(admin_client, run)["reasons"] if reason.unpause)
         response = admin_client.post(reason.unpause, {"back": page(run)})
@@ -71,7 +68,7 @@ class TestTheReason:
         assert Queue.objects.get(pk="mail").paused_at is None
 
     def test_a_button_leads_back_to_this_site_only(self, admin_client):
-        QueueFactory(name="mail", paused_at=ClockTimestamp())
+        QueueFactory(name="mail", paused_at=Now())
         address = reverse("admin:durable_queue_unpause", args=["mail"])
         response = admin_client.post(address, {"back": "https://elsewhere.example/"})
         assert response.headers["Location"] == reverse("admin:durable_queue_change", args=["mail"])
@@ -92,7 +89,7 @@ class TestTheReason:
         assert "It starts when a worker has a free slot." in html
 
     def test_the_list_tells_how_a_run_failed(self, admin_client):
-        WorkflowFactory(status=Status.ERROR, error=describe(ValueError('no "van"')))
+        WorkflowFactory(status=Status.ERROR, raised=ValueError('no "van"'))
         html = admin_client.get("/admin/durable/workflowstatus/").content.decode()
         assert "<strong>ValueError</strong> no &quot;van&quot;" in html
 
@@ -179,10 +176,10 @@ class TestCommands:
 class TestWhatWasTold:
     def test_events_and_the_latest_values_of_a_stream_are_shown(self, admin_client):
         run = WorkflowFactory(status=Status.PENDING)
-        run.events.create(key="progress", value="0.5", updated_at=ClockTimestamp())
+        run.events.create(key="progress", value="0.5", updated_at=Now())
         for position in (1, 2):
             run.stream_entries.create(
-                key="log", position=position, step=1, value=f'"line {position}"', written_at=ClockTimestamp()
+                key="log", position=position, step=1, value=f'"line {position}"', written_at=Now()
             )
         published = [(value.what, value.text) for value in shown(admin_client, run)["published"]]
         assert published == [
@@ -194,7 +191,7 @@ class TestWhatWasTold:
     def test_each_stream_shows_its_own_last_five_values(self, admin_client):
         run = WorkflowFactory(status=Status.PENDING)
         for key, count in {"a": 6, "b": 2, "c": 7}.items():
-            entry = {"key": key, "step": 1, "written_at": ClockTimestamp()}
+            entry = {"key": key, "step": 1, "written_at": Now()}
             for position in range(count):
                 run.stream_entries.create(position=position, value=str(position), **entry)
             run.stream_entries.create(position=count, closes=True, **entry)
@@ -204,7 +201,7 @@ class TestWhatWasTold:
 
     def test_a_message_that_nobody_has_received_is_shown_until_somebody_has(self, admin_client):
         run = WorkflowFactory(status=Status.WAITING, wait_topic="message approval")
-        api.send(run.pk, {"ok": True}, "aproval")
+        send(run.pk, {"ok": True}, "aproval")
         (sent,) = shown(admin_client, run)["unread"]
         assert (sent.what, '"ok": true' in sent.text) == ("Message on topic 'aproval'", True)
         Message.objects.update(consumed_step=1)
@@ -219,7 +216,7 @@ class TestWhatWasTold:
 
     def test_whoever_may_not_see_payloads_sees_that_there_was_something(self, client):
         run = WorkflowFactory(status=Status.SUCCESS)
-        api.send(run.pk, "secret")
+        send(run.pk, "secret")
         user = User.objects.create_user("staff", is_staff=True)
         user.user_permissions.add(Permission.objects.get(codename="view_workflowstatus"))
         client.force_login(user)
@@ -240,7 +237,7 @@ class TestSteps:
     def test_only_the_failed_ones_can_be_shown(self, admin_client):
         run = WorkflowFactory(status=Status.SUCCESS)
         StepFactory(workflow=run, step=1)
-        StepFactory(workflow=run, step=2, output=None, error=describe(ValueError("no")), attempts=3)
+        StepFactory(workflow=run, step=2, output=None, raised=ValueError("no"), attempts=3)
         assert shown(admin_client, run)["steps"].failed == 1
         (row,) = shown(admin_client, run, failed="")["steps"].rows
         assert (row.number, row.attempts, row.failure.type) == (2, 3, "ValueError")

@@ -10,17 +10,15 @@ import pytest
 from django.contrib.admin.models import LogEntry
 from django.contrib.admin.utils import quote as admin_quote
 from django.contrib.auth.models import Permission, User
+from django.db.models.functions import Now
 from django.urls import reverse
 from django.utils import timezone
 
+from django_durable import Status
 from django_durable.admin import lists, steps
-from django_durable.database.statements import ClockTimestamp
-from django_durable.models.schedule import Schedule
-from django_durable.models.step import StepOutput
-from django_durable.models.workflow import WorkflowStatus
-from django_durable.payloads.recorded_exceptions import describe
+from django_durable.models import Schedule, StepOutput, WorkflowStatus
 from django_durable.runs import duplicates
-from django_durable.statuses import LABELS, PARKED, Status, sources
+from django_durable.statuses import LABELS, sources
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
@@ -75,7 +73,7 @@ class TestTheList:
 
     def test_no_payload_is_read_for_it(self, admin_client, django_assert_max_num_queries):
         for _ in range(30):
-            run_in(input='"x"', error=describe(ValueError("no")))
+            run_in(input='"x"', raised=ValueError("no"))
         with django_assert_max_num_queries(8):  # session, user, queues, count, page and what the frame asks
             response = admin_client.get(LIST)
         row = response.context["cl"].result_list[0]
@@ -141,9 +139,7 @@ class TestTheList:
             assert ("no code here" in html) == is_told
 
     def test_a_duration_is_never_negative(self, admin_client):
-        run_in(
-            started_at=ClockTimestamp() + timedelta(hours=1), created_at=ClockTimestamp() + timedelta(hours=1)
-        )
+        run_in(started_at=Now() + timedelta(hours=1), created_at=Now() + timedelta(hours=1))
         assert "took 0 ms<" in admin_client.get(LIST).content.decode()
 
 
@@ -151,7 +147,7 @@ class TestThePageOfARun:
     def test_it_shows_what_went_in_and_came_out_and_each_step(self, admin_client):
         run = run_in(input='{"args": ["ä"], "kwargs": {}}', output='"parcel"')
         StepFactory(workflow=run, step=1, name="pay", output='"receipt"')
-        StepFactory(workflow=run, step=2, name="ship", output=None, error=describe(ValueError("no van")))
+        StepFactory(workflow=run, step=2, name="ship", output=None, raised=ValueError("no van"))
         html = admin_client.get(page(run)).content.decode()
         for text in ("ä", "parcel", "receipt", "pay", "ship", "ValueError", "no van"):
             assert text in html
@@ -163,9 +159,9 @@ class TestThePageOfARun:
         assert ">July 2, 2026, 07:00:05.004<" in html
 
     def test_without_the_permission_no_payload_is_in_it(self, staff):
-        run = run_in(input='"secret in"', output='"secret out"', error=describe(ValueError("secret error")))
+        run = run_in(input='"secret in"', output='"secret out"', raised=ValueError("secret error"))
         StepFactory(workflow=run, step=1, output='"secret step"')
-        StepFactory(workflow=run, step=2, output=None, error=describe(ValueError("secret step error")))
+        StepFactory(workflow=run, step=2, output=None, raised=ValueError("secret step error"))
         client = staff("view_workflowstatus")
         for url in (page(run), LIST):
             html = client.get(url).content.decode()
@@ -227,7 +223,7 @@ DAMAGED = [
     {"error": "no JSON"},
     {"error": ""},
     {"error": '{"type": 1}'},
-    {"error": describe(ValueError("x" * 10**6))},
+    {"raised": ValueError("x" * 10**6)},
     {"input": '"' + "x" * 10_000_000 + '"'},
     {"error": "y" * 20_000_000},
     {"attributes": {"a": 1}},
@@ -272,12 +268,12 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
             attributes={EVIL: EVIL},
             input=f'["{EVIL!r}"]',
             output=EVIL,
-            error=describe(kind(EVIL)),
+            raised=kind(EVIL),
         )
         StepFactory(workflow=run, step=1, name=EVIL, output=EVIL, child=EVIL)
-        StepFactory(workflow=run, step=2, name=EVIL, output=None, error=describe(kind(EVIL)))
+        StepFactory(workflow=run, step=2, name=EVIL, output=None, raised=kind(EVIL))
         for topic in (EVIL, duplicates.DROPPED_ARGUMENTS):
-            run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=ClockTimestamp())
+            run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=Now())
         of_run = ("change", "history", "again")
         urls = [reverse(f"admin:durable_workflowstatus_{name}", args=[run.pk]) for name in of_run]
         ask = reverse("admin:durable_workflowstatus_ask", args=["cancel"], query={"q": EVIL, "name": EVIL})
@@ -292,10 +288,8 @@ def test_no_event_stream_or_approval_is_markup(admin_client):
     run = run_in(Status.WAITING, wait_topic=f"message approval {EVIL}")
     calls = [{"id": EVIL, "tool": EVIL, "arguments": {EVIL: EVIL}}]
     for key, value in ((EVIL, EVIL), ("approval", calls)):
-        run.events.create(key=key, value=json.dumps(value), updated_at=ClockTimestamp())
-    run.stream_entries.create(
-        key=EVIL, position=1, step=1, value=json.dumps(EVIL), written_at=ClockTimestamp()
-    )
+        run.events.create(key=key, value=json.dumps(value), updated_at=Now())
+    run.stream_entries.create(key=EVIL, position=1, step=1, value=json.dumps(EVIL), written_at=Now())
     shown = admin_client.get(page(run)).context["durable"]
     assert (len(shown["published"]), len(shown["approvals"])) == (3, 1)
     for url in (page(run), f"{LIST}?status=approval", "/admin/durable/"):
@@ -349,7 +343,7 @@ class TestVerbs:
 
     def test_all_rows_of_a_filter_can_be_chosen(self, admin_client):
         runs = [run_in(Status.CANCELLED) for _ in range(3)]
-        run_in(PARKED)
+        run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
         form = {"action": "resume", "_selected_action": [runs[0].pk], "select_across": "1"}
         question = admin_client.post(f"{LIST}?status=CANCELLED", form, follow=True)
         assert WorkflowStatus.objects.filter(status=Status.CANCELLED).count() == 3

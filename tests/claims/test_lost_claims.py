@@ -11,10 +11,10 @@ import pytest
 from django.db import connection
 from django.test import override_settings
 
+from django_durable import Status
 from django_durable.claims.claim_runs import Claimer
 from django_durable.conf import settings
 from django_durable.models import Queue
-from django_durable.statuses import Status
 from django_durable.worker import lost_answers as straying
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.lost_answers import UnansweredClaims
@@ -22,6 +22,7 @@ from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.threads import WorkerThreads
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LEASE = 1.0
@@ -111,7 +112,7 @@ class TestStrays:
         lost = echo.enqueue(2)
         claimer.claim("default", 5)
         echo.enqueue(3)
-        Claimer(ExecutorFactory.create().id, "default").claim("default", 5)
+        claim_ready(5)
         (stray,) = strays.find(claimer.identity.executor, known)
         assert stray.id == lost.id
 

@@ -7,15 +7,13 @@ from uuid import uuid4
 
 import pytest
 from django.db import connection
+from django.db.models.functions import Now
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.control import Cause
-from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.models import AppVersion, Executor, Queue, RateStart
-from django_durable.payloads.recorded_exceptions import describe
 from django_durable.queues.limits import limit_bucket, queue_bucket
-from django_durable.statuses import PARKED, Status
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -77,16 +75,14 @@ class TestWhatOnlyAPersonEnds:
     def test_a_run_without_a_version_waits_for_a_worker_of_the_latest(self):
         ExecutorFactory.create(app_version="old")
         for name, age in (("old", 2), ("new", 1)):
-            AppVersion.objects.create(
-                name=name, registered_at=ClockTimestamp(), promoted_at=ClockTimestamp() - age * HOUR
-            )
+            AppVersion.objects.create(name=name, registered_at=Now(), promoted_at=Now() - age * HOUR)
         assert causes(queued())[0] == Cause.NO_VERSION
         assert causes(queued(app_version="old")) == [Cause.NEXT]
 
     @pytest.mark.usefixtures("worker")
     def test_a_name_that_no_worker_knows_is_reported_once_one_tried_it(self):
-        error = describe(UnknownWorkflow("gone.app"))
-        reason = control.why_waiting(run_in(Status.DELAYED, name="gone.app", seq=1, error=error).pk)[0]
+        error = UnknownWorkflow("gone.app")
+        reason = control.why_waiting(run_in(Status.DELAYED, name="gone.app", seq=1, raised=error).pk)[0]
         assert (reason.cause, reason.needs_you) == (Cause.NO_CODE, True)
         assert "'gone.app'" in reason.text
 
@@ -132,7 +128,7 @@ class TestLimits:
         queue = QueueFactory.create(**({} if of_key else rate))
         LimitFactory(key="k", max_running=None, max_starts=1, window=HOUR)
         bucket = limit_bucket("k") if of_key else queue_bucket(queue.name)
-        start = RateStart.objects.create(bucket=bucket, started_at=ClockTimestamp() - HOUR / 2)
+        start = RateStart.objects.create(bucket=bucket, started_at=Now() - HOUR / 2)
         start.refresh_from_db()
         reason = control.why_waiting(queued(queue=queue.name, limit_key="k" if of_key else None).pk)[0]
         assert (reason.cause, reason.used, reason.limit) == (Cause.RATE_FULL, 1, 1)
@@ -194,7 +190,7 @@ class TestTheLine:
         assert [reason.cause for reason in control.why_queue_waits("default")] == [Cause.NEXT]
 
     def test_one_that_had_to_start_by_now_is_about_to_be_cancelled(self):
-        assert causes(queued(expires_at=ClockTimestamp() - HOUR)) == [Cause.EXPIRED]
+        assert causes(queued(expires_at=Now() - HOUR)) == [Cause.EXPIRED]
 
 
 @pytest.mark.usefixtures("worker")
@@ -208,7 +204,7 @@ class TestWhatIsNotInLine:
             ({"wait_topic": "run other one"}, Cause.RUN),
             ({"wait_topic": "children"}, Cause.RUN),
             ({"wait_topic": "any", "wait_topics": ["run other one"]}, Cause.MESSAGE),
-            ({"wake_at": ClockTimestamp() - HOUR}, Cause.NEXT),
+            ({"wake_at": Now() - HOUR}, Cause.NEXT),
         ],
         ids=str,
     )
@@ -239,7 +235,7 @@ class TestARunningOne:
         assert causes(run_in(Status.PENDING, executor_id=worker.pk)) == []
 
     def test_with_a_silent_worker_tells_when_another_takes_over(self, worker):
-        silent = ExecutorFactory.create(heartbeat_at=ClockTimestamp() - timedelta(seconds=25))
+        silent = ExecutorFactory.create(heartbeat_at=Now() - timedelta(seconds=25))
         (reason,) = control.why_waiting(run_in(Status.PENDING, executor_id=silent.pk).pk)
         silent.refresh_from_db()
         assert (reason.cause, reason.until) == (Cause.WORKER_SILENT, silent.lease_expires_at)
@@ -252,7 +248,9 @@ class TestARunningOne:
         assert (reason.cause, reason.needs_you) == (Cause.WORKER_SILENT, True)
 
 
-@pytest.mark.parametrize("status", [Status.SUCCESS, Status.ERROR, Status.CANCELLED, PARKED])
+@pytest.mark.parametrize(
+    "status", [Status.SUCCESS, Status.ERROR, Status.CANCELLED, Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED]
+)
 def test_a_run_that_ended_has_no_reason(status):
     assert causes(run_in(status)) == []
 

@@ -8,21 +8,21 @@ import pytest
 from django.contrib.auth.models import Group
 from django.core.management import CommandError, call_command
 from django.db import transaction
+from django.db.models.functions import Now
 
 from django_durable import Cancel, Fail, Snooze, control, gather, recv, sleep, step, wait_first, workflow
-from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import AppVersion, Queue, WorkflowStatus
 from django_durable.testing import drain
 from tests.management.test_durable_replay import (
-    _only_the_declarations_of_the_project,
+    _nothing_ran_yet,
     deploy,
     first,
     recorded,
     replay,
 )
 
-__all__ = ["_only_the_declarations_of_the_project"]
+__all__ = ["_nothing_ran_yet"]
 pytestmark = pytest.mark.django_db
 
 
@@ -109,7 +109,7 @@ def test_another_error_is_still_reported(now):
 
 
 def test_a_replay_pauses_unpauses_and_promotes_nothing():
-    AppVersion.objects.create(name="one", registered_at=ClockTimestamp(), promoted_at=ClockTimestamp())
+    AppVersion.objects.create(name="one", registered_at=Now(), promoted_at=Now())
 
     def manages():
         first()

@@ -12,7 +12,7 @@ from django.core.management import call_command
 from django.db import connection, transaction
 from django.test import TestCase, TransactionTestCase
 
-from django_durable import arecv, asend, recv, retrieve, send, sleep, step, workflow
+from django_durable import Status, arecv, asend, recv, retrieve, send, sleep, step, workflow
 from django_durable.exceptions import (
     InsideTransaction,
     InvalidOption,
@@ -20,8 +20,6 @@ from django_durable.exceptions import (
     WorkflowCancelled,
 )
 from django_durable.models import Queue
-from django_durable.registry import workflows
-from django_durable.statuses import Status
 from django_durable.testing import (
     adrain,
     assert_enqueued,
@@ -40,14 +38,6 @@ from tests.testapp.workflows import book, echo, two_steps
 
 __all__ = ["durable_clock", "durable_drain"]
 HOUR = timedelta(hours=1)
-
-
-@pytest.fixture(autouse=True)
-def _only_the_declarations_of_the_project():
-    before = {id(declaration) for declaration in workflows}
-    yield
-    for declaration in [each for each in workflows if id(each) not in before]:
-        workflows.remove(declaration)
 
 
 class DrainTests(TestCase):

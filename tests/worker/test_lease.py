@@ -8,15 +8,14 @@ from datetime import timedelta
 import psycopg
 import pytest
 from django.db import OperationalError, connection
+from django.db.models.functions import Now
 
-from django_durable.claims.claim_runs import Claimer
-from django_durable.database.statements import ClockTimestamp
-from django_durable.maintenance.crashed_workers import Recovery
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 from django_durable.signals import executor_lost
 from django_durable.worker.lease import Heartbeat, Registration
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready, recover_lost
 
 pytestmark = pytest.mark.django_db
 
@@ -31,7 +30,7 @@ def heartbeat() -> Heartbeat:
 
 
 def lease_left() -> timedelta:
-    ends, now = Executor.objects.values_list("lease_expires_at", ClockTimestamp()).get()
+    ends, now = Executor.objects.values_list("lease_expires_at", Now()).get()
     left: timedelta = ends - now
     return left
 
@@ -74,7 +73,7 @@ def test_it_renews_several_times_a_lease_and_the_first_time_early(heartbeat):
 
 def test_a_renewal_extends_the_lease_from_now(heartbeat):
     heartbeat.tick()
-    Executor.objects.update(lease_expires_at=ClockTimestamp() + timedelta(seconds=1))
+    Executor.objects.update(lease_expires_at=Now() + timedelta(seconds=1))
     heartbeat.tick()
     assert lease_left() > timedelta(seconds=2990)
 
@@ -84,7 +83,7 @@ def test_a_lease_that_ran_out_is_not_claimed_under_and_reported_once(caplog):
     with caplog.at_level(logging.INFO, "django_durable"):
         heartbeat.tick()
         assert heartbeat.executor is None
-        Executor.objects.update(lease_expires_at=ClockTimestamp() + timedelta(seconds=60))
+        Executor.objects.update(lease_expires_at=Now() + timedelta(seconds=60))
         heartbeat.tick()
         heartbeat.tick()
     events = [record.event for record in caplog.records]
@@ -94,7 +93,7 @@ def test_a_lease_that_ran_out_is_not_claimed_under_and_reported_once(caplog):
 def test_a_lapsed_lease_that_nobody_took_goes_on(heartbeat):
     heartbeat.tick()
     executor = heartbeat.executor
-    Executor.objects.update(lease_expires_at=ClockTimestamp() - timedelta(seconds=60))
+    Executor.objects.update(lease_expires_at=Now() - timedelta(seconds=60))
     heartbeat.tick()
     assert heartbeat.executor == executor
     assert lease_left() > timedelta(seconds=2990)
@@ -169,9 +168,9 @@ def test_what_it_still_owns_at_its_end_need_not_wait_for_the_lease(heartbeat):
     heartbeat.tick()
     executor = heartbeat.executor
     assert executor is not None
-    Claimer(executor, "default").claim("default", 1)
+    claim_ready(1, executor=executor)
     heartbeat.finish()
-    assert Recovery("default", 30.0).run_once().returned == 1
+    assert recover_lost() == 1
     assert WorkflowStatus.objects.get().executor_id is None
 
 

@@ -11,21 +11,20 @@ from uuid import UUID
 import pytest
 from django.db import connection
 
-from django_durable import sql
+from django_durable import Status, sql
 from django_durable.claimed_run import Completed, Deferred, Fence, Overtaken, Run
-from django_durable.claims.claim_runs import Claimer
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
 from django_durable.runs.save_results import settle_params
 from django_durable.runs.step_record import Checkpoint, Ending
-from django_durable.statuses import Status
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.result_writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.faults import ENDS, fault
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
@@ -83,7 +82,7 @@ def job_thread() -> Iterator[ResultWriter]:
 
 def claimed(count: int) -> list[Run]:
     echo.enqueue_many([((number,), {}) for number in range(count)])
-    return Claimer(ExecutorFactory.create().id, "default").claim("default", count).runs
+    return claim_ready(count)
 
 
 def steps() -> list[tuple[str, int, str]]:

@@ -14,7 +14,7 @@ from django.db import connection, connections, transaction
 from django.test import TestCase
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import Status, gather, retrieve, workflow
+from django_durable import Status, control, gather, retrieve, workflow
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import (
     InsideTransaction,
@@ -25,10 +25,7 @@ from django_durable.exceptions import (
     WorkflowNotFound,
     WorkflowParked,
 )
-from django_durable.payloads.recorded_exceptions import describe
-from django_durable.statuses import PARKED
 from django_durable.testing import adrain
-from django_durable.workflows.handle import Handle
 from django_durable.workflows.wait_for_result import RESULT
 from tests.drain import Drain
 from tests.factories import WorkflowFactory
@@ -118,16 +115,16 @@ def test_a_cancelled_run_says_so_with_its_reason(db):
 
 
 def test_a_parked_run_says_so(db):
-    parked = WorkflowFactory.create(status=PARKED, error=describe(WorkflowParked("a")))
+    parked = WorkflowFactory.create(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, raised=WorkflowParked("a"))
     with pytest.raises(WorkflowParked, match="set aside"):
-        Handle(parked.id).result()
+        control.handle(parked.id).result()
 
 
 @pytest.mark.parametrize("error", ["", "no JSON", "{}", "[]", None])
 def test_an_error_column_of_any_content_is_an_error(db, error):
     failed = WorkflowFactory.create(status=Status.ERROR, error=error)
     with pytest.raises(WorkflowFailed, match=failed.id):
-        Handle(failed.id).result()
+        control.handle(failed.id).result()
 
 
 def test_inside_a_transaction_only_a_run_that_ended_has_a_result(drain):

@@ -11,15 +11,14 @@ from django.db import connection, models
 
 from django_durable import control
 from django_durable.claimed_run import Deferred
-from django_durable.claims.claim_runs import Claimer
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.runs.step_record import Ending
 from django_durable.testing import shift
-from django_durable.workflows.handle import Handle
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -60,7 +59,7 @@ def is_near(row: models.Model, column: str, length: timedelta) -> bool:
         return abs(float(cursor.fetchone()[0]) - length.total_seconds()) < NEAR.total_seconds()
 
 
-def due_in(run: Handle, length: timedelta, column: str = "delay_until") -> bool:
+def due_in(run, length: timedelta, column: str = "delay_until") -> bool:
     return is_near(WorkflowStatus(pk=run.id), column, length)
 
 
@@ -91,7 +90,7 @@ def test_a_timeout_becomes_a_deadline(door):
     run = echo.using(timeout=AHEAD).enqueue(1)
     executor = ExecutorFactory.create().id
     if door == "update_claimed_from_front":
-        (claimed,) = Claimer(executor, "default").claim("default", 1).runs
+        (claimed,) = claim_ready(1, executor=executor)
     else:
         from django_durable.worker.run_in_this_process import _claim
 
@@ -102,7 +101,7 @@ def test_a_timeout_becomes_a_deadline(door):
 
 def test_a_run_that_is_deferred():
     run = echo.enqueue(1)
-    (claimed,) = Claimer(ExecutorFactory.create().id, "default").claim("default", 1).runs
+    (claimed,) = claim_ready(1)
     outcome = Deferred(AHEAD.total_seconds(), failures=1)
     DirectRecorder("default").end(Ending(claimed.fence, outcome), lambda held: None)
     assert due_in(run, AHEAD)
@@ -112,7 +111,7 @@ def test_the_sql_door():
     with connection.cursor() as cursor:
         cursor.execute("SELECT durable_enqueue('testapp.echo', delay => %s)", [f"{AHEAD.days} days"])
         (run,) = cursor.fetchone()
-    assert due_in(Handle(run), AHEAD)
+    assert due_in(control.handle(run), AHEAD)
 
 
 def test_runs_are_pruned_when_their_retention_is_over():
