@@ -7,6 +7,8 @@ from datetime import timedelta
 from hashlib import sha256
 from typing import Any
 
+from django.db import transaction
+
 from django_durable.database import routing, statements
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.ids_and_keys import MAX_BYTES, check_identifier
@@ -73,11 +75,12 @@ def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Hand
         if moved:
             return Handle(moved[0][0], using)
         try:
-            run = launcher.put(name, own, params["input"]).id
+            with transaction.atomic(using=using):  # other calls must not find the run before it is marked
+                run = launcher.put(name, own, params["input"]).id
+                statements.change("update_debounce_begun", {"id": run, "max_wait": debounce.max_wait}, using)
         except Deduplicated:
             if attempt == TRIES:  # an ordinary run of the queue holds this deduplication id
                 raise
             continue
-        statements.change("update_debounce_begun", {"id": run, "max_wait": debounce.max_wait}, using)
         return Handle(run, using)
     raise AssertionError("unreachable")

@@ -132,7 +132,7 @@ def _conclude(
 
 def _begin_anew(run: Run, given: BegunAnew, using: str) -> Outcome:
     """Reset the run and suspend it for no time, so that other runs or a shutdown can come first."""
-    params = {**run.fence._asdict(), "id": run.id, "input": given.input, "serialization": given.serialization}
+    params = {"id": run.id, "token": run.token, "input": given.input, "serialization": given.serialization}
     held = through_outages(lambda: statements.fetch("update_begun_anew", params, using), using)
     return Waiting(Wait(until=run.started_at)) if held else Overtaken()
 

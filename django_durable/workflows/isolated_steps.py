@@ -131,7 +131,7 @@ def _main(connection: Connection, pickled: bytes) -> None:
     django.setup()
     call = _prepared(pickle.loads(pickled))
     connection.send(None)
-    connection.send(_result(call))
+    connection.send_bytes(_result(call))
 
 
 def _end_with_worker(connection: Connection) -> None:
@@ -156,18 +156,18 @@ def _prepared(work: IsolatedCall) -> Callable[[], Any]:
     return partial(_call, work, function.declaration.function)
 
 
-def _result(call: Callable[[], Any]) -> tuple[Any, str | None]:
-    """Call the step, and return its value and its serialized error."""
+def _result(call: Callable[[], Any]) -> bytes:
+    """Call the step, and pickle its value and its serialized error. A value may fail to pickle."""
     from django.db import connections
 
     from django_durable.payloads import serializer
 
     try:
-        return call(), None
+        return pickle.dumps((call(), None))
     except MemoryError:
-        return None, OUT_OF_MEMORY
+        return pickle.dumps((None, OUT_OF_MEMORY))
     except BaseException as error:
-        return None, serializer.encode_error(error)
+        return pickle.dumps((None, serializer.encode_error(error)))
     finally:
         connections.close_all()
 

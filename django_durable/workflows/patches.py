@@ -14,6 +14,8 @@ def patch(name: str) -> Operation:
     recorded = context.history.get(context.numbering.next)
     if recorded is not None and recorded.name != marker:
         return at_once(False)
+    if recorded is None and context.numbering.next <= context.numbering.highest_recorded:
+        return at_once(False)  # old code began a call here, and recorded its timer or its failed attempts
     number = context.take_number()
     if recorded is not None:
         return at_once(True)

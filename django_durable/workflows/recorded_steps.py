@@ -47,6 +47,10 @@ class RecordedStep:
 def read(workflow_id: str, using: str) -> list[RecordedStep]:
     """Return a run's recorded calls in order, without the timers that belong to them."""
     rows = StepOutput.objects.using(using).filter(workflow_id=workflow_id, step__gt=0)
-    calls = rows.exclude(name__endswith=".timer").annotate(failed=Q(error__isnull=False)).order_by("step")
+    calls = (
+        rows.exclude(name__startswith="durable.", name__endswith=".timer")
+        .annotate(failed=Q(error__isnull=False))
+        .order_by("step")
+    )
     columns = ("step", "name", "key", "attempts", "failed", "child", "started_at", "completed_at")
     return [RecordedStep(using, workflow_id, *row) for row in calls.values_list(*columns)]

@@ -143,6 +143,8 @@ class Numbering:
         self.branches = {"": self.body}
         self.has_tasks = False
         in_order = NumbersInOrder(history or {})
+        # the highest recorded number, apart from those that older releases gave to tasks
+        self.highest_recorded = max((abs(step) for step in history or () if abs(step) < FIRST), default=0)
         self._numbers = OldNumbers() if in_order.highest >= FIRST else in_order
         # maps step numbers to the order in which they were taken, once a branch has made a call
         self._order: dict[int, int] | None = None if in_order.only_the_body_called else {}

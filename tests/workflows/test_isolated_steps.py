@@ -6,6 +6,7 @@ import asyncio
 import os
 import signal
 import subprocess
+import threading
 import time
 from datetime import date
 
@@ -199,3 +200,17 @@ def test_fractions_are_written_now_and_then_and_the_last_one_always(run, monkeyp
     handle = run(body)
     assert seen == [0.1]
     assert get_event(handle.id, "progress") == 1
+
+
+@step(isolated=True)
+def returns_a_lock():
+    return threading.Lock()
+
+
+def test_a_result_that_cannot_leave_the_process_fails_with_its_type(run):
+    @workflow(name="test.isolated.lock")
+    def body():
+        returns_a_lock()
+
+    with pytest.raises(TypeError, match=r"cannot pickle .*lock"):
+        run(body).result()

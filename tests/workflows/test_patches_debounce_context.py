@@ -15,7 +15,9 @@ from django_durable import Status, control, deprecate_patch, patch, recv, send, 
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.models import AppVersion, StepOutput, WorkflowStatus
+from django_durable.signals import workflow_enqueued
 from tests.declarations import undeclare
+from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
@@ -364,3 +366,15 @@ def test_a_worker_takes_runs_of_its_own_version_only(drain, settings, imports):
     assert claim_ready(5, executor=uuid4()) == []
     copy = run.fork(app_version="two")
     assert [claimed.id for claimed in claim_ready(5, executor=uuid4())] == [copy.id]
+
+
+def test_a_debounced_enqueue_that_is_interrupted_does_not_block_its_key(db):
+    def interrupt(**_):
+        raise KeyboardInterrupt
+
+    debounced = echo.debounce("key", 60)
+    workflow_enqueued.connect(interrupt)
+    with pytest.raises(KeyboardInterrupt):
+        debounced.enqueue(1)
+    workflow_enqueued.disconnect(interrupt)
+    assert debounced.enqueue(2).id == debounced.enqueue(3).id

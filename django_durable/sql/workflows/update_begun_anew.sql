@@ -1,6 +1,6 @@
 -- Restart a run with new arguments, for continue_as_new(). This deletes its checkpoints and received messages.
 -- Events and streams are kept, as if written before the first step. Messages with an idempotency key are kept too, so
--- that none is delivered twice.
+-- that none is delivered twice. The header `restarts` gives the steps new idempotency keys.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox, durable_message_once,
 --              durable_stream_entry_pkey, durable_event_history_pkey
 --   locks      the run's row, then the rows it changes
@@ -44,7 +44,8 @@ WITH owned AS MATERIALIZED (
     WHERE h.workflow_id = owned.id AND h.key = newest.key AND h.step <> newest.step
 )
 UPDATE durable_workflow_status AS w
-SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp()
+SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp(),
+    headers = w.headers || jsonb_build_object('restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1)
 FROM owned
 WHERE w.id = owned.id
 RETURNING w.id

@@ -1,0 +1,83 @@
+"""What identifies a call when the code changes, or when the history begins again."""
+
+from __future__ import annotations
+
+import asyncio
+
+import pytest
+
+from django_durable import apatch, arecv, continue_as_new, patch, recv, send, step, workflow
+from django_durable.testing import drain, shift
+
+pytestmark = pytest.mark.django_db
+
+
+def test_a_step_gets_a_new_idempotency_key_after_each_restart():
+    keys = []
+
+    @step
+    def charge(idempotency_key=""):
+        keys.append(idempotency_key)
+
+    @workflow(name="test.monthly")
+    def monthly(left):
+        charge()
+        if left:
+            continue_as_new(left - 1)
+
+    monthly.enqueue(2)
+    drain()
+    assert len(set(keys)) == 3
+
+
+@pytest.mark.parametrize("in_a_task", [False, True])
+def test_a_run_that_waits_with_a_timeout_stays_on_the_old_branch_of_a_patch(in_a_task):
+    def waits():
+        return [is_deployed and patch("new"), recv(timeout=3600)]
+
+    async def task():
+        return [is_deployed and await apatch("new"), await arecv(timeout=3600)]
+
+    async def awaits():
+        return await asyncio.create_task(task())
+
+    body = workflow(name="test.patched")(awaits if in_a_task else waits)
+    is_deployed, old = False, body.enqueue()
+    drain()
+    is_deployed, new = True, body.enqueue()
+    drain()
+    for run in (old, new):
+        send(run, "hello")
+    drain()
+    assert (old.result(), new.result()) == ([False, "hello"], [True, "hello"])
+
+
+def test_a_run_between_two_attempts_of_a_step_stays_on_the_old_branch_of_a_patch():
+    @step(max_attempts=2, interval=600)
+    def flaky():
+        assert is_deployed
+
+    @workflow(name="test.patched")
+    def body():
+        return [is_deployed and patch("new"), flaky()]
+
+    is_deployed, run = False, body.enqueue()
+    drain()
+    is_deployed = True
+    shift(3600)
+    drain()
+    assert run.result() == [False, None]
+
+
+def test_a_step_that_is_named_like_a_timer_is_listed():
+    @step(name="billing.timer")
+    def timer():
+        pass
+
+    @workflow(name="test.timer")
+    def body():
+        timer()
+
+    run = body.enqueue()
+    drain()
+    assert [each.name for each in run.steps()] == ["billing.timer"]
