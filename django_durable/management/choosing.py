@@ -75,8 +75,13 @@ class SelectedRuns:
 
     def batches(self) -> Iterator[list[str]]:
         """Yield batches of ids, each run once, even if the subcommand changes the filtered columns."""
-        if self.ids:
-            yield from (self.ids[start : start + BATCH] for start in range(0, len(self.ids), BATCH))
+        given = self.ids
+        if (
+            self._verb == "fork" and not given
+        ):  # read them all first, because the copies match the filters too
+            given = list(self.rows().order_by("pk").values_list("pk", flat=True))
+        if given or self._verb == "fork":
+            yield from (given[start : start + BATCH] for start in range(0, len(given), BATCH))
             return
         last = ""
         while ids := list(

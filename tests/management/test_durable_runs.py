@@ -165,3 +165,9 @@ def test_what_is_no_document_of_a_run_is_refused_in_words(tmp_path, text, why):
         command("import", str(path))
     with pytest.raises(CommandError, match="cannot be read"):
         command("import", str(tmp_path / "none.json"))
+
+
+def test_a_fork_by_filter_does_not_fork_its_own_copies(bill):
+    bill.enqueue_many([((1,), {}), ((2,), {})])
+    assert command("fork", "--name", "shop.bill") == "2 forked\n"
+    assert WorkflowStatus.objects.count() == 4

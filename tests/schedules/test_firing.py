@@ -8,7 +8,7 @@ import pytest
 from django.db import IntegrityError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import schedule, schedules, workflow
+from django_durable import control, schedule, schedules, workflow
 from django_durable.exceptions import DurableError, InvalidSchedule, UnknownWorkflow
 from django_durable.models import Queue, Schedule, WorkflowStatus
 from django_durable.runs import enqueue as launcher
@@ -283,3 +283,11 @@ def test_a_worker_may_leave_schedules_to_others(report):
     schedules.set("nightly", report, cron=HOURLY)
     assert MaintenanceTimer("default").next_due().schedule == 0
     assert MaintenanceTimer("default", schedules=False).next_due().schedule is None
+
+
+def test_a_dry_run_knows_the_occurrence_too(report, drain):
+    schedules.set("nightly", report, cron=HOURLY)
+    due_since("nightly", hours(ago(hours=0))[-1])
+    Scheduler("default").run_once()
+    drain()
+    assert control.replay(WorkflowStatus.objects.get().id).fits
