@@ -70,7 +70,7 @@ class Fleet(Collector):
             paused.add_metric([queue.name], queue.is_paused)
         yield from (waiting, running, limit, oldest, paused)
         yield from _of_limits(using)
-        alive = Executor.objects.using(using).alive().count()
+        alive = Executor.objects.using(using).alive().filter(is_worker=True).count()
         yield GaugeMetricFamily("durable_workers", "Worker processes that are alive.", alive)
         fired = GaugeMetricFamily(
             "durable_schedule_last_run_timestamp_seconds",

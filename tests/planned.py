@@ -190,13 +190,14 @@ EXECUTION = {
             "id": IDS[0],
             "token": TOKEN,
             "delay": timedelta(1),
+            "unstarted": [],
             "keeps_place": True,
             "failures": 1,
             "forgiven": 0,
             "error": None,
         }
     ),
-    "update_given_back": Wanted({"ids": IDS, "tokens": TOKENS, "forgiven": 1}, 900, sorts=True),
+    "update_given_back": Wanted({"ids": IDS, "tokens": TOKENS, "unstarted": []}, 900, sorts=True),
     "delete_starts_taken_back": Wanted({"ids": IDS, "tokens": TOKENS}, 900, sorts=True),
 }
 WAITS = {

@@ -45,7 +45,7 @@ class ServesFilter(admin.SimpleListFilter):
             return queryset
         if not statements.is_storable(queue):
             return queryset.none()
-        serving = queryset.filter(Q(queues=[]) | Q(queues__contains=[queue]))
+        serving = queryset.filter(Q(queues=[]) | Q(queues__contains=[queue]), is_worker=True)
         return serving.exclude(excluded_queues__contains=[queue])
 
 
@@ -82,6 +82,8 @@ class ExecutorAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("queues"))
     def serves(self, executor: Executor) -> str:
+        if not executor.is_worker:
+            return "start()"
         if executor.excluded_queues and not executor.queues:
             return gettext("all but %(queues)s") % {"queues": ", ".join(map(str, executor.excluded_queues))}
         return ", ".join(map(str, filter(executor.serves, executor.queues))) or gettext("all")

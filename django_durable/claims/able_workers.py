@@ -25,7 +25,8 @@ class AbleWorkers:
         self.using = using
         workers: list[Any] = list(Executor.objects.using(using).annotate(clock=ClockTimestamp()))
         self.registered = {worker.pk: worker for worker in workers}
-        self.alive = [worker for worker in workers if worker.lease_expires_at > worker.clock]
+        self.with_lease = [worker for worker in workers if worker.lease_expires_at > worker.clock]
+        self.alive = [worker for worker in self.with_lease if worker.is_worker]
         newest = AppVersion.objects.using(using).order_by("-promoted_at").values_list("name", flat=True)
         self.newest: str | None = newest.first()
 

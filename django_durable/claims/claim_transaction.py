@@ -79,7 +79,7 @@ class ClaimTransaction:
         uncount_starts([run.fence for run in refused], self.memory.using)
         for run in refused:
             params = {"id": run.id, "token": run.token, "delay": REFUSED_FOR, "keeps_place": True}
-            counts = {"failures": 0, "forgiven": 1, "error": None}
+            counts = {"failures": 0, "forgiven": 1, "error": None, "unstarted": [run.id]}
             statements.fetch("update_retry_later", params | counts, self.memory.using)
 
     def _take_woken_first(self, slots: int, *, tries_unplanned: bool) -> ClaimResult:

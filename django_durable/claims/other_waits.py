@@ -57,12 +57,14 @@ def silent_worker(run: Any, workers: AbleWorkers) -> Reason | None:
     longest_silence = MISSED_HEARTBEATS * settings().heartbeat_interval
     if worker is None:
         text, since, until = _("The worker that ran it is gone."), None, None
-    elif (run.clock - worker.heartbeat_at).total_seconds() <= longest_silence and worker in workers.alive:
+    elif (
+        run.clock - worker.heartbeat_at
+    ).total_seconds() <= longest_silence and worker in workers.with_lease:
         return None
     else:
         text = _("Its worker %(worker)s is silent.") % {"worker": worker}
         since = worker.heartbeat_at
-        until = worker.lease_expires_at if worker in workers.alive else None
+        until = worker.lease_expires_at if worker in workers.with_lease else None
     others = [other for other in workers.alive if other is not worker]
     todo = "" if others else _("start a worker: it takes over what the lost one ran.")
     if others:

@@ -26,7 +26,11 @@ def _release(
 ) -> set[str]:
     given = [run for run in runs if run.id not in refused]
     uncount_starts([run.fence for run in unstarted if run.id not in refused], using)
-    params = {"ids": [run.id for run in given], "tokens": [run.token for run in given], "forgiven": 1}
+    params = {
+        "ids": [run.id for run in given],
+        "tokens": [run.token for run in given],
+        "unstarted": [run.id for run in unstarted],
+    }
     released = {workflow_id for (workflow_id,) in statements.fetch("update_given_back", params, using)}
     announce("release", released, using)
     if released:

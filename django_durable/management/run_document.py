@@ -36,6 +36,8 @@ OF_THIS_PLACE = {
         "claim_token",
         "cancelled_claim",
         "claim_seq",
+        "deadline_before_claim",
+        "version_before_claim",
         "executor_id",
     ),
     *("wake_at", "wait_topic", "wait_topics", "deduplication_id", "deadline", "delay_until", "expires_at"),

@@ -40,6 +40,9 @@ class Executor(models.Model):
     excluded_queues = models.JSONField(
         default=list, db_default=[], db_comment="Queues it leaves to other workers"
     )
+    is_worker = models.BooleanField(
+        default=True, db_default=True, db_comment="False for a process that only executes start()"
+    )
     started_at = models.DateTimeField()
     heartbeat_at = models.DateTimeField()
     lease_expires_at = models.DateTimeField()
@@ -57,4 +60,5 @@ class Executor(models.Model):
 
     def serves(self, queue: str) -> bool:
         """Whether the worker's startup options let it take runs of this queue."""
-        return queue not in self.excluded_queues and (not self.queues or queue in self.queues)
+        is_selected = not self.queues or queue in self.queues
+        return self.is_worker and is_selected and queue not in self.excluded_queues

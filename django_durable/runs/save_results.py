@@ -165,6 +165,7 @@ def defer(fence: Fence, outcome: Deferred, using: str) -> set[Fence]:
         "failures": outcome.failures,
         "forgiven": outcome.forgiven,
         "keeps_place": outcome.keeps_place,
+        "unstarted": [fence.workflow_id] if outcome.is_unstarted else [],
         "error": outcome.error,
     }
     with together(using):

@@ -32,33 +32,33 @@ class ChildProcess:
 
     def __init__(self, command: Sequence[str]) -> None:
         self.command = command
-        self.child: subprocess.Popen[bytes] | None = None
+        self.process: subprocess.Popen[bytes] | None = None
         self.starts_at = 0.0
         self._began = 0.0
         self._deaths = 0
 
-    def fill(self) -> None:
+    def spawn(self) -> None:
         self._began = time.monotonic()
-        self.child = subprocess.Popen(self.command, stdin=subprocess.PIPE)
+        self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE)
 
     @property
     def is_running(self) -> bool:
-        return self.child is not None and self.child.poll() is None
+        return self.process is not None and self.process.poll() is None
 
     @property
-    def is_empty(self) -> bool:
-        return self.child is None
+    def is_reaped(self) -> bool:
+        return self.process is None
 
-    def clear(self) -> int:
+    def reap(self) -> int:
         """Reap the ended process and plan its restart. Returns the exit code; negative for a signal."""
-        assert self.child is not None
-        code = self.child.wait()
-        if self.child.stdin is not None:
-            self.child.stdin.close()
-        self.child = None
+        assert self.process is not None
+        code = self.process.wait()
+        if self.process.stdin is not None:
+            self.process.stdin.close()
+        self.process = None
         lived = time.monotonic() - self._began
         self._deaths = 0 if code == 0 or lived > HEALTHY else self._deaths + 1
-        pause = min(2.0 ** (self._deaths - 2), LONGEST_PAUSE) if self._deaths > 1 else 0.0
+        pause = min(2.0 ** min(self._deaths - 2, 16), LONGEST_PAUSE) if self._deaths > 1 else 0.0
         self.starts_at = time.monotonic() + pause
         return code
 
@@ -77,7 +77,8 @@ class ProcessSupervisor:
         heartbeat_file: Path | None = None,
     ) -> None:
         """With `changes`, a code change restarts all children, and a failed child waits for one."""
-        self.places = [ChildProcess(command) for command in commands]
+        self.children = [ChildProcess(command) for command in commands]
+        self._numbers = {child: number for number, child in enumerate(self.children, 1)}
         self.requests = requests
         self.shutdown_timeout = shutdown_timeout
         self.burst = burst
@@ -87,9 +88,11 @@ class ProcessSupervisor:
     def run(self) -> int:
         """Supervise the children until they are done or stopped. Returns the exit code."""
         logger.info(
-            "worker processes: %d", len(self.places), extra={"event": "start", "processes": len(self.places)}
+            "worker processes: %d",
+            len(self.children),
+            extra={"event": "start", "processes": len(self.children)},
         )
-        while not self.requests.wants_stop and self.places:
+        while not self.requests.wants_stop and self.children:
             self._fill()
             self.requests.wakeup.wait(WATCH)
             self._watch()
@@ -99,22 +102,22 @@ class ProcessSupervisor:
         return self.requests.exit_code
 
     def _fill(self) -> None:
-        for place in self.places:
-            if place.is_empty and time.monotonic() >= place.starts_at and not self.requests.wants_stop:
-                place.fill()
+        for child in self.children:
+            if child.is_reaped and time.monotonic() >= child.starts_at and not self.requests.wants_stop:
+                child.spawn()
 
     def _watch(self) -> None:
         if self.requests.wants_stacks:
             self.requests.wants_stacks = False
             log_stacks()
-        for place in [place for place in self.places if not place.is_empty and not place.is_running]:
-            pid = place.child.pid if place.child else 0
-            code = place.clear()
+        for child in [child for child in self.children if not child.is_reaped and not child.is_running]:
+            pid = child.process.pid if child.process else 0
+            code = child.reap()
             if code == 0 and self.burst:
-                self.places.remove(place)
+                self.children.remove(child)
             elif not self.requests.wants_stop:
                 waits = self.changes is not None and code == FAILED
-                place.starts_at = math.inf if waits else place.starts_at
+                child.starts_at = math.inf if waits else child.starts_at
                 _log_exit(pid, code, "when the code changes, another" if waits else "another")
 
     def _start_changed_code(self) -> None:
@@ -122,14 +125,14 @@ class ProcessSupervisor:
         if path is not None:
             logger.info("%s changed: draining, to start again", path, extra={"event": "reload"})
             self._pull(STOP)
-            for place in self.places:
-                place.starts_at = 0.0
+            for child in self.children:
+                child.starts_at = 0.0
 
     def _beat(self) -> None:
         """Set the time of the shared heartbeat file to the oldest heartbeat of the children."""
-        if self.heartbeat_file is None:
+        if self.heartbeat_file is None or not self.children:
             return
-        own = [heartbeat_of(self.heartbeat_file, number) for number in range(1, len(self.places) + 1)]
+        own = [heartbeat_of(self.heartbeat_file, self._numbers[child]) for child in self.children]
         with suppress(OSError):  # a child has not started yet
             oldest = min(file.stat().st_mtime for file in own)
             self.heartbeat_file.touch()
@@ -139,31 +142,33 @@ class ProcessSupervisor:
         self._pull(STOP)
         until = time.monotonic() + self.shutdown_timeout + GRACE
         is_forced = False
-        while any(place.is_running for place in self.places) and time.monotonic() < until:
+        while any(child.is_running for child in self.children) and time.monotonic() < until:
             if self.requests.wants_force and not is_forced:
                 is_forced = True
                 until = min(until, time.monotonic() + GRACE)
                 self._pull(FORCE)
             self.requests.wakeup.wait(WATCH)
-        for place in self.places:
-            if place.is_running and place.child:
-                logger.error("worker %d does not end; it is killed", place.child.pid, extra={"event": "kill"})
-                place.child.kill()
-            if not place.is_empty:
-                place.clear()
+        for child in self.children:
+            if child.is_running and child.process:
+                logger.error(
+                    "worker %d does not end; it is killed", child.process.pid, extra={"event": "kill"}
+                )
+                child.process.kill()
+            if not child.is_reaped:
+                child.reap()
 
     def _pull(self, word: bytes) -> None:
-        for place in self.places:
-            if place.child is not None:
-                pull(place.child, word)
+        for child in self.children:
+            if child.process is not None:
+                pull(child.process, word)
 
 
 def _log_exit(pid: int, code: int, successor: str) -> None:
     extra = {"event": "child_ended", "pid": pid, "exit_code": code}
     if code == 0:
-        logger.info("worker %d ended as it should; %s takes its place", pid, successor, extra=extra)
+        logger.info("worker %d ended as it should; %s replaces it", pid, successor, extra=extra)
     else:
-        logger.error("worker %d died (%d); %s takes its place", pid, code, successor, extra=extra)
+        logger.error("worker %d died (%d); %s replaces it", pid, code, successor, extra=extra)
 
 
 STOP = b"."

@@ -21,11 +21,11 @@ LEAST = 3  # the lease, claims and results, and one for a run
 WITH_NOTICES = 6  # with fewer connections than this, the worker does not listen
 DEFAULT_POOL = 4  # connections of a psycopg pool whose size is not given
 MISSING = (
-    "this worker needs up to %d connections to the database %r, and there is room for %d: %d are missing, "
+    "this worker needs up to %d connections to the database %r, and %d are available: %d are missing, "
     "so runs take turns. Raise %s, or give fewer --slots"
 )
 TOO_FEW = (
-    "a worker needs at least {} connections to the database {!r}, and there is room for {}: raise {}, "
+    "a worker needs at least {} connections to the database {!r}, and {} are available: raise {}, "
     "or stop what holds the others"
 )
 
@@ -38,14 +38,14 @@ class TooFewConnections(Exception):
 
 def within_budget(options: WorkerOptions) -> WorkerOptions:
     """Adapt the options to the connections that are available now; raises TooFewConnections."""
-    room, limit = connections_left(options.using)
-    if room < LEAST:
-        raise TooFewConnections(TOO_FEW.format(LEAST, options.using, max(room, 0), limit))
+    available, limit = connections_left(options.using)
+    if available < LEAST:
+        raise TooFewConnections(TOO_FEW.format(LEAST, options.using, max(available, 0), limit))
     needed = connections_needed(options)
-    if room < needed:
-        extra = {"event": "few_connections", "needed": needed, "room": room}
-        logger.warning(MISSING, needed, options.using, room, needed - room, limit, extra=extra)
-    return replace(options, listens=options.listens and room >= WITH_NOTICES)
+    if available < needed:
+        extra = {"event": "few_connections", "needed": needed, "available": available}
+        logger.warning(MISSING, needed, options.using, available, needed - available, limit, extra=extra)
+    return replace(options, listens=options.listens and available >= WITH_NOTICES)
 
 
 def connections_needed(options: WorkerOptions) -> int:
@@ -57,11 +57,11 @@ def connections_needed(options: WorkerOptions) -> int:
 def connections_left(using: str) -> tuple[int, str]:
     """How many connections this process can open, and what limits them."""
     ((left,),) = statements.fetch("select_connections_left", {}, using)
-    room = int(left) + 1  # this query's connection is closed before the worker starts
+    available = int(left) + 1  # this query's connection is closed before the worker starts
     pool = _size_of_pool(connections.settings[using])
-    if pool is not None and pool < room:
+    if pool is not None and pool < available:
         return pool, "max_size of the pool"
-    return room, "the limit of the role, the database or the server"
+    return available, "the limit of the role, the database or the server"
 
 
 def _size_of_pool(database: dict[str, Any]) -> int | None:

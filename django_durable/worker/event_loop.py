@@ -133,14 +133,19 @@ class EventLoop:
     def _start(self) -> asyncio.AbstractEventLoop:
         started: Future[asyncio.AbstractEventLoop] = Future()
         self._thread = threading.Thread(
-            target=lambda: asyncio.run(self._run(started)), name="durable-event-loop", daemon=True
+            target=self._run, args=[started], name="durable-event-loop", daemon=True
         )
         self._thread.start()
         self._loop = started.result()
         return self._loop
 
-    async def _run(self, started: Future[asyncio.AbstractEventLoop]) -> None:
-        loop = asyncio.get_running_loop()
-        loop.set_task_factory(CountingTaskFactory())
-        started.set_result(loop)
-        await self._closing.wait()
+    def _run(self, started: Future[asyncio.AbstractEventLoop]) -> None:
+        with asyncio.Runner() as runner:
+            loop = runner.get_loop()
+            closing = loop.create_task(self._closing.wait())
+            loop.set_task_factory(CountingTaskFactory())
+            started.set_result(loop)
+            while not closing.done():
+                # asyncio stops the loop if a task raises one; the code that awaits the task gets it too
+                with suppress(SystemExit, KeyboardInterrupt):
+                    loop.run_until_complete(closing)

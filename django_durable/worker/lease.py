@@ -125,7 +125,9 @@ class Heartbeat(Job):
         if self.beat_file is not None and not self.is_stuck():
             with suppress(OSError):
                 self.beat_file.touch()
-        self.on_worker_count(Executor.objects.using(self.registration.using).alive().count())
+        self.on_worker_count(
+            Executor.objects.using(self.registration.using).alive().filter(is_worker=True).count()
+        )
         interval = self.registration.lease / HEARTBEATS_PER_LEASE
         if executor != former:  # an early renewal proves that it works while there is time to try again
             interval /= 2
@@ -170,6 +172,7 @@ class Registration:
                 app_version=self.app_version,
                 queues=list(self.queues),
                 excluded_queues=list(self.excluded_queues),
+                is_worker=self.is_worker,
                 started_at=ClockTimestamp(),
                 heartbeat_at=ClockTimestamp(),
                 lease_expires_at=ClockTimestamp() + Seconds(timedelta(seconds=self.lease)),

@@ -9,6 +9,7 @@ from collections import deque
 from collections.abc import Callable, Iterable, Sequence
 
 from django_durable.claimed_run import Fence, Run
+from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.maintenance.release import release
 from django_durable.runs.ownership import free_places, still_owned
@@ -53,9 +54,10 @@ class ReturnedRuns(Job):
         self.wake()
 
     def limit_freed(self, limit_key: str) -> None:
-        """Notify other workers that this limit has room: their queues may be waiting for it."""
-        self._keys.add(limit_key)
-        self.wake()
+        """Notify other workers that this limit has capacity: their queues may be waiting for it."""
+        if settings().notify:
+            self._keys.add(limit_key)
+            self.wake()
 
     @property
     def backlog(self) -> int:

@@ -163,6 +163,7 @@ class WorkerThreads:
                 "heartbeat",
                 self.heartbeat,
                 StopLostRuns(self.slots.runner.executions, self.using),
+                self.held_slots,
                 ReportBlockedLoop(self.slots.event_loop),
                 longest_pause=min(LONGEST_PAUSE, self.settings.lease / PAUSES_PER_LEASE),
             ),
@@ -181,7 +182,6 @@ class WorkerThreads:
             self.maintenance_timer,
             RecoverCrashedWorkers(self.using, self.settings.lease, on_work=self.poller.notice),
             Prune(Pruner(self.using, self.settings.retention)),
-            self.held_slots,
             ReportUnservedQueues(self.using, is_registered=lambda: self.heartbeat.executor is not None),
         ]
 

@@ -123,7 +123,7 @@ class LockedWrites(Generic[T]):
         self._rows: dict[Hashable, _LockedRow[T]] = {}
 
     def __len__(self) -> int:
-        return sum(len(row.writes) for row in self._rows.values())
+        return sum(len(row.writes) for row in self._rows.copy().values())  # other threads ask too
 
     def __bool__(self) -> bool:
         """Whether any row is tracked, even one whose writes are being retried."""

@@ -83,7 +83,7 @@ class Worker:
 
     def _is_over(self) -> bool:
         """Whether the worker has reached its run or memory limit, or finished its burst."""
-        if self.threads.slots.is_spent:
+        if self.threads.slots.is_spent and self.threads.slots.is_idle:
             _say("recycled", "took %d workflows, as many as it may: it ends", self.options.max_tasks)
             return True
         if self.options.max_memory is not None and (used := resident_megabytes()) > self.options.max_memory:

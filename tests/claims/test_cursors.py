@@ -110,7 +110,7 @@ class History:
 
     def requeue(self) -> None:
         for run in self._running(2):
-            params = {"ids": [run.id], "tokens": [run.claim_token], "forgiven": 1}
+            params = {"ids": [run.id], "tokens": [run.claim_token], "unstarted": []}
             self._execute("update_given_back", params)
 
     def settle(self) -> None:

@@ -99,7 +99,7 @@ def test_cursors_die_when_a_requeue_keeps_its_old_stamp(monkeypatch: pytest.Monk
                 statement = sql.load("update_given_back").replace(
                     "enqueued_xid = pg_current_xact_id()", "enqueued_xid = '3'"
                 )
-                cursor.execute(statement, {"ids": [run.id], "tokens": [run.claim_token], "forgiven": 1})
+                cursor.execute(statement, {"ids": [run.id], "tokens": [run.claim_token], "unstarted": []})
 
     monkeypatch.setattr(History, "requeue", requeue)
     assert differences(range(120))

@@ -55,7 +55,9 @@ def checkpoint(run: Run, step: int = 1) -> bool:
 
 def release(run: Run) -> bool:
     return bool(
-        statements.fetch("update_given_back", {"ids": [run.id], "tokens": [run.token], "forgiven": 1}, USING)
+        statements.fetch(
+            "update_given_back", {"ids": [run.id], "tokens": [run.token], "unstarted": []}, USING
+        )
     )
 
 

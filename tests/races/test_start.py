@@ -7,6 +7,7 @@ import sys
 import threading
 
 import pytest
+from django.core.management import CommandError, call_command
 from django.db import OperationalError, connection, transaction
 
 from django_durable import Status, sleep, step, workflow, workflow_id
@@ -14,6 +15,7 @@ from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, InvalidOption, NotSerializable, WorkflowCancelled
 from django_durable.maintenance.crashed_workers import forget
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
+from django_durable.signals import transition
 from django_durable.worker import run_in_this_process
 from django_durable.workflows.runner import Runner
 from tests.testapp.workflows import echo
@@ -264,3 +266,35 @@ def test_a_body_starts_nothing_beside_its_history():
 
     with pytest.raises(InsideWorkflow):
         wrong.start().result(timeout=10)
+
+
+def test_a_run_stays_queued_if_a_receiver_refuses_its_claim():
+    def refuse(verb, **_):
+        if verb == "claim":
+            raise ValueError("not now")
+
+    transition.connect(refuse)
+    try:
+        run = echo.start(1)
+        run_in_this_process._processes[0]._threads.shutdown()
+    finally:
+        transition.disconnect(refuse)
+    assert run.status == Status.ENQUEUED
+
+
+def test_a_process_that_only_starts_runs_does_not_count_as_a_worker():
+    began, let_go = threading.Event(), threading.Event()
+
+    @workflow(name="test.start.long")
+    def long():
+        began.set()
+        assert let_go.wait(30)
+
+    run = long.start()
+    try:
+        assert began.wait(30)
+        with pytest.raises(CommandError, match="no worker is alive"):
+            call_command("durable_health")
+    finally:
+        let_go.set()
+    run.result(timeout=30)

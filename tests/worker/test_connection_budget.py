@@ -47,5 +47,5 @@ def test_a_pool_of_the_default_size_leaves_none_to_listen_on(pool):
 
 def test_one_that_leaves_nothing_for_a_run_is_refused(pool):
     pool({"min_size": 1, "max_size": LEAST - 1})
-    with pytest.raises(TooFewConnections, match=f"at least {LEAST} connections .* room for {LEAST - 1}"):
+    with pytest.raises(TooFewConnections, match=f"at least {LEAST} connections .* {LEAST - 1} are available"):
         within_budget(OPTIONS)

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import logging
 import signal
+import sys
 import threading
 import time
 from pathlib import Path
@@ -14,7 +16,7 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection
 
-from django_durable import Status, workflow
+from django_durable import Status, asleep, workflow
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.poller import FullPoll
@@ -340,3 +342,26 @@ def test_a_worker_beats_into_its_file(tmp_path: Path):
 
 def events(caplog: pytest.LogCaptureFixture) -> list[str]:
     return [record.event for record in caplog.records if hasattr(record, "event")]
+
+
+def test_the_event_loop_survives_a_task_that_exits():
+    async def exits():
+        sys.exit(2)
+
+    @workflow(name="test.worker.exits")
+    async def body(does_exit):
+        await asyncio.gather(exits() if does_exit else asyncio.sleep(0))
+
+    first, second = body.enqueue(True), body.enqueue(False)
+    burst("--async-slots=1")
+    assert (first.status, second.status) == (Status.ERROR, Status.SUCCESS)
+
+
+def test_the_last_run_under_max_tasks_may_outlast_the_shutdown_timeout():
+    @workflow(name="test.worker.last")
+    async def last():
+        await asleep(0.3)  # short enough to stay in the worker
+
+    run = last.enqueue()
+    burst("--max-tasks=1", "--shutdown-timeout=0")
+    assert run.status == Status.SUCCESS

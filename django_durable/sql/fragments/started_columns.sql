@@ -2,4 +2,5 @@
 status = 'PENDING', claim_token = %(token)s, cancelled_claim = NULL, executor_id = %(executor)s,
     claim_seq = coalesce(w.claim_seq, nextval('durable_claim_seq')), claims = w.claims + 1, started_at = clock_timestamp(),
     deadline = least(w.deadline, clock_timestamp() + make_interval(secs => extract(epoch FROM w.timeout)::float8)),
-    app_version = coalesce(w.app_version, %(version)s)
+    app_version = coalesce(w.app_version, %(version)s),
+    deadline_before_claim = w.deadline, version_before_claim = w.app_version

@@ -8,7 +8,7 @@ SET status = 'DELAYED', delay_until = clock_timestamp() + %(delay)s::interval, u
     seq = CASE WHEN %(keeps_place)s THEN w.seq END, attempt = w.attempt + %(failures)s,
     claims = greatest(w.claims - %(forgiven)s, 0), claim_seq = NULL, started_at = NULL, error = %(error)s,
     failed_attempts = CASE WHEN %(failures)s > 0 THEN {{failed_attempts}} ELSE w.failed_attempts END,
-    expires_at = CASE WHEN %(keeps_place)s AND %(forgiven)s > 0 THEN w.expires_at END,
-    {{unclaimed_columns}}
+    expires_at = CASE WHEN w.id = ANY(%(unstarted)s::text[]) THEN w.expires_at END,
+    {{unclaimed_columns}}, {{restored_if_unstarted}}
 WHERE w.id = %(id)s AND w.claim_token = %(token)s
 RETURNING w.id

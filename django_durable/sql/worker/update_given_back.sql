@@ -13,7 +13,8 @@ WITH given AS (
     FOR NO KEY UPDATE SKIP LOCKED
 )
 UPDATE durable_workflow_status AS w
-SET {{enqueued_columns}}, started_at = NULL, claim_seq = NULL, claims = greatest(w.claims - %(forgiven)s, 0), {{unclaimed_columns}},
+SET {{enqueued_columns}}, started_at = NULL, claim_seq = NULL, claims = greatest(w.claims - 1, 0),
+    {{unclaimed_columns}}, {{restored_if_unstarted}},
     expires_at = CASE
         WHEN NOT EXISTS (SELECT FROM durable_step_output AS s WHERE s.workflow_id = w.id) THEN w.expires_at
     END

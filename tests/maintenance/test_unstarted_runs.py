@@ -1,0 +1,32 @@
+"""A claim starts the timeout and binds the version; both are undone if the body never began."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+
+import pytest
+
+from django_durable import Options, enqueue_by_name
+from django_durable.maintenance.release import release
+from django_durable.testing import drain
+from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.mark.parametrize("deadline", [None, datetime(2200, 1, 1, tzinfo=UTC)])
+def test_only_a_run_that_is_released_unstarted_gets_its_deadline_and_version_back(settings, deadline):
+    started, unstarted = (echo.using(timeout=60, deadline=deadline).enqueue(1) for _ in range(2))
+    settings.DURABLE = {"APP_VERSION": "1"}
+    runs = claim_ready(2)
+    release(runs, "default", unstarted=runs[1:])
+    assert (started.record.deadline, started.record.app_version) == (runs[0].deadline, "1")
+    assert (unstarted.record.deadline, unstarted.record.app_version) == (deadline, None)
+
+
+def test_a_run_is_not_bound_to_a_version_that_lacks_its_code(settings):
+    run = enqueue_by_name("not.deployed.yet", options=Options(timeout=60))
+    settings.DURABLE = {"APP_VERSION": "1"}
+    drain()
+    assert (run.status, run.record.deadline, run.record.app_version) == ("DELAYED", None, None)
