@@ -105,6 +105,25 @@ def test_each_async_twin_stands_beside_its_call(section, place):
         assert not exists or hasattr(place, twin.strip("`")), call
 
 
+@pytest.mark.parametrize(
+    ("section", "place"),
+    [
+        ("Functions", django_durable),
+        ("A handle", Handle),
+        ("A workflow function", Workflow),
+        ("`django_durable.control`", control),
+        ("Test helpers", testing),
+    ],
+)
+def test_each_function_is_shown_with_its_signature(section, place):
+    for cell, *_ in rows(section):
+        name, shown = re.findall(r"`(\w+)([^`]*)`", cell)[0]
+        if inspect.isfunction(function := getattr(place, name, None)):
+            given = inspect.signature(function).parameters.values()
+            plain = [each.replace(annotation=each.empty) for each in given if each.name != "self"]
+            assert shown == str(inspect.Signature(plain)).replace("'", '"'), name
+
+
 def test_each_signal_exception_command_and_test_helper_stands_there():
     assert names("Signals") == {name for name, each in vars(signals).items() if isinstance(each, Signal)}
     errors = {name: each for name, each in vars(exceptions).items() if isinstance(each, type)}
