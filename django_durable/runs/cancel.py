@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from django_durable.database import statements
 from django_durable.database.transactions import in_transaction
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.payloads import recorded_exceptions
-from django_durable.runs.guarded_update import changed_rows, refusal_of, storable_ids
-from django_durable.runs.suspend_and_wake import wake_waiters
+from django_durable.runs.guarded_update import end_runs, refusal_of, storable_ids
 
 HEIR = "its parent was cancelled"
 
@@ -46,19 +46,6 @@ def _cancel(
     error = recorded_exceptions.describe(WorkflowCancelled(ids[0] if len(ids) == 1 else "", reason))
     others = [each for each in ids if each != own]
     raises_if_refused = raises_if_refused and len(others) == len(ids)
-
-    def write() -> list[str]:
-        rows = changed_rows(
-            "cancel",
-            others,
-            {"error": error},
-            "update_cancelled",
-            using=using,
-            raises_if_refused=raises_if_refused,
-        )
-        cancelled = [row[0] for row in rows]
-        wake_waiters(cancelled, using)
-        return cancelled
-
-    changed = in_transaction(write, using)
+    write = partial(end_runs, "cancel", others, {"error": error}, "update_cancelled", using=using)
+    changed = in_transaction(partial(write, raises_if_refused=raises_if_refused), using)
     return changed if own is None or own not in ids else [*changed, own]

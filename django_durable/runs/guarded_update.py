@@ -13,6 +13,7 @@ from django_durable.database import statements
 from django_durable.exceptions import InvalidOption, TransitionRefused, WorkflowNotFound
 from django_durable.models.transition_signal import announce, together
 from django_durable.models.workflow import WorkflowStatus
+from django_durable.runs.suspend_and_wake import wake_waiters
 from django_durable.statuses import TRANSITIONS, sources
 
 BEHIND_ALL = 2**31 - 1  # higher than any step number
@@ -35,6 +36,22 @@ def change_status(
     verb: str, ids: Sequence[str], params: Mapping[str, object], statement: str, *, using: str
 ) -> list[str]:
     return [row[0] for row in changed_rows(verb, ids, params, statement, using=using)]
+
+
+def end_runs(
+    verb: str,
+    ids: Sequence[str],
+    params: Mapping[str, object],
+    statement: str,
+    *,
+    using: str,
+    raises_if_refused: bool,
+) -> list[str]:
+    """Apply a command that ends runs, and wake the runs that wait for them. Needs a transaction."""
+    rows = changed_rows(verb, ids, params, statement, using=using, raises_if_refused=raises_if_refused)
+    ended = [row[0] for row in rows]
+    wake_waiters(ended, using)
+    return ended
 
 
 def changed_rows(

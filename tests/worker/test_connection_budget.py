@@ -36,7 +36,7 @@ def test_a_pool_that_is_too_small_is_named_with_what_is_missing(pool, caplog):
     assert within_budget(OPTIONS) == OPTIONS
     (record,) = caplog.records
     needed = connections_needed(OPTIONS)
-    assert (record.event, record.needed, record.room) == ("few_connections", needed, WITH_NOTICES)
+    assert (record.event, record.needed, record.available) == ("few_connections", needed, WITH_NOTICES)
     assert f"{needed - WITH_NOTICES} are missing" in record.message
 
 
