@@ -140,9 +140,9 @@ def continue_as_new(*args: Any, **kwargs: Any) -> NoReturn:
     Use it in runs that live long, because each replay reads the whole record. Messages that were not
     received stay, and so do events, streams and the deadline.
     """
-    from django_durable.workflows import begin_anew
+    from django_durable.workflows import continue_as_new
 
-    begin_anew.begin_anew(args, kwargs)
+    continue_as_new.continue_as_new(args, kwargs)
 
 
 def patch(name: str) -> bool:

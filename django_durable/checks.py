@@ -165,7 +165,7 @@ def _mismatches(given: Settings) -> Iterator[CheckMessage]:
     if given.poll_interval >= given.lease:
         yield Warning(
             f"DURABLE['POLL_INTERVAL'] ({given.poll_interval:g} s) is not below DURABLE['LEASE'] "
-            f"({given.lease:g} s): a run given back or taken over waits longer than it took to notice",
+            f"({given.lease:g} s): a run released or taken over waits longer than it took to notice",
             hint="Poll every second, or raise the lease.",
             id="durable.W001",
         )
@@ -189,7 +189,7 @@ def _long_intervals(lease: float) -> Iterator[CheckMessage]:
         if queue.polling_interval is not None and queue.polling_interval >= lease:
             yield Warning(
                 f"DURABLE['QUEUES'][{queue.name!r}]['polling_interval'] ({queue.polling_interval:g} s) is "
-                f"not below DURABLE['LEASE'] ({lease:g} s): a run given back or taken over waits longer than "
+                f"not below DURABLE['LEASE'] ({lease:g} s): a run released or taken over waits longer than "
                 "it took to notice",
                 hint="Poll more often, or raise the lease.",
                 id="durable.W001",

@@ -153,14 +153,14 @@ class Deferred:
     seconds: float
     failures: int = 0
     forgiven: int = 0
-    keeps_place: bool = False
+    keeps_position: bool = False
     error: str | None = None
     cause: BaseException | None = field(default=None, compare=False, repr=False)  # for the log
 
     @property
     def is_unstarted(self) -> bool:
         """Whether the run never started here, because this worker lacks its code."""
-        return self.keeps_place and self.forgiven > 0
+        return self.keeps_position and self.forgiven > 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -172,8 +172,8 @@ class Waiting:
 
 
 @dataclass(frozen=True, slots=True)
-class Overtaken:
+class NoLongerOwned:
     """The execution was superseded and must not write anything."""
 
 
-Outcome = Completed | Failed | Cancelled | Parked | Deferred | Waiting | Overtaken
+Outcome = Completed | Failed | Cancelled | Parked | Deferred | Waiting | NoLongerOwned

@@ -34,14 +34,14 @@ GROUPS = (
 Counts = dict[Any, int]
 MOST = 10**18  # the largest offset or limit; well within PostgreSQL's range
 Texts = str | Collection[str] | None
-Runs = str | Handle | Collection[str | Handle] | None
+ChosenIds = str | Handle | Collection[str | Handle] | None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Filters:
     """Filters for runs. None matches all, a collection matches any of its values. Datetimes are aware."""
 
-    ids: Runs = None
+    ids: ChosenIds = None
     id_prefix: Texts = None
     status: Texts = None
     queue: Texts = None
@@ -51,8 +51,8 @@ class Filters:
     partition_key: Texts = None
     limit_key: Texts = None
     deduplication_id: str | None = None
-    parent: Runs = None
-    forked_from: Runs = None
+    parent: ChosenIds = None
+    forked_from: ChosenIds = None
     schedule: Texts = None
     has_parent: bool | None = None
     is_fork: bool | None = None  # forked from another run

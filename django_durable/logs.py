@@ -15,14 +15,14 @@ from functools import cache
 from types import TracebackType
 from typing import Any, NamedTuple, TextIO
 
-from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Overtaken, Parked, Waiting
+from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
 from django_durable.exceptions import WorkflowFailed
 from django_durable.exceptions.traceback_notes import leave_out_package, line_of, show_traceback
 from django_durable.instrumentation import Span, subscribe
 from django_durable.payloads import recorded_exceptions
 from django_durable.payloads.dataclasses_and_enums import type_name
 from django_durable.payloads.redaction import redacted_failure, redacts
-from django_durable.workflows.context import surrounding
+from django_durable.workflows.context import enclosing_workflow
 from django_durable.workflows.step_context import step_here
 
 LEVELS = {0: logging.WARNING, 1: logging.INFO}
@@ -150,12 +150,12 @@ def _outcome(outcome: object) -> tuple[int, str, str]:
             why = "it was claimed too often without an end; look at what kills its worker"
             return logging.ERROR, "parked", why
         case Deferred(seconds=seconds, failures=0):
-            return logging.INFO, "set aside", f"due in {seconds:.1f} s"
+            return logging.INFO, "deferred", f"due in {seconds:.1f} s"
         case Deferred(seconds=seconds):
             return logging.WARNING, "to be retried", f"due in {seconds:.1f} s"
         case Waiting():
             return logging.INFO, "waits in the table", ""
-        case Overtaken():
+        case NoLongerOwned():
             why = "it was cancelled or taken over while it ran here, so this outcome is not written"
             return logging.INFO, "superseded", why
     return logging.ERROR, "broke off", "it is tried again"
@@ -243,7 +243,7 @@ class RunFields(logging.Filter):
     """
 
     def filter(self, record: logging.LogRecord) -> bool:
-        run, step = surrounding(), step_here.get()
+        run, step = enclosing_workflow(), step_here.get()
         here = {
             "workflow_id": run.run.id if run else "",
             "workflow": run.run.name if run else "",

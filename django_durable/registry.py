@@ -21,6 +21,8 @@ from django_durable.options import NAMES, Options, duration
 from django_durable.retry_policy import RetryPolicy
 from django_durable.text import closest, quoted
 
+Call = tuple[tuple[Any, ...], dict[str, Any]]  # the args and kwargs of a call
+
 _signature = lru_cache(maxsize=1024)(inspect.signature)
 
 

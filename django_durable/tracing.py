@@ -19,7 +19,7 @@ from django_durable.exceptions import ControlFlow, Fail
 from django_durable.payloads.recorded_exceptions import describe, summary
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.signals import workflow_enqueued
-from django_durable.workflows.context import surrounding
+from django_durable.workflows.context import enclosing_workflow
 from django_durable.workflows.step_context import StepContext, around_steps
 
 SYSTEM = "messaging.system"  # OpenTelemetry's attribute names for message queues
@@ -48,7 +48,7 @@ class TraceContext:
     @contextmanager
     def restored(self, value: dict[str, str]) -> Iterator[None]:
         """Open the span of one execution; a run that is suspended has several."""
-        context = surrounding()
+        context = enclosing_workflow()
         if context is None or context.is_dry_run:
             yield
             return
@@ -100,7 +100,7 @@ def _note(span: Span, error: BaseException) -> None:
     if isinstance(error, ControlFlow) and not isinstance(error, Fail):
         span.set_attribute("durable.left_by", type(error).__name__)
         return
-    context = surrounding()
+    context = enclosing_workflow()
     name = "" if context is None else context.run.name
     kind, message, traceback = redacted_failure(summary(describe(error)), name)
     span.set_status(StatusCode.ERROR, f"{kind}: {message}")

@@ -179,7 +179,7 @@ EXECUTION = {
     "select_claim_tokens": Wanted({"ids": IDS}),
     "select_step": Wanted({"id": "ended7", "step": 1}, 20),
     "select_topics_of_messages": Wanted({"id": IDS[0]}, 20, sorts=True),
-    "update_begun_anew": Wanted(
+    "update_continued_as_new": Wanted(
         {"id": IDS[0], "token": TOKEN, "input": "{}", "serialization": "json"}, 200, sorts=True
     ),
     "select_steps_of_runs": Wanted({"ids": ["ended7", "ended9"], "most": 21, "large": 2000}, 40, sorts=True),
@@ -191,13 +191,13 @@ EXECUTION = {
             "token": TOKEN,
             "delay": timedelta(1),
             "unstarted": [],
-            "keeps_place": True,
+            "keeps_position": True,
             "failures": 1,
             "forgiven": 0,
             "error": None,
         }
     ),
-    "update_given_back": Wanted({"ids": IDS, "tokens": TOKENS, "unstarted": []}, 900, sorts=True),
+    "update_released": Wanted({"ids": IDS, "tokens": TOKENS, "unstarted": []}, 900, sorts=True),
     "delete_starts_taken_back": Wanted({"ids": IDS, "tokens": TOKENS}, 900, sorts=True),
 }
 WAITS = {

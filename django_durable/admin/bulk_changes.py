@@ -72,7 +72,7 @@ def start(command: str, chosen: ChosenRuns, order: CommandInput, count: int) -> 
     line = change_runs.using(queue=_queue(using), priority=PRIORITIES[-1], attributes=words)
     given = enqueue.encoded(NAME, ((command, dict(chosen.filters), chosen.at, order.by, order.from_step), {}))
     # not routed: the change acts on the database that it runs in, which must be the one that was shown
-    run = enqueue.put(NAME, line.options, given, using=using, makes_queue=routing.has_several())
+    run = enqueue.enqueue_one(NAME, line.options, given, using=using, makes_queue=routing.has_several())
     return Handle(run.id, using)
 
 

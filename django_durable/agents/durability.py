@@ -35,7 +35,7 @@ from django_durable.exceptions import (
     UnexpectedStep,
     UnknownPatch,
 )
-from django_durable.workflows.context import current, surrounding
+from django_durable.workflows.context import current, enclosing_workflow
 
 
 class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
@@ -85,12 +85,12 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
 
     @property
     def in_durable_context(self) -> bool:
-        return surrounding() is not None
+        return enclosing_workflow() is not None
 
     @property
     def in_durable_unit(self) -> bool:
         """Whether the caller is inside a step, including the project's own steps."""
-        return current() is None and surrounding() is not None
+        return current() is None and enclosing_workflow() is not None
 
     def get_durable_operation_backend(self) -> StepBackend:
         return StepBackend(agent_name=self.name, default_model_id=self.default_model_id, config=self._config)
@@ -151,7 +151,10 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
 def _tried_by_steps_alone(ctx: RunContext[Any]) -> ModelSettings:
     """Turn off the retries of the provider's client, which would occupy the worker while they wait."""
     ignored = getattr(ctx.model, "unsupported_settings", ())
-    is_open = surrounding() is not None and "max_retries" not in {*(ctx.model_settings or {}), *ignored}
+    is_open = enclosing_workflow() is not None and "max_retries" not in {
+        *(ctx.model_settings or {}),
+        *ignored,
+    }
     return ModelSettings(max_retries=0) if is_open else ModelSettings()
 
 

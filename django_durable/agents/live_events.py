@@ -22,10 +22,10 @@ from django_durable import awrite_stream
 
 PAUSE = 0.2  # seconds between two writes of text
 
-Handler = Callable[[RunContext[Any], AsyncIterable[AgentStreamEvent]], Awaitable[None]]
+EventHandler = Callable[[RunContext[Any], AsyncIterable[AgentStreamEvent]], Awaitable[None]]
 
 
-def write_to(stream: str) -> Handler:
+def write_to(stream: str) -> EventHandler:
     """Return an `event_stream_handler` that appends to this stream of the run.
 
     Its values are `{"request": 1}` where the model begins to answer, `{"text": "…"}` for each piece of the

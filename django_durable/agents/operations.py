@@ -27,7 +27,7 @@ from django_durable.exceptions import StepRetriesExhausted
 REFUSALS = frozenset({400, 401, 402, 403, 404, 413, 422})  # HTTP statuses that a retry would get again
 LONGEST_DELAY = 600.0  # seconds between two tries, whatever a provider asks for
 
-Operation = Callable[[], Awaitable[Any]]
+AgentOperation = Callable[[], Awaitable[Any]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +51,7 @@ FIVE_TIMES = StepOptions(max_attempts=5)
 
 
 async def run_as_step(
-    name: str, operation: Operation, options: StepOptions = ONCE, *, run_id: str | None = None
+    name: str, operation: AgentOperation, options: StepOptions = ONCE, *, run_id: str | None = None
 ) -> Any:
     """Run the operation as a step. Its last error is raised unwrapped, because fallback models check it."""
     try:
@@ -62,7 +62,7 @@ async def run_as_step(
 
 
 @cache
-def _step(name: str, options: StepOptions) -> Callable[[Operation], Awaitable[Any]]:
+def _step(name: str, options: StepOptions) -> Callable[[AgentOperation], Awaitable[Any]]:
     """Build a step that takes the operation as an argument, which works as arguments are not stored."""
 
     @step(
@@ -74,7 +74,7 @@ def _step(name: str, options: StepOptions) -> Callable[[Operation], Awaitable[An
         retry_on=_may_pass,
         timeout=options.timeout,
     )
-    async def run(operation: Operation) -> Any:
+    async def run(operation: AgentOperation) -> Any:
         return await operation()
 
     return run
@@ -97,7 +97,7 @@ class StepBackend(JournalCallableOperationBackend[StepOptions]):
         *,
         operation_id: DurableOperationId,
         name: str,
-        body: Operation,
+        body: AgentOperation,
         cache_key: tuple[object, ...],
         config: StepOptions,
     ) -> object:

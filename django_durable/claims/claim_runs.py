@@ -14,7 +14,7 @@ from uuid import UUID
 from django.db import OperationalError
 from psycopg.errors import LockNotAvailable
 
-from django_durable.claims import queues_with_work as question
+from django_durable.claims import queues_with_work
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.claim_transaction import ClaimTransaction
 from django_durable.claims.count_from_oldest import ClaimNumbers, OldestInFlight
@@ -27,7 +27,7 @@ from django_durable.claims.read_from_cursor import CursorReader
 from django_durable.claims.skip_dead_rows import Cursors
 from django_durable.claims.stopwatch import Stopwatch
 from django_durable.claims.unlimited_queue import (
-    PlainClaim,
+    UnlimitedClaim,
     commits_by_itself,
     from_cursor,
     from_front,
@@ -53,7 +53,7 @@ class Claimer:
         self.contention = Contention()
         self.long_locks = LongLocks(using)
         self.numbers = ClaimNumbers(using)
-        self.memory = QueueHints(using)
+        self.hints = QueueHints(using)
 
     @property
     def identity(self) -> WorkerIdentity:
@@ -69,7 +69,7 @@ class Claimer:
     @property
     def wakes(self) -> dict[str, float]:
         """The seconds until the next run of each queue wakes, as of the last poll."""
-        return self.memory.wakes
+        return self.hints.wakes
 
     def claim(self, queue: str, slots: int) -> ClaimResult:
         """Claim up to `slots` runs; raise RuntimeError inside an outer atomic()."""
@@ -79,20 +79,20 @@ class Claimer:
             facts["peer_at_work"] = claims.peer_at_work
         return claims
 
-    def plain_claim(self, queue: str, slots: int) -> PlainClaim | None:
+    def unlimited_claim(self, queue: str, slots: int) -> UnlimitedClaim | None:
         """Prepare a claim of up to `slots` runs that can share a transaction with other writes.
 
         Returns None if the queue may need a plan; use `claim` then.
         """
-        known = self.memory.limits.get(queue)
-        is_limited = queue in self.memory.keyed or (known is not None and not known.is_plain)
-        waits = self.memory.woken is None or self.contention.waits(queue)
+        known = self.hints.limits.get(queue)
+        is_limited = queue in self.hints.keyed or (known is not None and not known.is_plain)
+        waits = self.hints.woken is None or self.contention.waits(queue)
         if is_limited or waits or not commits_by_itself(self.using):
             return None
         mine = self.identity.new_claim()
-        if self.memory.may_have_woken(queue):
-            return of_woken(queue, slots, mine, self.memory)
-        if not self.cursors.engages(queue):
+        if self.hints.may_have_woken(queue):
+            return of_woken(queue, slots, mine, self.hints)
+        if not self.cursors.is_used_for(queue):
             return None if known is None else from_front(queue, slots, mine)
         cursors = self.cursors.current_cursors(queue)
         if cursors is None:
@@ -102,12 +102,12 @@ class Claimer:
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
         """Poll for the queues that have a run which this worker may start, and update `wakes`."""
-        answer = question.poll(queues, self.identity.ready, self.cursors, self.using)
-        self.memory.limits.update(answer.in_line)
-        woken = self.memory.note_wakes(queues, answer.wakes)
+        answer = queues_with_work.poll(queues, self.identity.ready, self.cursors, self.using)
+        self.hints.limits.update(answer.in_line)
+        woken = self.hints.note_wakes(queues, answer.wakes)
         found = woken | answer.in_line.keys() | answer.after_cursors
         with_work = [queue for queue in queues if queue in found]
-        if any(self.memory.counts(queue) for queue in with_work):
+        if any(self.hints.counts(queue) for queue in with_work):
             self.numbers.refresh()  # if a refresh is due, do it now instead of during a claim
         return with_work
 
@@ -116,7 +116,7 @@ class Claimer:
 
         The claim began `ago` seconds ago. Returns None if no rate limit stopped it.
         """
-        limits = self.memory.limits.get(queue, QueueLimits())
+        limits = self.hints.limits.get(queue, QueueLimits())
         return seconds_to_next_start(queue, limits, stopped, ago, self.using)
 
     def _claim_among_peers(self, queue: str, slots: int) -> ClaimResult:
@@ -138,26 +138,26 @@ class Claimer:
         attempt = ClaimTransaction(
             queue=queue,
             identity=self.identity,
-            memory=self.memory,
+            hints=self.hints,
             cursor_reader=cursor_reader,
-            oldest=self.numbers.refresh() if self.memory.counts(queue) else OldestInFlight(),
+            oldest=self.numbers.refresh() if self.hints.counts(queue) else OldestInFlight(),
             peer_timeout=peer_timeout,
         )
         stopwatch = Stopwatch()
         claims = attempt.take(slots)
         if attempt.peer_timeout is None:  # otherwise the time includes the wait for peers
-            note = self.cursors.note_cold if cursor_reader is None else self.cursors.note_warm
+            note = self.cursors.note_front_read if cursor_reader is None else self.cursors.note_cursor_read
             note(queue, stopwatch.seconds / max(1.0, len(claims.runs) / FEW))
         if cursor_reader is not None:
-            cursor_reader.rise(run.id for run in claims.runs)
-        if self.memory.is_paused(queue):
+            cursor_reader.advance(run.id for run in claims.runs)
+        if self.hints.is_paused(queue):
             self.cursors.forget(queue)
         return claims
 
     def _cursor_reader(self, queue: str) -> CursorReader | None:
         """Return a reader that starts at the queue's cursors, or None to read from the front."""
-        if not self.cursors.engages(queue):
+        if not self.cursors.is_used_for(queue):
             return None
-        limits = self.memory.of(queue)
+        limits = self.hints.of(queue)
         known = self.cursors.of_queue(queue, limits) if limits is not None else None
         return CursorReader(queue, self.identity.ready, self.using, known) if known is not None else None

@@ -5,7 +5,7 @@ user who edits limits. It always locks in this order:
 
 * the queue's row, if it has a limit over all workers; if a peer holds it, the claim ends and is retried soon
 * the limit rows of the planned keys; a key that a peer holds is left to the next claim
-* the planned rows; a row that another transaction holds keeps its place and is left to that transaction
+* the planned rows; a row that another transaction holds keeps its position and is left to that transaction
 
 What a lock protects is counted in a later statement, at READ COMMITTED, so the count sees every claim that
 held the lock before. A queue without limits or fairness needs no plan (see `unlimited_queue`).
@@ -23,7 +23,7 @@ from django_durable.claimed_run import Run
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.count_from_oldest import OldestInFlight
 from django_durable.claims.count_running import UsageCounter, counted_from
-from django_durable.claims.limited_queue import ClaimResult, FirstRead, QueueReader, WindowedClaim, open_queue
+from django_durable.claims.limited_queue import ClaimResult, FirstRead, LimitedClaim, QueueReader, open_queue
 from django_durable.claims.queues_with_work import QueueHints, ServedGroups
 from django_durable.claims.rate_limits import uncount_starts
 from django_durable.claims.read_from_cursor import CursorReader
@@ -52,16 +52,16 @@ class ClaimTransaction:
 
     queue: str
     identity: WorkerIdentity
-    memory: QueueHints
+    hints: QueueHints
     cursor_reader: CursorReader | None
     oldest: OldestInFlight
     peer_timeout: float | None
 
     def take(self, slots: int) -> ClaimResult:
         """Claim up to `slots` runs, and commit before returning."""
-        using = self.memory.using
+        using = self.hints.using
         is_own = commits_by_itself(using)
-        is_alone = is_own and not self.memory.may_have_woken(self.queue)
+        is_alone = is_own and not self.hints.may_have_woken(self.queue)
         runs = self._take_unplanned(slots) if is_alone else []
         if runs:
             return ClaimResult(runs)
@@ -76,29 +76,29 @@ class ClaimTransaction:
 
     def _put_off(self, refused: Sequence[Run]) -> None:
         """Undo the claim of refused runs and delay them, or every claim would take them again."""
-        uncount_starts([run.fence for run in refused], self.memory.using)
+        uncount_starts([run.fence for run in refused], self.hints.using)
         for run in refused:
-            params = {"id": run.id, "token": run.token, "delay": REFUSED_FOR, "keeps_place": True}
+            params = {"id": run.id, "token": run.token, "delay": REFUSED_FOR, "keeps_position": True}
             counts = {"failures": 0, "forgiven": 1, "error": None, "unstarted": [run.id]}
-            statements.fetch("update_retry_later", params | counts, self.memory.using)
+            statements.fetch("update_retry_later", params | counts, self.hints.using)
 
     def _take_woken_first(self, slots: int, *, tries_unplanned: bool) -> ClaimResult:
         """Claim woken runs before queued ones: they have started and still count toward the limits."""
-        if not self.memory.may_have_woken(self.queue):
+        if not self.hints.may_have_woken(self.queue):
             return self._take(slots, tries_unplanned=tries_unplanned)
-        runs = WorkflowStatus.objects.db_manager(self.memory.using)
+        runs = WorkflowStatus.objects.db_manager(self.hints.using)
         woken = runs.claim_woken(self.queue, slots, self.identity.new_claim())
         if len(woken) == slots:
             return ClaimResult(woken)
         if woken:
             self.peer_timeout = None  # a claim that holds locks must not wait for peers
-            self.memory.forget_woken(self.queue)
+            self.hints.forget_woken(self.queue)
         claims = self._take(slots - len(woken), tries_unplanned=True)
-        leaves_woken = self.memory.woken is not None and not woken
+        leaves_woken = self.hints.woken is not None and not woken
         return replace(claims, runs=[*woken, *claims.runs], leaves_woken=leaves_woken)
 
     def _take(self, slots: int, *, tries_unplanned: bool) -> ClaimResult:
-        known = self.memory.of(self.queue)
+        known = self.hints.of(self.queue)
         if known is None:
             return ClaimResult([])
         runs = self._take_unplanned(slots) if tries_unplanned else []
@@ -106,23 +106,23 @@ class ClaimTransaction:
 
     def _take_unplanned(self, slots: int) -> list[Run]:
         """Claim in one statement; return no runs if the queue is empty or may need a plan."""
-        known = self.memory.limits.get(self.queue)
-        if known is None or not known.is_plain or self.queue in self.memory.keyed:
+        known = self.hints.limits.get(self.queue)
+        if known is None or not known.is_plain or self.queue in self.hints.keyed:
             return []
         mine = self.identity.new_claim()
         if self.cursor_reader is not None:
             return take_behind(self.cursor_reader, slots, mine)
-        return take_head(self.queue, slots, mine, self.memory.using)
+        return take_head(self.queue, slots, mine, self.hints.using)
 
     def _take_in_windows(self, slots: int, known: QueueLimits) -> ClaimResult:
-        reader = self.cursor_reader or FrontReader(self.queue, self.identity.ready, self.memory.using)
+        reader = self.cursor_reader or FrontReader(self.queue, self.identity.ready, self.hints.using)
         first = [] if known.paused else reader.first_queries(slots)
         opening = self._open(known, first)
         limits = opening.limits
         if limits is None:  # the queue is locked or deleted; the next claim reads it again to find out
-            self.memory.limits.pop(self.queue, None)
+            self.hints.limits.pop(self.queue, None)
             return ClaimResult([], peer_at_work=known.has_fleet_budget, met_peers=known.has_fleet_budget)
-        self.memory.limits[self.queue] = limits
+        self.hints.limits[self.queue] = limits
         if limits.paused:
             return ClaimResult([])
         if not limits.opens_like(known):
@@ -133,9 +133,7 @@ class ClaimTransaction:
 
     def _open(self, known: QueueLimits, first: Sequence[statements.Statement]) -> FirstRead:
         counted = counted_from(self.queue, self.identity.executor, self.oldest)
-        return open_queue(
-            self.queue, known, counted, first, self.memory.using, peer_timeout=self.peer_timeout
-        )
+        return open_queue(self.queue, known, counted, first, self.hints.using, peer_timeout=self.peer_timeout)
 
     def _counter(self, limits: QueueLimits, slots: int, opening: FirstRead) -> UsageCounter:
         return UsageCounter(
@@ -143,21 +141,21 @@ class ClaimTransaction:
             limits,
             slots,
             executor=self.identity.executor,
-            using=self.memory.using,
+            using=self.hints.using,
             oldest=self.oldest,
             in_flight=opening.in_flight,
-            elsewhere=self.memory.elsewhere,
+            elsewhere=self.hints.elsewhere,
         )
 
     def _plan(self, reader: QueueReader, counter: UsageCounter) -> ClaimResult:
-        yields = self.queue not in self.memory.yielded
+        yields = self.queue not in self.hints.yielded
         served = (
-            self.memory.served.setdefault(self.queue, ServedGroups())
+            self.hints.served.setdefault(self.queue, ServedGroups())
             if counter.limits.fair
             else ServedGroups()
         )
-        claims = WindowedClaim(reader, counter, self.identity, yields=yields, served=served.groups).take()
+        claims = LimitedClaim(reader, counter, self.identity, yields=yields, served=served.groups).take()
         served.note(group_of(run.partition_key, run.limit_key) for run in claims.runs)
         in_vain = claims.peer_at_work and not claims.runs
-        self.memory.note_claim(self.queue, yields=in_vain, keyed=bool(counter.usage.keys))
+        self.hints.note_claim(self.queue, yields=in_vain, keyed=bool(counter.usage.keys))
         return claims

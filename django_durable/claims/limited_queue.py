@@ -11,13 +11,12 @@ from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.count_running import UsageCounter
 from django_durable.claims.read_from_front import GroupHeads, Window
 from django_durable.database import statements
+from django_durable.database.statements import Rows
 from django_durable.models import WorkflowStatus
 from django_durable.queues.claim_plan import Planner, Seek
 from django_durable.queues.limits import QueueLimits, start_buckets
 from django_durable.queues.limits_reached import StoppedBy
 from django_durable.queues.waiting_run import Candidate, limit_key_of, partition_of
-
-Rows = list[tuple[Any, ...]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,7 +107,7 @@ class QueueReader(Protocol):
     def walk(self, planner: Planner, busy: int) -> GroupHeads | None: ...
 
 
-class WindowedClaim:
+class LimitedClaim:
     """One claim from a queue in which limits or fairness decide which runs are next."""
 
     def __init__(
@@ -195,7 +194,7 @@ class WindowedClaim:
         directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
         if directory is None or not directory.complete:
             return False
-        self._count(map(limit_key_of, directory.places), map(partition_of, directory.places))
+        self._count(map(limit_key_of, directory.positions), map(partition_of, directory.positions))
         self.planner.directory(*directory)
         return True
 

@@ -96,7 +96,7 @@ class PollResult(NamedTuple):
 
 def poll(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using: str) -> PollResult:
     """Poll the queues for work; for queues that use cursors, read only the new arrivals."""
-    warm = {queue for queue in queues if cursors.engages(queue)}
+    warm = {queue for queue in queues if cursors.is_used_for(queue)}
     cold = [queue for queue in queues if queue not in warm]
     tail = cursors.queries() if warm else []
     queries: list[statements.Statement] = [
@@ -110,7 +110,7 @@ def poll(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, usin
     elapsed = stopwatch.seconds
     lines = answers.pop() if cold else []
     for queue in cold:
-        cursors.note_cold(queue, elapsed / len(cold), "poll")
+        cursors.note_front_read(queue, elapsed / len(cold), "poll")
     known = cursors.note_poll(answers) if warm else set()
     return PollResult(
         wakes={queue: (seconds, later) for queue, seconds, later in wakes},

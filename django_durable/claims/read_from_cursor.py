@@ -14,27 +14,25 @@ from typing import Any, NamedTuple
 
 from django_durable.claims.read_from_front import GroupHeads, Window
 from django_durable.database import statements
+from django_durable.database.statements import Rows
 from django_durable.queues.claim_plan import Planner, Seek, window_size
 from django_durable.queues.cursor_positions import WHOLE_QUEUE, Cursor, QueueCursors
-from django_durable.queues.waiting_run import END, HEAD, Candidate, Place, limit_key_of, partition_of
+from django_durable.queues.waiting_run import END, HEAD, Candidate, Position, limit_key_of, partition_of
 
-FEW_PLACES = 1200  # comparing this many cursors takes about a millisecond
+FEW_POSITIONS = 1200  # comparing this many cursors takes about a millisecond
 GROWTH = 4  # each window reads from this many times more cursors
 DEPTH = 16  # a window that has grown this much reads more rows per group, since peers hold so many
 HELD = 2  # rows read per slot, because peers may have locked half of them
-PLACES_A_CURSOR = 2  # comparing this many cursors takes as long as reading the rows after one
+POSITIONS_A_CURSOR = 2  # comparing this many cursors takes as long as reading the rows after one
 
-_place = attrgetter("rank", "line")
-
-
-Rows = list[tuple[Any, ...]]
+_position = attrgetter("rank", "line")
 
 
 class PrefetchedRows(NamedTuple):
-    """The rows after the first cursors, fetched before planning; the cursors cover all up to `reached`."""
+    """Rows that were read before planning began. No row before the position `reached` is missing."""
 
     cursors: list[Cursor]
-    reached: Place
+    reached: Position
     rows: Rows | None = None
 
 
@@ -85,11 +83,11 @@ class CursorReader:
         self._windows += 1
         for cursor, found in rows.items():
             if len(found) == cursor.limit:
-                reached = min(reached, found[-1].place)
-        in_order = sorted((row for found in rows.values() for row in found), key=_place)
+                reached = min(reached, found[-1].position)
+        in_order = sorted((row for found in rows.values() for row in found), key=_position)
         return Window(in_order, ended=reached == END, reached=reached)
 
-    def _next_rows(self, planner: Planner) -> tuple[Place, dict[Cursor, list[Candidate]]]:
+    def _next_rows(self, planner: Planner) -> tuple[Position, dict[Cursor, list[Candidate]]]:
         ahead, self._ahead = self._ahead, None
         if ahead is not None and ahead.rows is not None:
             return ahead.reached, self._take(ahead.cursors, [], ahead.rows)
@@ -107,19 +105,21 @@ class CursorReader:
 
     def walk(self, planner: Planner, busy: int) -> GroupHeads | None:
         """List all groups from the cursors, without a query; return None while windows are cheaper."""
-        return GroupHeads(self.queue_cursors.places(), complete=True) if self._compares_all_groups else None
+        return (
+            GroupHeads(self.queue_cursors.positions(), complete=True) if self._compares_all_groups else None
+        )
 
     @property
     def _compares_all_groups(self) -> bool:
         if not self.queue_cursors.fair or not self.queue_cursors.by_group:
             return False
-        return len(self.queue_cursors) <= FEW_PLACES + PLACES_A_CURSOR * self._cursors_read
+        return len(self.queue_cursors) <= FEW_POSITIONS + POSITIONS_A_CURSOR * self._cursors_read
 
-    def rise(self, taken: Iterable[str]) -> None:
+    def advance(self, taken: Iterable[str]) -> None:
         """Advance the cursors past the claimed runs; call this after the claim has committed."""
         gone = frozenset(taken)
         for cursor, seen in self._seen.items():
-            self.queue_cursors.rise(cursor, seen, gone)
+            self.queue_cursors.advance(cursor, seen, gone)
 
     def _leaves_out(self, planner: Planner) -> Callable[[str], bool]:
         """Return a test for whether a whole group is excluded; always false without per-group cursors."""
@@ -146,8 +146,8 @@ class CursorReader:
         """Sort the fetched rows by cursor, keeping queue order, and record them for `rise`."""
         self._cursors_read += len(cursors)
         rows: dict[Cursor, list[Candidate]] = {cursor: [] for cursor in cursors}
-        for position, *row in fetched:
-            rows[cursors[position - 1]].append(Candidate(*row))
+        for index, *row in fetched:
+            rows[cursors[index - 1]].append(Candidate(*row))
         self._seen.update((cursor, rows[cursor]) for cursor in cursors if _shows_all(cursor.group, keys))
         return rows
 

@@ -16,7 +16,7 @@ from django_durable.database import statements
 from django_durable.database.bulk_rows import text_array
 from django_durable.queues.claim_plan import Planner, Seek, window_size
 from django_durable.queues.limits import SEPARATOR
-from django_durable.queues.waiting_run import HEAD, Candidate, Place, limit_key_of, partition_of
+from django_durable.queues.waiting_run import HEAD, Candidate, Position, limit_key_of, partition_of
 
 WINDOWS_BEFORE_DIRECTORY = 1
 STRETCH = 4000
@@ -34,13 +34,13 @@ class Window(NamedTuple):
 
     rows: list[Candidate]
     ended: bool
-    reached: Place | None = None
+    reached: Position | None = None
 
 
 class GroupHeads(NamedTuple):
-    """The place of the first row of each group found so far; `complete` if all groups are found."""
+    """The position of the first row of each group found so far; `complete` if all groups are found."""
 
-    places: Mapping[str, Place]
+    positions: Mapping[str, Position]
     complete: bool
 
 
@@ -53,7 +53,7 @@ class FrontReader:
         self.using = using
         self.params = {"queue": queue, **ready}
         self._windows = 0
-        self._walked: dict[str, Place] = {}
+        self._walked: dict[str, Position] = {}
         self._walked_to: str | None = None
         self._walk_ended = False
         self._budget = 0  # groups that the next step of the walk may list

@@ -22,7 +22,7 @@ from django_durable.queues.cursor_positions import WHOLE_QUEUE, Arrival, QueueCu
 from django_durable.queues.limits import QueueLimits
 
 COSTLY = 0.003  # seconds; cursors are worth their upkeep when a read takes longer
-MOST_PLACES = 20_000  # cursors per queue; with more, one full pass takes a third of a second
+MOST_CURSORS = 20_000  # cursors per queue; with more, one full pass takes a third of a second
 SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
 REFUSAL = 60.0  # seconds of back-off before cursors are tried again where they did not help
 CLEARLY = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
@@ -36,7 +36,7 @@ class Cursors:
 
     def __init__(self, using: str) -> None:
         self.using = using
-        self.tail = NewArrivals(using)
+        self.arrivals = NewArrivals(using)
         self._cursors: dict[str, QueueCursors] = {}
         self._due: dict[str, float] = {}
         self._choice = CursorChoice()
@@ -44,26 +44,26 @@ class Cursors:
         # the time of the last poll, for queues whose next claim may reuse it
         self._polled_at: dict[str, float] = {}
 
-    def engages(self, queue: str) -> bool:
+    def is_used_for(self, queue: str) -> bool:
         """Return whether to read the queue from cursors; never in atomic(), whose writes polls miss."""
         return not connections[self.using].in_atomic_block and self._choice.includes(queue)
 
     def knows(self, queue: str) -> bool:
         return queue in self._cursors
 
-    def note_cold(self, queue: str, seconds: float, what: str = "claim") -> None:
+    def note_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
         """Record how long a claim or a poll took to read from the front."""
-        self._choice.note_cold(queue, seconds, what)
+        self._choice.note_front_read(queue, seconds, what)
 
-    def note_warm(self, queue: str, seconds: float) -> None:
+    def note_cursor_read(self, queue: str, seconds: float) -> None:
         """Record how long a claim from cursors took, and drop them if they do not help."""
-        if self._choice.note_warm(queue, seconds):
+        if self._choice.note_cursor_read(queue, seconds):
             self.forget(queue)
 
     def queries(self) -> list[statements.Statement]:
         """Return the query for the new arrivals of all queues, or nothing if no queue has cursors."""
         self._forget_other_connection()
-        return self.tail.queries() if self._cursors else []
+        return self.arrivals.queries() if self._cursors else []
 
     def note_poll(self, answers: ResultSets) -> set[str]:
         """Apply the results of `queries`; return the queues that may have rows or need a full pass.
@@ -71,11 +71,11 @@ class Cursors:
         A queue's first claim reuses this poll if it starts at once, and leaves later arrivals to the next.
         """
         if self._cursors:
-            arrivals = self.tail.take(answers)
+            arrivals = self.arrivals.take(answers)
             if arrivals is None:
                 self.forget()
             else:
-                self._fold(arrivals)
+                self._note_arrivals(arrivals)
             self._polled_at = dict.fromkeys(self._cursors, time.monotonic())
         return {queue for queue, known in self._cursors.items() if len(known) or self._is_due(queue)}
 
@@ -105,7 +105,7 @@ class Cursors:
         """Drop the cursors of this queue, or of all, so that the next claim begins with a full pass."""
         for name in [queue] if queue is not None else list(self._cursors):
             self._cursors.pop(name, None)
-            self.tail.stop(name)
+            self.arrivals.stop(name)
 
     def _poll_unless_fresh(self, queue: str) -> None:
         self._forget_other_connection()
@@ -116,15 +116,15 @@ class Cursors:
 
     def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
         """Rebuild the cursors by reading the whole queue; `cursor_positions` says what this can find."""
-        self.tail.start(queue)
+        self.arrivals.start(queue)
         try:
             with instrument("claim.full_pass", queue=queue) as facts:
-                found = self._walk_places(queue) if by_group else self._walk_ranks(queue)
+                found = self._walk_groups(queue) if by_group else self._walk_ranks(queue)
                 facts["places"] = len(found)
         except BaseException:
             self.forget(queue)  # or polls would keep using the snapshot above, even on a new connection
             raise
-        if len(found) > MOST_PLACES:
+        if len(found) > MOST_CURSORS:
             self._choice.refuse(queue)
             self.forget(queue)
             return None
@@ -144,8 +144,8 @@ class Cursors:
         rows = statements.fetch("select_queue_limits", {"queue": queue}, self.using)
         return not rows or QueueLimits(*rows[0]).paused
 
-    def _walk_places(self, queue: str) -> list[Arrival]:
-        params = {"queue": queue, "most": MOST_PLACES + 1}
+    def _walk_groups(self, queue: str) -> list[Arrival]:
+        params = {"queue": queue, "most": MOST_CURSORS + 1}
         return [
             Arrival(queue, *row)
             for row in statements.fetch("select_waiting_groups_and_priorities", params, self.using)
@@ -155,12 +155,12 @@ class Cursors:
         rows = statements.fetch("select_waiting_priorities", {"queue": queue}, self.using)
         return [Arrival(queue, WHOLE_QUEUE, rank, line) for rank, line in rows]
 
-    def _fold(self, arrivals: list[Arrival]) -> None:
+    def _note_arrivals(self, arrivals: list[Arrival]) -> None:
         by_queue = defaultdict(list)
         for arrival in arrivals:
             by_queue[arrival.queue].append(arrival)
         for queue in by_queue.keys() & self._cursors.keys():
-            self._cursors[queue].fold(by_queue[queue])
+            self._cursors[queue].move_back(by_queue[queue])
 
     def _is_due(self, queue: str) -> bool:
         return time.monotonic() >= self._due.get(queue, 0.0)
@@ -179,23 +179,25 @@ class CursorChoice:
         # Times of consecutive slow reads, by queue and kind.
         self._slow: dict[tuple[str, str], list[float]] = {}
         self._last: dict[str, dict[str, float]] = {}  # the last time of each kind of read from the front
-        self._cold: dict[str, float] = {}  # the sum of these times when cursors were turned on
+        self._front_seconds: dict[str, float] = {}  # the sum of these times when cursors were turned on
         self._worse: dict[str, int] = {}
         self._refused_until: dict[str, float] = {}
-        self._warm: dict[str, float] = {}  # the time of a claim when cursors were given up as slower
+        self._cursor_seconds: dict[
+            str, float
+        ] = {}  # the time of a claim when cursors were given up as slower
 
     def includes(self, queue: str) -> bool:
         mode = settings().cursors
         if mode == "always":
             return time.monotonic() >= self._refused_until.get(queue, 0.0)
-        return mode == "auto" and queue in self._cold
+        return mode == "auto" and queue in self._front_seconds
 
-    def note_cold(self, queue: str, seconds: float, what: str = "claim") -> None:
+    def note_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
         self._last.setdefault(queue, {})[what] = seconds
         costly = COSTLY
         if time.monotonic() < self._refused_until.get(queue, 0.0):
             # dead rows pile up during the back-off, so cursors that were slower may soon be much faster
-            costly = CLEARLY * self._warm.get(queue, math.inf)
+            costly = CLEARLY * self._cursor_seconds.get(queue, math.inf)
         if seconds <= costly:
             self._slow.pop((queue, what), None)
             return
@@ -203,22 +205,22 @@ class CursorChoice:
         slow.append(seconds)
         if len(slow) >= SLOW_READS:
             self._last[queue][what] = min(self._slow.pop((queue, what)))
-            self._cold[queue] = sum(self._last[queue].values())
+            self._front_seconds[queue] = sum(self._last[queue].values())
 
-    def note_warm(self, queue: str, seconds: float) -> bool:
+    def note_cursor_read(self, queue: str, seconds: float) -> bool:
         """Record a claim's time; return True if cursors stay slower than a poll and claim without them."""
-        if settings().cursors != "auto" or seconds <= self._cold.get(queue, seconds):
+        if settings().cursors != "auto" or seconds <= self._front_seconds.get(queue, seconds):
             self._worse.pop(queue, None)
             return False
         self._worse[queue] = self._worse.get(queue, 0) + 1
         if self._worse[queue] < SLOW_READS:
             return False
         self.refuse(queue)
-        self._warm[queue] = seconds
+        self._cursor_seconds[queue] = seconds
         return True
 
     def refuse(self, queue: str) -> None:
-        self._cold.pop(queue, None)
-        self._warm.pop(queue, None)
+        self._front_seconds.pop(queue, None)
+        self._cursor_seconds.pop(queue, None)
         self._worse.pop(queue, None)
         self._refused_until[queue] = time.monotonic() + REFUSAL

@@ -17,18 +17,17 @@ from django_durable.claims.queues_with_work import QueueHints
 from django_durable.claims.read_from_cursor import CursorReader
 from django_durable.claims.skip_dead_rows import Cursors
 from django_durable.database import statements
+from django_durable.database.statements import Rows
 from django_durable.models import WorkflowStatus
 from django_durable.models.transition_signal import has_claim_receivers
 from django_durable.queues.cursor_positions import Cursor
 from django_durable.queues.waiting_run import Candidate
 
-Rows = list[tuple[Any, ...]]
-
 _queue_order = itemgetter(1, 2)
 _rank = attrgetter("rank", "seq")
 
 
-class PlainClaim(NamedTuple):
+class UnlimitedClaim(NamedTuple):
     """A claim that can share a transaction with other writes; call `take` with the results after commit."""
 
     queue: str
@@ -60,13 +59,15 @@ def take_behind(reader: CursorReader, slots: int, mine: Mapping[str, Any]) -> li
     )
 
 
-def from_front(queue: str, slots: int, mine: Mapping[str, Any]) -> PlainClaim:
+def from_front(queue: str, slots: int, mine: Mapping[str, Any]) -> UnlimitedClaim:
     """Prepare a claim from the front of the queue, to be sent with other writes."""
     query = ("update_claimed_from_front", {"queue": queue, "slots": slots, **mine})
-    return PlainClaim(queue, slots, [query], lambda answers: in_rank_order([Run(*row) for row in answers[0]]))
+    return UnlimitedClaim(
+        queue, slots, [query], lambda answers: in_rank_order([Run(*row) for row in answers[0]])
+    )
 
 
-def of_woken(queue: str, slots: int, mine: Mapping[str, Any], hints: QueueHints) -> PlainClaim:
+def of_woken(queue: str, slots: int, mine: Mapping[str, Any], hints: QueueHints) -> UnlimitedClaim:
     """Prepare a claim of woken runs, to be sent with other writes; it takes none if any limit exists."""
 
     def take(answers: Sequence[Rows]) -> list[Run]:
@@ -75,12 +76,12 @@ def of_woken(queue: str, slots: int, mine: Mapping[str, Any], hints: QueueHints)
         return [Run(*row) for row in answers[0]]
 
     query = ("update_claimed_woken", {"queue": queue, "ahead": True, "slots": slots, **mine})
-    return PlainClaim(queue, slots, [query], take, only_woken=True)
+    return UnlimitedClaim(queue, slots, [query], take, only_woken=True)
 
 
 def from_cursor(
     queue: str, reader: CursorReader, slots: int, mine: Mapping[str, Any], cursors: Cursors
-) -> PlainClaim | None:
+) -> UnlimitedClaim | None:
     """Prepare a claim from the cursor, to be sent with other writes; new arrivals go to the next claim."""
     cursor = reader.head_cursor(slots)
     if cursor is None:
@@ -88,18 +89,18 @@ def from_cursor(
 
     def take(answers: Sequence[Rows]) -> list[Run]:
         runs = _taken_behind(cursor, reader, answers[-1])
-        reader.rise(run.id for run in runs)
+        reader.advance(run.id for run in runs)
         cursors.note_poll(answers[:-1])  # last, because new arrivals may stand before the advanced cursor
         return runs
 
-    return PlainClaim(queue, slots, [*cursors.queries(), _behind(cursor, reader, slots, mine)], take)
+    return UnlimitedClaim(queue, slots, [*cursors.queries(), _behind(cursor, reader, slots, mine)], take)
 
 
 def _behind(
     cursor: Cursor, reader: CursorReader, slots: int, mine: Mapping[str, Any]
 ) -> statements.Statement:
-    place = {"rank": cursor.rank, "line": cursor.line, "most": cursor.limit, "slots": slots}
-    return "update_claimed_after_cursor", {**reader.params, **mine, **place}
+    position = {"rank": cursor.rank, "line": cursor.line, "most": cursor.limit, "slots": slots}
+    return "update_claimed_after_cursor", {**reader.params, **mine, **position}
 
 
 def _taken_behind(cursor: Cursor, reader: CursorReader, rows: Rows) -> list[Run]:

@@ -18,7 +18,7 @@ from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.count_from_oldest import OldestInFlight
 from django_durable.claims.count_running import UsageCounter
 from django_durable.claims.full_limits import FullLimits
-from django_durable.claims.limited_queue import WindowedClaim
+from django_durable.claims.limited_queue import LimitedClaim
 from django_durable.claims.read_from_front import FrontReader
 from django_durable.claims.waiting_reasons import Cause, Reason, in_full
 from django_durable.database import statements
@@ -67,7 +67,7 @@ def preview(queue: str, using: str) -> Preview | None:
     counter = UsageCounter(
         queue, limits, SLOTS, executor=NOBODY.executor, using=using, oldest=OldestInFlight()
     )
-    planner = WindowedClaim(FrontReader(queue, NOBODY.ready, using), counter, NOBODY).preview()
+    planner = LimitedClaim(FrontReader(queue, NOBODY.ready, using), counter, NOBODY).preview()
     return Preview(tuple(row.id for row in planner.plan), planner.stopped_by._replace(slots=False))
 
 
@@ -78,7 +78,7 @@ class WhyWaiting:
     """
 
     def __init__(self, runs: Sequence[Any], using: str, *, in_brief: bool = False, depth: int = 0) -> None:
-        """With `in_brief`, for lists, skip places in the queue and the reasons of awaited runs."""
+        """With `in_brief`, for lists, skip positions in the queue and the reasons of awaited runs."""
         self.runs = [run for run in runs if run.status not in FINAL]
         self.using = using
         self.in_brief = in_brief
@@ -136,7 +136,7 @@ class WhyWaiting:
         full = self._full_limits(run) if run.queue in self.queues else []
         yield from full
         if not self.in_brief:
-            yield from self._place(run, is_held=is_held or bool(full))
+            yield from self._position(run, is_held=is_held or bool(full))
 
     def _full_limits(self, run: Any) -> list[Reason]:
         if run.queue not in self._limits:
@@ -147,7 +147,7 @@ class WhyWaiting:
         of_workers = limits.of_workers(run, self.workers.able(run))
         return found if of_workers is None else [*found, of_workers]
 
-    def _place(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
+    def _position(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
         """Yield how many runs are ahead of this one, or that the next claim would take it."""
         planned = None if is_held else preview(run.queue, self.using)
         if planned is not None and run.pk in planned.starts:

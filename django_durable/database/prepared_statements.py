@@ -47,9 +47,9 @@ class Prepared(NamedTuple):
     @classmethod
     @lru_cache(maxsize=512)
     def of(cls, plan: str, text: str) -> Prepared:
-        places = {found: place for place, found in enumerate(dict.fromkeys(_PARAMETER.findall(text)), 1)}
-        numbered = _PARAMETER.sub(lambda found: f"${places[found[1]]}", text).replace("%%", "%")
-        given = ", ".join(f"%({found})s" for found in places)
+        numbers = {found: index for index, found in enumerate(dict.fromkeys(_PARAMETER.findall(text)), 1)}
+        numbered = _PARAMETER.sub(lambda found: f"${numbers[found[1]]}", text).replace("%%", "%")
+        given = ", ".join(f"%({found})s" for found in numbers)
         use = f"EXECUTE {plan} ({given})" if given else f"EXECUTE {plan}"
         return cls(f"PREPARE {plan} AS {numbered}", use, f"DEALLOCATE {plan}")
 

@@ -23,6 +23,7 @@ from django_durable.database.error_codes import marks_own_errors
 from django_durable.database.prepared_statements import StatementTexts, plans, says_lost, unplanned
 
 Statement = tuple[str, Mapping[str, Any]]  # a statement, by its name, and its parameters
+Rows = list[tuple[Any, ...]]
 
 
 class ClockTimestamp(models.Func):
@@ -53,12 +54,12 @@ def is_storable(text: str) -> bool:
         return False
 
 
-def fetch(name: str, params: Mapping[str, Any], using: str) -> list[tuple[Any, ...]]:
+def fetch(name: str, params: Mapping[str, Any], using: str) -> Rows:
     """Run the statement `name` and return its rows."""
     return fetch_all([(name, params)], using)[0]
 
 
-def fetch_all(queries: Sequence[Statement], using: str) -> list[list[tuple[Any, ...]]]:
+def fetch_all(queries: Sequence[Statement], using: str) -> list[Rows]:
     """Run statements in order, each with its own snapshot, in one round trip if possible."""
     connection = connections[using]
     with connection.cursor() as cursor, marks_own_errors():
@@ -118,7 +119,7 @@ def _send(queries: Sequence[Statement], cursor: Any, connection: BaseDatabaseWra
 
 def _send_one_by_one(
     queries: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper
-) -> list[tuple[list[tuple[Any, ...]], int]]:
+) -> list[tuple[Rows, int]]:
     """Return each statement's rows and row count. Uses a transaction, which the planner settings need."""
     is_within = connection.in_atomic_block
     with nullcontext() if is_within else transaction.atomic(using=connection.alias):
@@ -129,7 +130,7 @@ def _send_one_by_one(
     return answers
 
 
-def _send_alone(name: str, params: Mapping[str, Any], cursor: Any) -> tuple[list[tuple[Any, ...]], int]:
+def _send_alone(name: str, params: Mapping[str, Any], cursor: Any) -> tuple[Rows, int]:
     if name in UNSORTED:
         cursor.execute(sql.load("set_sorts_forbidden"))
     cursor.execute(sql.load(name), params)
@@ -139,12 +140,12 @@ def _send_alone(name: str, params: Mapping[str, Any], cursor: Any) -> tuple[list
     return answer
 
 
-def _rows(cursor: Any, answers: Sequence[int]) -> Iterator[list[tuple[Any, ...]]]:
+def _rows(cursor: Any, answers: Sequence[int]) -> Iterator[Rows]:
     """Yield the chosen result sets. All have arrived, so the driver's cursor is read directly."""
-    for place in range(answers[-1] + 1):
-        if place:
+    for index in range(answers[-1] + 1):
+        if index:
             cursor.nextset()
-        if place in answers:
+        if index in answers:
             yield cursor.fetchall() if cursor.pgresult.nfields else []
 
 
@@ -203,12 +204,12 @@ def compose(
     parts = [plan_in_general] * sets
     answers = []
     is_forbidden = False
-    for place, (name, text) in enumerate(zip(names, texts.statements, strict=True)):
+    for index, (name, text) in enumerate(zip(names, texts.statements, strict=True)):
         if is_forbidden != (name in UNSORTED):
             parts.append(allow_sorts if is_forbidden else forbid_sorts)
             is_forbidden = not is_forbidden
         answers.append(len(parts))
-        parts.append(text if len(names) == 1 else _PARAMETER.sub(f"%({place}_", text))
+        parts.append(text if len(names) == 1 else _PARAMETER.sub(f"%({index}_", text))
     if is_open:
         parts += [allow_sorts] * is_forbidden + ([] if keeps else [plan_as_before])
     return Batch(";\n".join(parts), tuple(answers))
@@ -218,4 +219,4 @@ def parameters(given: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
     """Merge the parameters of several statements, prefixing each name with its statement's index."""
     if len(given) == 1:
         return given[0]
-    return {f"{place}_{name}": value for place, params in enumerate(given) for name, value in params.items()}
+    return {f"{index}_{name}": value for index, params in enumerate(given) for name, value in params.items()}

@@ -37,7 +37,7 @@ class DeadlinePassed(ControlFlow):
         self.workflow_id = workflow_id
 
 
-class BegunAnew(ControlFlow):
+class ContinuedAsNew(ControlFlow):
     """The body has asked by continue_as_new() to begin again, with these arguments."""
 
     def __init__(self, workflow_id: str, input: str, serialization: str) -> None:

@@ -283,7 +283,7 @@ class WorkflowParked(DurableError):
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"workflow {shown(workflow_id)} was set aside after too many claims that never ended; "
+            f"workflow {shown(workflow_id)} was parked after too many claims that never ended; "
             "look at what kills its worker, then resume it"
         )
         self.workflow_id = workflow_id

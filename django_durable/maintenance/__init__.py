@@ -1,0 +1,1 @@
+"""Housekeeping that any worker can do: crash recovery, delays, deadlines and retention."""

@@ -113,7 +113,7 @@ class Recovery:
         executor = next((found for (found,) in lost if found not in done.left), None)
         if executor is None:
             return False
-        if self._give_back(executor, done, refused):
+        if self._requeue(executor, done, refused):
             return True
         if forget(executor, self.using):
             done.executors.append(executor)
@@ -122,11 +122,11 @@ class Recovery:
         return True
 
     def _recover_orphan(self, orphan: UUID, done: Recovered) -> bool:
-        return skipping_refused_runs(partial(self._give_back, orphan, done), self.using)
+        return skipping_refused_runs(partial(self._requeue, orphan, done), self.using)
 
-    def _give_back(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
+    def _requeue(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
         """Requeue or park one batch of the executor's runs; return whether more may be left."""
-        rows = give_back(executor, self.batch, self.using, refused=refused)
+        rows = requeue_runs_of(executor, self.batch, self.using, refused=refused)
         parked = sum(status == PARKED for _, status in rows)
         done.parked += parked
         done.returned += len(rows) - parked
@@ -139,7 +139,7 @@ class Recovery:
         return [orphan for orphan, since in self._orphans.items() if now - since >= self.lease]
 
 
-def give_back(
+def requeue_runs_of(
     executor: UUID, batch: int, using: str, *, refused: Sequence[str] = ()
 ) -> list[tuple[str, str]]:
     """Requeue or park an executor's runs in the open transaction; return their ids and new statuses."""

@@ -31,7 +31,7 @@ def _release(
         "tokens": [run.token for run in given],
         "unstarted": [run.id for run in unstarted],
     }
-    released = {workflow_id for (workflow_id,) in statements.fetch("update_given_back", params, using)}
+    released = {workflow_id for (workflow_id,) in statements.fetch("update_released", params, using)}
     announce("release", released, using)
     if released:
         give_notice(using)

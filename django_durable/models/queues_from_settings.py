@@ -23,7 +23,7 @@ from django_durable.option_names import suggestion
 from django_durable.registry import workflows
 from django_durable.text import quoted
 
-LIMITS = {
+DECLARABLE_FIELDS = {
     field.name: field for field in Queue._meta.concrete_fields if field.editable and field.name != "name"
 }
 
@@ -62,7 +62,9 @@ def not_as_declared(using: str) -> Iterator[str]:
     declared = _declared_in(using)
     for queue in declared:
         row = rows.get(queue.name)
-        limits = [limit for limit in LIMITS if row and getattr(row, limit) != getattr(queue, limit)]
+        limits = [
+            limit for limit in DECLARABLE_FIELDS if row and getattr(row, limit) != getattr(queue, limit)
+        ]
         if row is None:
             yield f"queue {queue.name!r} of DURABLE['QUEUES'] is not in the database {using!r}"
         elif limits:
@@ -87,7 +89,7 @@ def _write(rows: models.QuerySet[Any], declared: list[Queue]) -> None:
         if routing.holds_queue(rows.db, DEFAULT_QUEUE):
             rows.get_or_create(name=DEFAULT_QUEUE)
         for queue in declared:
-            limits = {limit: getattr(queue, limit) for limit in LIMITS}
+            limits = {limit: getattr(queue, limit) for limit in DECLARABLE_FIELDS}
             rows.update_or_create(name=queue.name, defaults={**limits, "code_owned": True})
         left = rows.filter(code_owned=True).exclude(name__in=[queue.name for queue in declared])
         left.update(code_owned=False)
@@ -109,11 +111,11 @@ def _declared(name: str, limits: Mapping[str, Any]) -> Queue:
 
 
 def _value(place: str, limit: str, value: object) -> Any:
-    if limit not in LIMITS:
-        hint = suggestion(limit if isinstance(limit, str) else "", LIMITS, "limits")
+    if limit not in DECLARABLE_FIELDS:
+        hint = suggestion(limit if isinstance(limit, str) else "", DECLARABLE_FIELDS, "limits")
         raise ImproperlyConfigured(f"{place} has no limit {quoted(limit)}{hint}")
     try:
-        return to_field_type(f"{place}[{limit!r}]", LIMITS[limit], value)
+        return to_field_type(f"{place}[{limit!r}]", DECLARABLE_FIELDS[limit], value)
     except InvalidOption as fault:
         raise ImproperlyConfigured(str(fault)) from None
 

@@ -20,7 +20,7 @@ from django_durable.exceptions.traceback_notes import TracebackNote, leave_out_p
 from django_durable.payloads import known_exceptions  # noqa: F401 - it registers them
 from django_durable.payloads.dataclasses_and_enums import path_of, shown, type_name
 from django_durable.payloads.exception_classes import bases_of, class_of, made
-from django_durable.payloads.held_objects import ObjectReader, ObjectWriter
+from django_durable.payloads.held_objects import Data, ObjectReader, ObjectWriter
 from django_durable.payloads.json_fast_path import ENCODER, from_json, storable
 from django_durable.payloads.supported_types import register_codec
 from django_durable.text import excerpt, legible
@@ -40,7 +40,6 @@ LISTS = 2
 HOLDING = -1  # inside any other error: a nested error is stored as a held object, not as its own record
 RECORDED_TRACEBACK = "__durable_traceback__"
 
-Data = dict[str, Any]
 
 _listing: ContextVar[int] = ContextVar("django_durable_listing_errors", default=0)
 

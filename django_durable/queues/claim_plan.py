@@ -31,7 +31,7 @@ from django_durable.queues.limits_reached import StoppedBy, stopped_by
 from django_durable.queues.plan_is_final import BusyGroups, Contender
 from django_durable.queues.priority_and_fairness import TURN, RankedLine, Ranking
 from django_durable.queues.unread_rows import Exclusions, ReadProgress
-from django_durable.queues.waiting_run import END, LIMIT_KEY, PARTITION, Candidate, Place
+from django_durable.queues.waiting_run import END, LIMIT_KEY, PARTITION, Candidate, Position
 
 # The last pass excludes only what has no capacity at all, so it never needs another pass.
 MAX_PASSES = 5
@@ -44,10 +44,10 @@ def window_size(slots: int, windows: int = 0) -> int:
 
 
 class Seek(NamedTuple):
-    """A request to read up to `limit` rows of a group, starting after the place `after`."""
+    """A request to read up to `limit` rows of a group, starting after the position `after`."""
 
     group: str
-    after: Place
+    after: Position
     limit: int
 
 
@@ -88,7 +88,7 @@ class Planner:
         self._ranking: Ranking | None = None
         self._settled = False
 
-    def read(self, rows: Sequence[Candidate], ended: bool, reached: Place | None = None) -> None:
+    def read(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
         """Add a window of rows, read in queue order after `cursor`; `ended` means that no row follows.
 
         `reached` is where the scan stopped, if it went past the last row.
@@ -104,14 +104,14 @@ class Planner:
             self._reading.advance_group(group, rows, ended)
         self._take_in(rows)
 
-    def directory(self, places: Mapping[str, Place], complete: bool) -> None:
+    def directory(self, positions: Mapping[str, Position], complete: bool) -> None:
         """Add groups to the *directory*, the list of all groups that have queued rows.
 
-        `places` maps each group, even one already read or excluded, to the place of its first row, or to a
-        later place with no unread row before it. `complete` means that every group outside `full_groups` is
-        now listed; from then on `next_groups` replaces windows.
+        `positions` maps each group, even one already read or excluded, to the position of its first row, or
+        to a later position with no unread row before it. `complete` means that every group outside
+        `full_groups` is now listed; from then on `next_groups` replaces windows.
         """
-        self._reading.note_directory(places, complete)
+        self._reading.note_directory(positions, complete)
         self._ranking = None
 
     def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
@@ -155,8 +155,8 @@ class Planner:
         return self._settled
 
     @property
-    def cursor(self) -> Place:
-        """The place behind which the next window starts.
+    def cursor(self) -> Position:
+        """The position behind which the next window starts.
 
         It moves back when rows left out must be read after all.
         """
@@ -202,7 +202,7 @@ class Planner:
         """Every limit the plan ran into, as far as the queue was read."""
         ranking = self._ranked()
         reading = self._reading
-        unread = [group for group, place in (reading.unread or {}).items() if place != END]
+        unread = [group for group, position in (reading.unread or {}).items() if position != END]
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_answer(self) -> bool:
@@ -232,7 +232,7 @@ class Planner:
             )
         return False
 
-    def _settle_by_groups(self, ranking: Ranking, unread: dict[str, Place]) -> bool:
+    def _settle_by_groups(self, ranking: Ranking, unread: dict[str, Position]) -> bool:
         self._lift_failing(ranking)
         self._contenders = plan_is_final.contenders(ranking, unread)
         return not self._contenders

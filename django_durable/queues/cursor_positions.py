@@ -12,8 +12,8 @@ No row can be missed. Let S be the snapshot of the last poll, and R any live row
   row, so the peer's rollback needs no repair. A cursor is dropped only when a read reached the end of its
   group and rank, and all rows seen were claimed.
 
-A row gets a new transaction id each time it enters the queue. So a row that returns to its old place is not
-visible in S, and the next poll returns it.
+A row gets a new transaction id each time it enters the queue. So a row that returns to its old position is
+not visible in S, and the next poll returns it.
 
 Hence a row before a cursor, or in a group and rank without one, is always a row that the next poll returns.
 While polls are exact and follow each other without a gap on one connection, a full pass finds nothing new. It
@@ -32,14 +32,14 @@ from bisect import bisect_left, insort
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 
-from django_durable.queues.waiting_run import END, Candidate, Place
+from django_durable.queues.waiting_run import END, Candidate, Position
 
 WHOLE_QUEUE = ""
 FEWEST = 2  # rows to read after a cursor; a single row would say nothing about the queue beyond it
 
 
 class Arrival(NamedTuple):
-    """The place of the first newly visible row of one group and rank."""
+    """The position of the first newly visible row of one group and rank."""
 
     queue: str
     group: str
@@ -78,17 +78,17 @@ class QueueCursors:
     def __len__(self) -> int:
         return len(self._in_order)
 
-    def fold(self, arrivals: Iterable[Arrival]) -> None:
+    def move_back(self, arrivals: Iterable[Arrival]) -> None:
         """Move the cursors back to just before the new rows."""
         for _, group, rank, line in arrivals:
-            self._fall(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
+            self._move_back(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
 
-    def places(self) -> dict[str, Place]:
-        """Return, for each group that may have rows, a place with no unread row before it."""
+    def positions(self) -> dict[str, Position]:
+        """Return, for each group that may have rows, a position with no unread row before it."""
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
-    def cursors_of(self, group: str, after: Place, limit: int) -> list[Cursor]:
-        """Return the cursors for reading a group's rows after a place, one for each rank."""
+    def cursors_of(self, group: str, after: Position, limit: int) -> list[Cursor]:
+        """Return the cursors for reading a group's rows after a position, one for each rank."""
         own_rank, line = after
         return [
             Cursor(group, rank, max(cursor, line) if rank == own_rank else cursor, limit)
@@ -97,9 +97,9 @@ class QueueCursors:
         ]
 
     def next_cursors(
-        self, after: Place, most: int, size: int, leaves_out: Callable[[str], bool]
-    ) -> tuple[list[Cursor], Place]:
-        """Return the cursors for reading the rows after a place, and the place up to which they reach.
+        self, after: Position, most: int, size: int, leaves_out: Callable[[str], bool]
+    ) -> tuple[list[Cursor], Position]:
+        """Return the cursors for reading the rows after a position, and the position up to which they reach.
 
         These are all cursors before `after` and the first `most` beyond it. The first reads `size` rows.
         Later ones read fewer and fewer, because their rows stand further back.
@@ -119,7 +119,7 @@ class QueueCursors:
             cursors.append(Cursor(group, own_rank, behind, limit))
         return cursors, END
 
-    def rise(self, cursor: Cursor, seen: Sequence[Candidate], taken: frozenset[str]) -> None:
+    def advance(self, cursor: Cursor, seen: Sequence[Candidate], taken: frozenset[str]) -> None:
         """Advance a cursor, given the rows that a committed claim saw after it and the ids it took."""
         ranks = self._cursors.get(cursor.group)
         if ranks is None or ranks.get(cursor.rank) != cursor.line:
@@ -132,7 +132,7 @@ class QueueCursors:
         else:
             self._forget(cursor.group, cursor.rank)
 
-    def _fall(self, group: str, rank: int, line: int) -> None:
+    def _move_back(self, group: str, rank: int, line: int) -> None:
         known = self._cursors.get(group, {}).get(rank)
         if known is None or line < known:
             self._set(group, rank, line)

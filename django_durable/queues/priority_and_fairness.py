@@ -1,4 +1,4 @@
-"""Decides which run is next, by priority, place in the queue and fairness.
+"""Decides which run is next, by priority, position in the queue and fairness.
 
 A subqueue holds the rows of one group at one rank, in queue order; in default order, each rank has only one.
 For each rank, the subqueues' first rows are kept sorted by (load before the claim, line). A sorted list is a
@@ -20,7 +20,7 @@ from heapq import heappop, heapreplace
 from operator import attrgetter
 
 from django_durable.queues.free_capacity import CapacityLeft, FreeCapacity, FullAtStart
-from django_durable.queues.waiting_run import Candidate, Place, group_of
+from django_durable.queues.waiting_run import Candidate, Position, group_of
 
 Subqueue = list[Candidate]
 # (load of the group, line of its next row, the subqueue, index of that row)
@@ -68,7 +68,7 @@ class RankedLine:
     def add(self, rows: Iterable[Candidate]) -> None:
         new = {row.id: row for row in rows if row.id not in self.rows}
         self.rows.update(new)
-        self._place(new.values())
+        self._position(new.values())
 
     def remove(self, ids: Iterable[str]) -> None:
         for id in ids:
@@ -108,7 +108,7 @@ class RankedLine:
         # subqueues that are not yet among the heads
         self._opened: defaultdict[int, list[tuple[str, Subqueue]]] = defaultdict(list)
         self._stale: set[int] = set()  # ranks in which the first row of a subqueue may have changed
-        self._place(row for row in self.rows.values() if row is not None)
+        self._position(row for row in self.rows.values() if row is not None)
 
     def _count_loads(self) -> dict[str, int]:
         """Return each group's load before this claim; empty in default order, which ignores groups."""
@@ -119,7 +119,7 @@ class RankedLine:
             loads[group] = loads.get(group, 0) + running * TURN
         return loads
 
-    def _place(self, rows: Iterable[Candidate]) -> None:
+    def _position(self, rows: Iterable[Candidate]) -> None:
         subqueues, full = self._subqueues, self.full if any(self.full) else None
         for row in rows:
             _, rank, line, partition, key = row
@@ -188,18 +188,18 @@ class Ranking:
         """The load of each group before this claim."""
         return self._line.loads
 
-    def load(self, group: str, place: Place) -> int:
-        """Return a group's load at this place: its initial load plus its earlier turns at this rank."""
-        rank, line = place
+    def load(self, group: str, position: Position) -> int:
+        """Return a group's load at this position: its initial load plus its earlier turns at this rank."""
+        rank, line = position
         load = self.loads.get(group, 0)
         for row in self.groups.get(group, ()):
             if row.rank == rank and row.line < line:
                 load += TURN
         return load
 
-    def turn_at(self, load: int, place: Place) -> int:
-        """Return the first turn that a row at this place could take if its group had this load."""
-        return bisect_right(self.turns, (place[0], load, place[1]))
+    def turn_at(self, load: int, position: Position) -> int:
+        """Return the first turn that a row at this position could take if its group had this load."""
+        return bisect_right(self.turns, (position[0], load, position[1]))
 
     def _give_turns(self, rank: int, heads: list[Head]) -> None:
         turn = TURN if self._line.is_fair else 0

@@ -1,9 +1,9 @@
 """Tracks how far a queue was read, and so where its unread runs can be.
 
 A *bucket* of a row is its limit key, partition or group. While windows are read, an unread row stands after
-the cursor, or after the place from which one of its buckets was excluded. Once the directory lists every
-group, an unread row stands after the place noted for its group, or after the place from which its limit key
-was excluded.
+the cursor, or after the position from which one of its buckets was excluded. Once the directory lists every
+group, an unread row stands after the position noted for its group, or after the position from which its limit
+key was excluded.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from django_durable.queues.free_capacity import FullAtStart
-from django_durable.queues.waiting_run import END, HEAD, Candidate, Place, limit_key_of, partition_of
+from django_durable.queues.waiting_run import END, HEAD, Candidate, Position, limit_key_of, partition_of
 
 
 class Exclusions(NamedTuple):
@@ -28,14 +28,14 @@ class Exclusions(NamedTuple):
 
 
 class LeftOut(NamedTuple):
-    """Buckets left out, each with the place behind which its rows may be unread."""
+    """Maps each excluded bucket to the position from which its rows were not read."""
 
-    keys: dict[str, Place]
-    partitions: dict[str | None, Place]
-    groups: dict[str, Place]
+    keys: dict[str, Position]
+    partitions: dict[str | None, Position]
+    groups: dict[str, Position]
 
     @property
-    def by_kind(self) -> list[dict[Any, Place]]:
+    def by_kind(self) -> list[dict[Any, Position]]:
         return [*self]
 
 
@@ -45,15 +45,15 @@ class ReadProgress:
     `full` holds the buckets that are full from the start, `left_out` those that the plan so far rules out.
     """
 
-    __slots__ = ("_places", "cursor", "full", "left_out", "passes", "unread")
+    __slots__ = ("_positions", "cursor", "full", "left_out", "passes", "unread")
 
     def __init__(self) -> None:
         self.cursor = HEAD
         self.full = LeftOut({}, {}, {})
         self.left_out = LeftOut({}, {}, {})
         self.passes = 1
-        self.unread: dict[str, Place] | None = None
-        self._places: dict[str, Place] = {}
+        self.unread: dict[str, Position] | None = None
+        self._positions: dict[str, Position] = {}
 
     @property
     def exclusions(self) -> Exclusions:
@@ -68,28 +68,28 @@ class ReadProgress:
         """Whether every row has been read, including the rows of excluded buckets."""
         starts = [[self.cursor], *(out.values() for out in (*self.full, *self.left_out))]
         starts += [self.unread.values()] if self.unread is not None else []
-        return all(place == END for places in starts for place in places)
+        return all(position == END for positions in starts for position in positions)
 
-    def advance(self, rows: Sequence[Candidate], ended: bool, reached: Place | None = None) -> None:
+    def advance(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
         """Move the cursor past a window that was read."""
         if ended:
             self.cursor = END
         elif reached is not None:
             self.cursor = max(self.cursor, reached)
         elif rows:
-            self.cursor = max(self.cursor, rows[-1].place)
+            self.cursor = max(self.cursor, rows[-1].position)
 
     def advance_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
-        """Move a group's place past the rows that were read from it."""
+        """Move a group's position past the rows that were read from it."""
         if self.unread is None:
             raise ValueError(f"group {group!r} was read on its own before a directory had named all groups")
         if ended:
             self.unread[group] = END
         elif rows:
-            self.unread[group] = max(self.unread[group], rows[-1].place)
+            self.unread[group] = max(self.unread[group], rows[-1].position)
 
     def leave_out(self, names: Exclusions) -> None:
-        """Exclude buckets from the cursor on; one that is already excluded keeps its place."""
+        """Exclude buckets from the cursor on; one that is already excluded keeps its position."""
         for left_out, new in zip(self.left_out.by_kind, names.by_kind, strict=True):
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
@@ -103,14 +103,14 @@ class ReadProgress:
         """Stop excluding these buckets, and start a new pass where the first of them was excluded."""
         self.passes += 1
         for kind, lifted in enumerate(names.by_kind):
-            places = {name: self.left_out.by_kind[kind].pop(name) for name in lifted}
-            if places and self.unread is None:
-                self._pull_back_windows(kind, min(places.values()))
-            elif places and self.unread is not None:
-                self._pull_back_groups(self.unread, places)
+            positions = {name: self.left_out.by_kind[kind].pop(name) for name in lifted}
+            if positions and self.unread is None:
+                self._pull_back_windows(kind, min(positions.values()))
+            elif positions and self.unread is not None:
+                self._pull_back_groups(self.unread, positions)
 
-    def note_directory(self, places: Mapping[str, Place], complete: bool) -> None:
-        self._places.update(places)
+    def note_directory(self, positions: Mapping[str, Position], complete: bool) -> None:
+        self._positions.update(positions)
         if complete and self.unread is None:
             self.unread = self._starts()
             for left_out in (self.full, self.left_out):
@@ -119,52 +119,52 @@ class ReadProgress:
             self.cursor = END
             self._pull_back_full(min(self.unread.values(), default=END))
 
-    def _starts(self) -> dict[str, Place]:
+    def _starts(self) -> dict[str, Position]:
         groups = self.left_out.groups
         partitions = {**self.left_out.partitions, **self.full.partitions}
         cursor = self.cursor
         if not (groups or partitions):
-            return {group: max(cursor, (rank, line - 1)) for group, (rank, line) in self._places.items()}
+            return {group: max(cursor, (rank, line - 1)) for group, (rank, line) in self._positions.items()}
         starts = {}
-        for group, first in self._places.items():
+        for group, first in self._positions.items():
             behind = min(cursor, groups.get(group, END), partitions.get(partition_of(group), END))
             starts[group] = max(behind, _before(first))
         return starts
 
-    def _exclude_full(self, full: dict[Any, Place], left_out: dict[Any, Place], names: Any) -> None:
+    def _exclude_full(self, full: dict[Any, Position], left_out: dict[Any, Position], names: Any) -> None:
         start = self.cursor if self.unread is None else min(self.unread.values(), default=END)
         for name in names - full.keys():
             full[name] = min(left_out.pop(name, start), start)
         for name in full.keys() - names:
             left_out[name] = full.pop(name)
 
-    def _pull_back_windows(self, kind: int, place: Place) -> None:
-        """Move the cursor back to the place, and treat buckets of other kinds as excluded from there.
+    def _pull_back_windows(self, kind: int, position: Position) -> None:
+        """Move the cursor back to the position, and treat buckets of other kinds as excluded from there.
 
-        A row in two excluded buckets may have been covered only by the place of the lifted one. Two buckets
-        of one kind share no row.
+        A row in two excluded buckets may have been covered only by the position of the lifted one. Two
+        buckets of one kind share no row.
         """
-        self.cursor = min(self.cursor, place)
+        self.cursor = min(self.cursor, position)
         for out in (self.left_out.by_kind, self.full.by_kind):
             for other in (*out[:kind], *out[kind + 1 :]):
-                _pull_back(other, place)
+                _pull_back(other, position)
 
-    def _pull_back_groups(self, unread: dict[str, Place], places: dict[Any, Place]) -> None:
-        for key, place in places.items():
+    def _pull_back_groups(self, unread: dict[str, Position], positions: dict[Any, Position]) -> None:
+        for key, position in positions.items():
             for group, start in unread.items():
                 if limit_key_of(group) == key or partition_of(group) is not None:
-                    unread[group] = max(min(start, place), _before(self._places[group]))
-            self._pull_back_full(place)
+                    unread[group] = max(min(start, position), _before(self._positions[group]))
+            self._pull_back_full(position)
 
-    def _pull_back_full(self, place: Place) -> None:
-        """Treat full keys as excluded from this place on, where the first read of a group starts."""
-        _pull_back(self.full.keys, place)
-
-
-def _before(place: Place) -> Place:
-    return place[0], place[1] - 1
+    def _pull_back_full(self, position: Position) -> None:
+        """Treat full keys as excluded from this position on, where the first read of a group starts."""
+        _pull_back(self.full.keys, position)
 
 
-def _pull_back(places: dict[Any, Place], to: Place) -> None:
-    for name, place in places.items():
-        places[name] = min(place, to)
+def _before(position: Position) -> Position:
+    return position[0], position[1] - 1
+
+
+def _pull_back(positions: dict[Any, Position], to: Position) -> None:
+    for name, position in positions.items():
+        positions[name] = min(position, to)

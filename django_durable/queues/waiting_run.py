@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import NamedTuple
 
 # (rank, line): where a row stands in the line of its queue; smaller is nearer the head.
-Place = tuple[int, int]
+Position = tuple[int, int]
 
 # These lie beyond every rank of a smallint priority, but still fit an SQL integer in a row comparison.
-HEAD: Place = (-(1 << 30), 0)
-END: Place = (1 << 30, 0)
+HEAD: Position = (-(1 << 30), 0)
+END: Position = (1 << 30, 0)
 
 # The prefixes of group names; each must be two characters long.
 PARTITION, LIMIT_KEY = "p:", "k:"
@@ -25,7 +25,7 @@ class Candidate(NamedTuple):
     limit_key: str | None = None
 
     @property
-    def place(self) -> Place:
+    def position(self) -> Position:
         return self.rank, self.line
 
     @property

@@ -11,7 +11,7 @@ from django_durable.exceptions import WorkflowCancelled
 from django_durable.payloads import recorded_exceptions
 from django_durable.runs.guarded_update import end_runs, refusal_of, storable_ids
 
-HEIR = "its parent was cancelled"
+PARENT_CANCELLED = "its parent was cancelled"
 
 
 def cancel(
@@ -26,7 +26,7 @@ def cancel(
     met = set(ids)
     while cascade and (found := _descendants(ids, using) - met):
         met |= found
-        changed += _cancel(sorted(found), reason or HEIR, using, own, raises_if_refused=False)
+        changed += _cancel(sorted(found), reason or PARENT_CANCELLED, using, own, raises_if_refused=False)
     if len(ids) == 1 and not changed:
         raise refusal_of("cancel", ids[0], using)
     return list(dict.fromkeys(changed))

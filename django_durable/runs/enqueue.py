@@ -27,7 +27,7 @@ from django_durable.models.queues_from_settings import make_missing
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.options import Options, given_duration
 from django_durable.payloads import serializer
-from django_durable.registry import workflows
+from django_durable.registry import Call, workflows
 from django_durable.runs import duplicates, request_context
 from django_durable.runs.new_ids import free_ids, own_id, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
@@ -38,7 +38,6 @@ NO_COLUMNS = dict.fromkeys(
 INSERT_TRIES = 3
 HOUR = timedelta(hours=1)
 
-Call = tuple[tuple[Any, ...], dict[str, Any]]
 Parent = tuple[str | None, int | None]  # its id and the number of the step that starts the child
 NO_PARENT: Parent = (None, None)
 NO_HEADERS: Mapping[str, Any] = {}
@@ -76,20 +75,20 @@ def enqueue_child(
     """Enqueue a child. Its default id is made of the parent's id and the step number.
 
     If an unrelated run or the child of a dropped call has that id, it is left alone and the next free id is
-    used. `kept` is passed on to `put`.
+    used. `kept` is passed on to `enqueue_one`.
     """
     given = encoded(name, call)
     if options.id is not None:
-        return put(name, options, given, parent, **kept)
+        return enqueue_one(name, options, given, parent, **kept)
     own = own_id(parent)
     while True:
         try:
-            return put(name, options.changed(id=own, on_conflict="reject"), given, parent, **kept)
+            return enqueue_one(name, options.changed(id=own, on_conflict="reject"), given, parent, **kept)
         except (WorkflowIDInUse, ConflictingWorkflow):
             [own] = free_ids(parent, [None], statements.alias())
 
 
-def put(
+def enqueue_one(
     name: str,
     options: Options,
     given: str,

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from django.db import Error, OperationalError, transaction
 
 from django_durable.claimed_run import Deferred, Fence, Run, Waiting
-from django_durable.claims.unlimited_queue import PlainClaim
+from django_durable.claims.unlimited_queue import UnlimitedClaim
 from django_durable.database import statements
 from django_durable.database.bulk_rows import text_array
 from django_durable.database.transactions import is_locked, read_committed
@@ -45,7 +45,7 @@ def record_and_settle(
     checkpoints: Sequence[Checkpoint],
     endings: Sequence[Ending],
     using: str,
-    claim: PlainClaim | None = None,
+    claim: UnlimitedClaim | None = None,
 ) -> BatchResult:
     """Write checkpoints and outcomes, then run `claim`, in one transaction and one round trip.
 
@@ -65,11 +65,11 @@ def record_and_settle(
     del answers[len(queries) :]
     steps: dict[int, bool] = dict(answers[0]) if checkpoints else {}
     settled = answers[-1] if endings else []
-    ended = {endings[place].fence for place, is_left in settled if not is_left}
-    awaited = {endings[place].fence for place, is_left in settled if is_left}
+    ended = {endings[index].fence for index, is_left in settled if not is_left}
+    awaited = {endings[index].fence for index, is_left in settled if is_left}
     if len(steps) + len(settled) == len(checkpoints) + len(endings):
         return BatchResult(steps, ended, awaited, claimed=claimed)
-    missing = {each.fence for place, each in enumerate(checkpoints) if place not in steps}
+    missing = {each.fence for index, each in enumerate(checkpoints) if index not in steps}
     missing |= {ending.fence for ending in endings} - ended - awaited
     return BatchResult(steps, ended, awaited, still_owned(missing, using), claimed)
 

@@ -17,8 +17,8 @@ from django_durable.claimed_run import (
     Deferred,
     Failed,
     Fence,
+    NoLongerOwned,
     Outcome,
-    Overtaken,
     Parked,
     Wait,
     Waiting,
@@ -100,7 +100,7 @@ def write_endings(endings: Iterable[Ending], using: str) -> set[Fence]:
             held |= defer(ending.fence, ending.outcome, using)
         elif isinstance(ending.outcome, Waiting):
             asleep.append((ending.fence, ending.outcome.wait))
-        elif not isinstance(ending.outcome, Overtaken):
+        elif not isinstance(ending.outcome, NoLongerOwned):
             settled.append(ending)
     return held | suspend_all(asleep, using) | _settle(settled, using)
 
@@ -111,7 +111,7 @@ def _settle(endings: Sequence[Ending], using: str) -> set[Fence]:
     if has_receivers():
         return {fence for each in endings for fence in _settle_and_wake([each], using)}
     rows = statements.fetch("update_outcomes", settle_params(endings) | {"wakes_waiters": False}, using)
-    held = {endings[place].fence for place, is_left in rows if not is_left}
+    held = {endings[index].fence for index, is_left in rows if not is_left}
     if any(is_left for _, is_left in rows):
         held |= _settle_and_wake(endings, using)
     return held
@@ -125,7 +125,7 @@ def _settle_and_wake(endings: Sequence[Ending], using: str) -> set[Fence]:
 def settle_waking(endings: Sequence[Ending], statement: str, using: str) -> set[Fence]:
     """Write outcomes, wake their waiters and send the signal, in the open transaction; raises Refused."""
     rows = statements.fetch(statement, settle_params(endings) | {"wakes_waiters": True}, using)
-    held = [endings[place].fence for place, _ in rows]
+    held = [endings[index].fence for index, _ in rows]
     ids = [fence.workflow_id for fence in held]
     wake_waiters(ids, using)
     announce(SETTLE, ids, using)
@@ -164,7 +164,7 @@ def defer(fence: Fence, outcome: Deferred, using: str) -> set[Fence]:
         "delay": f"{outcome.seconds:.6f} seconds",
         "failures": outcome.failures,
         "forgiven": outcome.forgiven,
-        "keeps_place": outcome.keeps_place,
+        "keeps_position": outcome.keeps_position,
         "unstarted": [fence.workflow_id] if outcome.is_unstarted else [],
         "error": outcome.error,
     }

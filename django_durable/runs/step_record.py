@@ -23,7 +23,7 @@ class StepNumber(int):
     key: str | None = None
 
 
-class Recorded(NamedTuple):
+class StoredCheckpoint(NamedTuple):
     """One checkpoint of the history."""
 
     step: int
@@ -34,7 +34,7 @@ class Recorded(NamedTuple):
     child: str | None
     completed_at: float  # Unix time, which is faster to read than a datetime
     key: str | None = None
-    later: Callable[[], Recorded] | None = None  # loads the full row if a large output was left out
+    later: Callable[[], StoredCheckpoint] | None = None  # loads the full row if a large output was left out
 
 
 Ended = Callable[[bool], None]

@@ -14,9 +14,9 @@ from django.db import transaction
 
 from django_durable.database import routing
 from django_durable.exceptions import DurableError, InvalidOption
-from django_durable.registry import workflows
+from django_durable.registry import Call, workflows
 from django_durable.schedules.rows import set_schedule, why_not_schedulable
-from django_durable.schedules.targets import Call, Target, target_of
+from django_durable.schedules.targets import Target, target_of
 
 APP = "django_celery_beat"
 CELERY_S_OWN = "celery.backend_cleanup"

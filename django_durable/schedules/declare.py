@@ -12,9 +12,8 @@ from django.utils.timezone import get_default_timezone_name
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
 from django_durable.ids_and_keys import check_identifier
 from django_durable.options import Options, duration
-from django_durable.registry import WorkflowDeclaration
+from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.schedule_times import times_of
-from django_durable.schedules.targets import Call
 from django_durable.text import quoted
 
 LONGEST_NAME = 200  # bytes; a run's id must fit the name and a timestamp

@@ -18,14 +18,14 @@ from typing import Any, NamedTuple
 
 from django.db import transaction
 
-from django_durable.database import statements as database
+from django_durable.database import statements
 from django_durable.database.error_codes import is_connection_lost, is_read_only
 from django_durable.database.transactions import read_committed
 from django_durable.exceptions import DurableError
 from django_durable.instrumentation import Span, report
 from django_durable.models.schedule import Schedule, run_options
 from django_durable.options import Options
-from django_durable.payloads import serializer as payloads
+from django_durable.payloads import serializer
 from django_durable.registry import schedulable_tasks, workflows
 from django_durable.runs.enqueue import ScheduledRun, enqueue_scheduled
 from django_durable.schedule_times import Times, between, latest, times_of
@@ -115,7 +115,7 @@ class Scheduler:
     def _take(self, batch: int) -> int:
         self._locked = []
         with read_committed(self.using), transaction.atomic(using=self.using):
-            rows = database.fetch("lock_due_schedules", {**self.may_fire, "batch": batch}, self.using)
+            rows = statements.fetch("lock_due_schedules", {**self.may_fire, "batch": batch}, self.using)
             self._locked = [DueSchedule(*map(_in_utc, row)) for row in rows]
             fired = [fire(row) for row in self._locked]
             enqueue_runs(fired, self.using)
@@ -176,7 +176,7 @@ def enqueue_runs(fired: Iterable[Fired], using: str) -> list[str]:
     for (workflow, queue, given, serialization, filled), runs in groups.items():
         options = _options(workflow, queue, json.loads(given))
         if filled is not None:
-            call = payloads.decode_call(filled, serialization)
+            call = serializer.decode_call(filled, serialization)
             options = workflows.get(workflow).options_of(options, *call)
         ids += enqueue_scheduled(workflow, options, runs, serialization, using)
     return ids
@@ -217,7 +217,7 @@ def _note(fired: Sequence[Fired], using: str) -> None:
         "fired": [max(each.due, default=None) for each in fired],
         "problems": [each.problem for each in fired],
     }
-    database.change("update_fired_schedules", noted, using)
+    statements.change("update_fired_schedules", noted, using)
 
 
 def _report(fired: Sequence[Fired]) -> None:

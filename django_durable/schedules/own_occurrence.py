@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from datetime import datetime
 
-from django_durable.workflows.context import surrounding
+from django_durable.workflows.context import enclosing_workflow
 
 
 def occurrence() -> datetime | None:
@@ -13,6 +13,6 @@ def occurrence() -> datetime | None:
 
     Returns None if no schedule started the run.
     """
-    context = surrounding()
+    context = enclosing_workflow()
     timestamp = None if context is None else json.loads(context.run.headers).get("occurrence")
     return None if timestamp is None else datetime.fromisoformat(timestamp)

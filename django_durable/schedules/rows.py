@@ -19,13 +19,13 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidOption, InvalidSchedule, UnknownWorkflow
 from django_durable.models.schedule import Schedule
 from django_durable.options import duration
-from django_durable.payloads import serializer as payloads
-from django_durable.registry import workflows
+from django_durable.payloads import serializer
+from django_durable.registry import Call, workflows
 from django_durable.schedule_times import between, time_zone
 from django_durable.schedules.declare import check_catch_up, declared
 from django_durable.schedules.firing import DueSchedule, Fired, enqueue_runs, schedulable_names
 from django_durable.schedules.sync import declared_elsewhere, encoded_call, own_options, own_queue, sync
-from django_durable.schedules.targets import Call, Target, target_of
+from django_durable.schedules.targets import Target, target_of
 from django_durable.text import closest, did_you_mean, quoted
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.ownership import guarded
@@ -182,7 +182,7 @@ def _set_call(row: Schedule, workflow: Any, given: Call | None) -> None:
         target = target_of(workflow, call)
         row.workflow = target.declaration.name
         row.queue, row.options = own_queue(target), own_options(target)
-    row.input, row.serialization = encoded_call(target, *call), payloads.own().tag
+    row.input, row.serialization = encoded_call(target, *call), serializer.own().tag
 
 
 def _options_kept(row: Schedule, target: Target) -> dict[str, Any]:
@@ -195,7 +195,7 @@ def _options_kept(row: Schedule, target: Target) -> dict[str, Any]:
 
 
 def _call_of(row: Schedule) -> Call:
-    return payloads.decode_call(row.input, row.serialization) if row.input else ((), {})
+    return serializer.decode_call(row.input, row.serialization) if row.input else ((), {})
 
 
 def _database_of(name: str) -> str:

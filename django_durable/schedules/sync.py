@@ -17,7 +17,7 @@ from django_durable.database import routing
 from django_durable.exceptions import InvalidOption
 from django_durable.models.schedule import OPTIONS, Schedule
 from django_durable.options import NAMES
-from django_durable.payloads import serializer as payloads
+from django_durable.payloads import serializer
 from django_durable.schedules.declare import DeclaredSchedule, Schedulable, declared
 from django_durable.text import quoted
 
@@ -77,7 +77,7 @@ def columns(schedule: DeclaredSchedule) -> dict[str, Any]:
         "interval": schedule.every,
         "zone": schedule.timezone,
         "input": encoded_call(target, *schedule.call),
-        "serialization": payloads.own().tag,
+        "serialization": serializer.own().tag,
         "options": own_options(target),
         "catch_up": schedule.catch_up,
         "jitter": schedule.jitter,
@@ -89,7 +89,7 @@ def encoded_call(target: Schedulable, args: Iterable[Any], kwargs: dict[str, Any
     """Serialize the arguments for the runs; raises TypeError if the function does not accept them."""
     given = tuple(args)
     target.declaration.check_call(given, kwargs)
-    return payloads.encode_call(given, kwargs, names=target.declaration.parameters)
+    return serializer.encode_call(given, kwargs, names=target.declaration.parameters)
 
 
 def own_queue(target: Schedulable) -> str | None:

@@ -6,10 +6,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from django_durable.options import Options
-from django_durable.registry import WorkflowDeclaration, workflows
+from django_durable.registry import Call, WorkflowDeclaration, workflows
 from django_durable.text import quoted
-
-Call = tuple[tuple[Any, ...], dict[str, Any]]
 
 
 @dataclass

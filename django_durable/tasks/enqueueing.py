@@ -35,7 +35,9 @@ def begin(backend: BaseTaskBackend, task: AnyTask, call: JsonCall, options: Opti
 
     def put() -> TaskResult[..., Any]:
         given = enqueue.encoded(name, (tuple(args), kwargs))
-        return _task_result(backend, task, call, guarded(lambda: enqueue.put(name, options, given, **kept)))
+        return _task_result(
+            backend, task, call, guarded(lambda: enqueue.enqueue_one(name, options, given, **kept))
+        )
 
     context = current()
     if context is None or isinstance(workflows.get(context.run.name), TaskDeclaration):

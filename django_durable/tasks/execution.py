@@ -39,7 +39,7 @@ from django_durable.tasks.contract import (
 from django_durable.tasks.durable_task import retry_policy
 from django_durable.tasks.results import header, result_of, result_of_first_attempt
 from django_durable.tasks.scheduled_task import ScheduledTask
-from django_durable.workflows.context import running_workflow, surrounding
+from django_durable.workflows.context import enclosing_workflow, running_workflow
 
 DELAY = "_django_durable_delay"  # an attribute set on an error: the seconds until the next attempt
 ENDS = (Cancel, DeadlinePassed, Fail)  # control flow after which the task is over
@@ -142,7 +142,7 @@ class TaskAttempt:
 
     @classmethod
     def begin(cls, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> TaskAttempt:
-        within = surrounding()
+        within = enclosing_workflow()
         assert within is not None, "a task's body is called by a worker"
         run = within.run
         if run.attempt:  # earlier attempts are stored in the row

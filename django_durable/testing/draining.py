@@ -18,7 +18,7 @@ from django_durable.claims.claim_runs import Claimer
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InsideTransaction, InvalidOption
-from django_durable.maintenance.crashed_workers import give_back
+from django_durable.maintenance.crashed_workers import requeue_runs_of
 from django_durable.maintenance.deadlines import Deadlines
 from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
 from django_durable.models import Executor, Queue
@@ -106,7 +106,7 @@ def _ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[Run]:
 def _take_back(executor: UUID, using: str) -> None:
     """Recover the runs that `crash_at` left behind, as another worker would."""
     with transaction.atomic(using=using):
-        give_back(executor, MOST, using)
+        requeue_runs_of(executor, MOST, using)
 
 
 @contextmanager

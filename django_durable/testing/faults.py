@@ -11,7 +11,7 @@ from django_durable.claimed_run import Fence
 from django_durable.decorators import Step
 from django_durable.exceptions import InvalidOption, Superseded
 from django_durable.text import quoted
-from django_durable.workflows.context import surrounding
+from django_durable.workflows.context import enclosing_workflow
 from django_durable.workflows.step_context import StepContext, interruptions
 
 Error = BaseException | type[BaseException]
@@ -56,7 +56,7 @@ class Crash(Superseded):
 
 
 def _crash() -> Error | None:
-    run = surrounding()
+    run = enclosing_workflow()
     return None if run is None else Crash(run.fence)
 
 

@@ -14,7 +14,7 @@ from types import FrameType
 
 from django_durable.worker.background_loop import Job
 from django_durable.worker.event_loop import EventLoop
-from django_durable.workflows.context import surrounding
+from django_durable.workflows.context import enclosing_workflow
 
 INTERVAL = 0.5
 PLACES = (*map(sysconfig.get_path, ("stdlib", "purelib", "platlib")), str(Path(__file__).parents[1]))
@@ -66,7 +66,7 @@ def _call_of(frame: FrameType) -> asyncio.Handle | None:
 
 
 def _report(call: asyncio.Handle, frames: list[FrameType]) -> None:
-    context = call._context.copy().run(surrounding)  # type: ignore[attr-defined]
+    context = call._context.copy().run(enclosing_workflow)  # type: ignore[attr-defined]
     run = None if context is None else context.run
     who = "a task" if run is None else f"workflow {run.name} {run.id}"
     frame = next((frame for frame in frames if not frame.f_code.co_filename.startswith(LIBRARIES)), frames[0])

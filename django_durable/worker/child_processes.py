@@ -175,7 +175,7 @@ STOP = b"."
 FORCE = b"!"
 
 
-def obey(requests: StopRequests, descriptor: int = 0) -> None:
+def watch_parent(requests: StopRequests, descriptor: int = 0) -> None:
     """Start a thread that reads the parent's stop requests from this file descriptor."""
     threading.Thread(
         target=_follow, args=(requests, descriptor), name="durable-parent-watch", daemon=True

@@ -32,7 +32,7 @@ class DatabaseThreads:
     def __init__(self, count: int, using: str) -> None:
         self.count = count
         self.using = using
-        self._calls: SimpleQueue[_Call | None] = SimpleQueue()
+        self._calls: SimpleQueue[_BlockingCall | None] = SimpleQueue()
         self._threads: list[threading.Thread] = []
         self._lock = threading.Lock()
         self._under_way = 0
@@ -43,7 +43,7 @@ class DatabaseThreads:
         SyncToAsync.thread_sensitive_context.set(context)
         SyncToAsync.context_to_thread_executor[context] = OneAtATime(self)
 
-    def put(self, call: _Call) -> None:
+    def put(self, call: _BlockingCall) -> None:
         with self._lock:
             self._under_way += 1
             if self._under_way > len(self._threads) and len(self._threads) < self.count:
@@ -90,13 +90,13 @@ class OneAtATime(Executor):
 
     def __init__(self, threads: DatabaseThreads) -> None:
         self._threads = threads
-        self._waiting: deque[_Call] = deque()
+        self._waiting: deque[_BlockingCall] = deque()
         self._is_busy = False
         self._lock = threading.Lock()
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         future: Future[R] = Future()
-        call = _Call(future, partial(function, *args, **kwargs), self._next)
+        call = _BlockingCall(future, partial(function, *args, **kwargs), self._next)
         with self._lock:
             if self._is_busy:
                 self._waiting.append(call)
@@ -114,7 +114,7 @@ class OneAtATime(Executor):
         self._threads.put(call)
 
 
-class _Call:
+class _BlockingCall:
     """One call, and what to do when it has ended."""
 
     __slots__ = ("_function", "_future", "_then")

@@ -12,7 +12,7 @@ from django_durable.models import Queue
 from django_durable.worker.shutdown import StopRequests
 
 LONGEST = 60.0  # seconds; a project may leave a migration out on purpose
-GLANCE = 1.0
+CHECK_INTERVAL = 1.0
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -28,7 +28,7 @@ def await_migrations(using: str, requests: StopRequests, longest: float = LONGES
         if not told:
             logger.warning("waits for `migrate`; missing: %s", names, extra=extra)
             told = True
-        requests.wakeup.wait(GLANCE)
+        requests.wakeup.wait(CHECK_INTERVAL)
 
 
 def pending(using: str) -> list[str]:

@@ -14,7 +14,7 @@ from uuid import UUID
 from django_durable.claimed_run import Run
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.claim_runs import Claimer, ClaimResult
-from django_durable.claims.unlimited_queue import PlainClaim
+from django_durable.claims.unlimited_queue import UnlimitedClaim
 from django_durable.database.error_codes import code_of, is_connection_lost, succeeds_later
 from django_durable.worker.lease import Heartbeat
 from django_durable.worker.lost_answers import UnansweredClaims
@@ -122,7 +122,7 @@ class Poller:
             self.last_full_poll = FullPoll(wanted, found or bool(self._backlogged))
         return self._until_next_tick()
 
-    def plain_claim(self, ahead: int) -> PlainClaim | None:
+    def unlimited_claim(self, ahead: int) -> UnlimitedClaim | None:
         """Return a claim for the free slots and `ahead` more, if a queue has a backlog and no limits."""
         executor = self.heartbeat.executor
         if self._is_closed or executor is None or not self.may_begin():
@@ -132,9 +132,9 @@ class Poller:
             return None
         queue, count = backlogged[0].queue.name, max(self._capacity(backlogged[0], len(backlogged)), 0)
         count += 0 if self.slots.has_only_async_runs(queue) else ahead
-        return self._claimer_of(executor).plain_claim(queue, count) if count > 0 else None
+        return self._claimer_of(executor).unlimited_claim(queue, count) if count > 0 else None
 
-    def took(self, runs: list[Run], claim: PlainClaim) -> None:
+    def took(self, runs: list[Run], claim: UnlimitedClaim) -> None:
         """Dispatch what a plain claim took."""
         self._dispatch(runs, claim.slots)
         count = len(runs) if claim.only_woken else claim.slots  # queued runs may follow the last woken one
@@ -224,8 +224,8 @@ class Poller:
     def _claim_each(self, with_work: list[QueueState], claimer: Claimer) -> bool:
         """Divide the free slots among these queues, and claim. Returns whether there was work."""
         found = False
-        for position, state in enumerate(with_work):
-            free = self._capacity(state, len(with_work) - position)
+        for index, state in enumerate(with_work):
+            free = self._capacity(state, len(with_work) - index)
             if free > 0 and not self._is_closed:
                 found |= self._claim(state, free, claimer)
         return found

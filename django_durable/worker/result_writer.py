@@ -15,8 +15,8 @@ from operator import attrgetter
 
 from django.db import Error
 
-from django_durable.claimed_run import Completed, Deferred, Failed, Fence, Overtaken, Run
-from django_durable.claims.unlimited_queue import PlainClaim
+from django_durable.claimed_run import Completed, Deferred, Failed, Fence, NoLongerOwned, Run
+from django_durable.claims.unlimited_queue import UnlimitedClaim
 from django_durable.database.error_codes import hang_up
 from django_durable.exceptions import Superseded
 from django_durable.models.transition_signal import has_receivers
@@ -57,7 +57,7 @@ class ResultWriter(Job):
         self._pid = os.getpid()
         self._give_up_at = math.inf
         self._is_closed = False
-        self._claim: PlainClaim | None = None
+        self._claim: UnlimitedClaim | None = None
         self._claimed: list[Run] | None = None
 
     def hand_over(self, checkpoint: Checkpoint) -> Receipt:
@@ -74,7 +74,7 @@ class ResultWriter(Job):
     def end(self, ending: Ending, then: Ended) -> None:
         """Queue an outcome. `then` is called on the writer's thread once it is written or refused."""
         end_a_fork(self._pid)
-        if self._is_closed or isinstance(ending.outcome, Overtaken):
+        if self._is_closed or isinstance(ending.outcome, NoLongerOwned):
             then(False)
         else:
             self._writes.append(UnwrittenOutcome(ending, then))
@@ -94,7 +94,7 @@ class ResultWriter(Job):
         """Seconds until there is something to write."""
         return 0.0 if self._writes else self._locked.due_in(time.monotonic())
 
-    def write(self, claim: PlainClaim | None = None) -> list[Run] | None:
+    def write(self, claim: UnlimitedClaim | None = None) -> list[Run] | None:
         """Write all pending results, and send `claim` with the first batch.
 
         Returns the claimed runs, or None if the claim was not sent or took nothing.
@@ -175,7 +175,7 @@ class ResultWriter(Job):
         fence = write.fence
         extra = {"event": "unstorable", "workflow_id": fence.workflow_id}
         logger.error("the outcome of workflow %r cannot be stored: %s", fence.workflow_id, error, extra=extra)
-        for outcome in (Failed(serializer.encode_error(error)), Deferred(LAST_RESORT, keeps_place=True)):
+        for outcome in (Failed(serializer.encode_error(error)), Deferred(LAST_RESORT, keeps_position=True)):
             try:
                 return self._write_instead(UnwrittenOutcome(Ending(fence, outcome), write.then))
             except Error as refused:
@@ -191,7 +191,7 @@ class ResultWriter(Job):
 
 
 def send(
-    some: Sequence[Write], locked: LockedWrites[Write], using: str, claim: PlainClaim | None = None
+    some: Sequence[Write], locked: LockedWrites[Write], using: str, claim: UnlimitedClaim | None = None
 ) -> tuple[Sequence[Write], list[Run] | None]:
     """Write the first group of results in one transaction, and set aside writes to locked rows.
 
@@ -207,8 +207,8 @@ def send(
             for each in some:
                 each.answer(True)
             return [], written.claimed
-        for place, write in enumerate(checkpoints):
-            _answer(write, place in written.steps, written, locked)
+        for index, write in enumerate(checkpoints):
+            _answer(write, index in written.steps, written, locked)
         return [*_answer_endings(plain, written, locked), *awaited, *leaving], written.claimed
     if awaited:
         _answer_endings(awaited, settle_awaited(_endings(awaited), using), locked)

@@ -35,12 +35,12 @@ class RunCounts:
         self._queues: Counter[str] = Counter()
         self._lock = threading.Lock()
 
-    def take(self, runs: Sequence[Run]) -> None:
+    def note_claimed(self, runs: Sequence[Run]) -> None:
         with self._lock:
             self._queues.update([run.queue for run in runs])
             self.done["claimed"] += len(runs)
 
-    def give_back(self, run: Run, what_became: str) -> None:
+    def note_ended(self, run: Run, what_became: str) -> None:
         with self._lock:
             self._queues[run.queue] -= 1
             self.done[what_became] += 1

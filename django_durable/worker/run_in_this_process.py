@@ -30,8 +30,8 @@ from django_durable.maintenance.deadlines import Deadlines
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
 from django_durable.models.transition_signal import announce_claims, has_claim_receivers
 from django_durable.options import Options
+from django_durable.registry import Call
 from django_durable.runs import enqueue
-from django_durable.runs.enqueue import Call
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.runs.step_record import Ending
 from django_durable.worker.lease import Lease, Registration
@@ -56,7 +56,7 @@ def start(name: str, options: Options, call: Call) -> Handle:
         raise InvalidOption("start() begins at once, so it takes no delay or run_at; enqueue it")
     given, using = enqueue.encoded(name, call), routing.for_enqueue(options.queue)
     _refuse_limits(options, using)
-    run = Handle(guarded(lambda: enqueue.put(name, options, given)).id, using)
+    run = Handle(guarded(lambda: enqueue.enqueue_one(name, options, given)).id, using)
     transaction.on_commit(lambda: _process(using).submit(run.id), using=using)
     return run
 
@@ -195,7 +195,7 @@ def _execute(run: Run, using: str) -> None:
     try:
         contextvars.copy_context().run(Runner(recorder, using).run, run)
     except BaseException:
-        recorder.end(Ending(run.fence, Deferred(DELAY_AFTER_CRASH, keeps_place=True)), lambda held: None)
+        recorder.end(Ending(run.fence, Deferred(DELAY_AFTER_CRASH, keeps_position=True)), lambda held: None)
         raise
 
 

@@ -98,7 +98,7 @@ class ServedQueues(Job):
         for name in sorted(seldom.keys() - self._seldom):
             message = (
                 "the polling interval of queue %r (%g s) is not below DURABLE['LEASE'] (%g s): "
-                "a run given back or taken over waits longer than it took to notice"
+                "a run released or taken over waits longer than it took to notice"
             )
             extra = {"event": "seldom", "queue": name}
             logger.warning(message, name, seldom[name], self.lease, extra=extra)

@@ -15,11 +15,11 @@ from django_durable.claimed_run import (
     Run,
 )
 from django_durable.runs.request_context import default_context
-from django_durable.runs.step_record import Recorded, Recorder
+from django_durable.runs.step_record import Recorder, StoredCheckpoint
 from django_durable.worker import connection_reset
 from django_durable.worker.async_queues import AsyncQueues, is_async
 from django_durable.worker.event_loop import AsyncRuns, EventLoop
-from django_durable.worker.returned_runs import ReturnedRuns
+from django_durable.worker.releaser import Releaser
 from django_durable.worker.run_counts import RunCounts, word_for
 from django_durable.worker.slot_threads import SlotThreads
 from django_durable.workflows.executions import Execution
@@ -38,7 +38,7 @@ class Slots:
         self,
         sync_slots: int,
         recorder: Recorder,
-        returns: ReturnedRuns,
+        releaser: Releaser,
         using: str,
         *,
         async_slots: int = ASYNC_SLOTS,
@@ -51,7 +51,7 @@ class Slots:
         self.most = most
         self.counts = RunCounts()
         self.ended = 0  # about how many sync bodies have ended
-        self.returns = returns
+        self.releaser = releaser
         self.on_slot_free = on_slot_free
         self.on_end = on_end
         self._defaults = default_context(using)
@@ -98,7 +98,7 @@ class Slots:
     def start(self, runs: list[Run], ahead: int = 0) -> None:
         """Execute the runs of a claim, of which `ahead` sync ones may wait for a slot.
 
-        A run finds no slot if its queue had only runs of the other kind before: it is given back.
+        A run finds no slot if its queue had only runs of the other kind before: it is released.
         """
         free = {True: self.free_async_slots, False: max(self.free_slots, ahead)}
         kinds = {name: is_async(name) for name in {run.name for run in runs}}
@@ -109,9 +109,9 @@ class Slots:
             alike, count = [run for run in runs if kinds[run.name] == kind], max(free[kind], 0)
             refused += alike[count:] if count and self.submit(*alike[:count]) else alike
         if refused:
-            self.returns.hand_over(refused)
+            self.releaser.hand_over(refused)
 
-    def _histories(self, ids: list[str]) -> dict[str, dict[int, Recorded]]:
+    def _histories(self, ids: list[str]) -> dict[str, dict[int, StoredCheckpoint]]:
         try:
             return read_short_histories(ids, self.runner.using) if ids else {}
         except Error as error:  # the runs are claimed, so they must start anyway
@@ -153,7 +153,7 @@ class Slots:
         with self._lock:
             if not self._is_open:
                 return False
-            self.counts.take(runs)
+            self.counts.note_claimed(runs)
             self._owned.update(zip(executions, runs, strict=True))
             if is_async(runs[0].name):
                 self._async_owned.update(executions)
@@ -173,8 +173,8 @@ class Slots:
             self._threads.close()
         return self._without(unstarted)
 
-    def give_back_unstarted(self) -> None:
-        self.returns.hand_over(self._without(self._threads.take_back()))
+    def release_unstarted(self) -> None:
+        self.releaser.hand_over(self._without(self._threads.take_back()))
 
     @property
     def unstarted(self) -> int:
@@ -192,7 +192,7 @@ class Slots:
         return [execution.run for execution in unstarted]
 
     def disown(self, runs: list[Run]) -> None:
-        """Forget runs that were given back although their bodies have not ended; async ones are cancelled."""
+        """Forget runs that were released although their bodies have not ended; async ones are cancelled."""
         fences = {run.fence for run in runs}
         for execution in self._owned.copy():
             if execution.fence in fences:
@@ -218,13 +218,13 @@ class Slots:
 
     def _written(self, execution: Execution, held: bool) -> None:
         if not held and execution in self._owned:
-            self.returns.free_place(execution.run)
+            self.releaser.free_place(execution.run)
         self._end(execution, word_for(execution.outcome, held), execution.outcome)
 
     def _end(self, execution: Execution, what_became: str, outcome: Outcome | None = None) -> None:
         run = self._owned.pop(execution, None)
         self._async_owned.discard(execution)
         if run is not None:
-            self.counts.give_back(run, what_became)
+            self.counts.note_ended(run, what_became)
             self.on_end(run, outcome)
             self.on_slot_free()  # this outcome may have held back claims

@@ -33,9 +33,9 @@ from django_durable.worker.maintenance_timer import (
     SyncSchedules,
 )
 from django_durable.worker.poller import Poller
+from django_durable.worker.releaser import Releaser
 from django_durable.worker.repeated_errors import OutageLog
 from django_durable.worker.result_writer import ResultWriter
-from django_durable.worker.returned_runs import ReturnedRuns
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
 from django_durable.worker.stuck_work import ReportHeldSlots, ReportUnservedQueues
@@ -56,7 +56,7 @@ class WorkerThreads:
         self.wakeup = wakeup
         self.listener = Listener(routing.for_listening(self.using), on_notice=self._noticed)
         self.writer = ResultWriter(self.using, wake=self._wake_poller)
-        self.returns: ReturnedRuns = ReturnedRuns(self.using, wake=lambda: self._wake("poller", self.returns))
+        self.releaser: Releaser = Releaser(self.using, wake=lambda: self._wake("poller", self.releaser))
         self.slots = self._slots()
         self.held_slots = ReportHeldSlots(self.slots, self.using)
         self.heartbeat = self._heartbeat()
@@ -89,26 +89,26 @@ class WorkerThreads:
             thread.start()
 
     def stop_claiming(self) -> None:
-        """Claim no more, and give back the runs that no slot has begun."""
+        """Claim no more, and release the runs that no slot has begun."""
         self._is_closing = True
         self.poller.close()
         if "listener" in self.job_threads:  # but maintenance goes on: it keeps the deadlines of what runs
             self.job_threads["listener"].ask_to_stop()
-        self.returns.hand_over(self.slots.close())
+        self.releaser.hand_over(self.slots.close())
 
     @property
     def is_drained(self) -> bool:
         """Whether all runs have ended, and everything is written."""
-        return self.slots.is_idle and not self.writer.backlog and not self.returns.backlog
+        return self.slots.is_idle and not self.writer.backlog and not self.releaser.backlog
 
     def finish(self, deadline: float) -> bool:
-        """Give back what still runs and end all threads by a monotonic instant; False if one did not end."""
+        """Release what still runs and end all threads by a monotonic instant; False if one did not end."""
         left = self.slots.owned
         if left:
-            self.returns.take_away(left)
+            self.releaser.release_started(left)
             self.slots.disown(left)
         self.writer.give_up_at(deadline)
-        self.returns.give_up_at(deadline)
+        self.releaser.give_up_at(deadline)
         ended = [
             thread.stop(max(0.0, deadline - time.monotonic()))
             for thread in reversed(self.job_threads.values())
@@ -119,7 +119,7 @@ class WorkerThreads:
         return Slots(
             self.options.slots,
             self.writer,
-            self.returns,
+            self.releaser,
             self.using,
             async_slots=self.options.async_slots,
             most=math.inf if self.options.max_tasks is None else self.options.max_tasks,
@@ -167,7 +167,7 @@ class WorkerThreads:
                 ReportBlockedLoop(self.slots.event_loop),
                 longest_pause=min(LONGEST_PAUSE, self.settings.lease / PAUSES_PER_LEASE),
             ),
-            thread("poller", self.write_and_claim, self.served_queues, self.returns, longest_pause=1.0),
+            thread("poller", self.write_and_claim, self.served_queues, self.releaser, longest_pause=1.0),
         ]
         if self.options.maintains:
             threads.append(thread("maintenance", *self._maintenance_jobs(), gives_way=True))
@@ -216,7 +216,7 @@ class WorkerThreads:
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
         self.poller.run_ended(run.queue, run.limit_key)
         if run.limit_key is not None:
-            self.returns.limit_freed(run.limit_key)
+            self.releaser.limit_freed(run.limit_key)
         if outcome is None or isinstance(outcome, Waiting):
             self.poller.run_waits()
         if isinstance(outcome, (Deferred, Waiting)):

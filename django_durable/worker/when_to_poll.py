@@ -19,7 +19,7 @@ LONGER = 3  # the poll that follows an empty one may wait so many back-offs long
 
 LONGEST = 0.25  # seconds of back-off in a small fleet
 PER_WORKER = 0.02  # seconds of back-off, so that the first of a large fleet answers as soon as in a small one
-UTMOST = 1.0
+LONGEST_IN_ANY_FLEET = 1.0
 
 Between = Callable[[float, float], float]  # returns a random number in a range
 
@@ -99,7 +99,7 @@ class Backoff:
         self.ends_at = math.inf
 
     def set_worker_count(self, workers: int) -> None:
-        self.longest = min(max(LONGEST, workers * PER_WORKER), UTMOST)
+        self.longest = min(max(LONGEST, workers * PER_WORKER), LONGEST_IN_ANY_FLEET)
 
     def begin(self, now: float) -> None:
         """Begin a delay unless one is running: the shortest of many draws would be no delay."""

@@ -19,8 +19,8 @@ from django_durable.worker.threads import WorkerThreads
 WATCH = 1.0  # seconds between checks of the threads
 SOON = 0.02  # seconds between checks in burst mode and while draining
 MIN_STUCK_AFTER = 5.0  # seconds; a tick that takes longer than both this and a lease has its connection cut
-GRACE = 5.0  # seconds to write and give back after the drain
-HASTE = 2.0  # replaces GRACE after a second signal
+GRACE = 5.0  # seconds to write and release after the drain
+GRACE_WHEN_FORCED = 2.0  # replaces GRACE after a second signal
 MEGABYTE = 1024 * 1024
 
 logger = logging.getLogger("django_durable.worker")
@@ -55,7 +55,7 @@ class Worker:
         """Drain and stop the worker. Returns whether all threads ended."""
         running, limit = len(self.threads.slots.owned), self.options.shutdown_timeout
         if running:
-            message = "stopping: %d workflows have %g s to end; a second signal (Ctrl-C) gives them back now"
+            message = "stopping: %d workflows have %g s to end; a second signal (Ctrl-C) releases them now"
             _say("stopping", message, running, limit)
         else:
             _say("stopping", "stopping")
@@ -64,7 +64,9 @@ class Worker:
         while not self.threads.is_drained and time.monotonic() < drained_by and not self.requests.wants_force:
             self.requests.wakeup.wait(SOON)
             self._watch()
-        return self.threads.finish(time.monotonic() + (HASTE if self.requests.wants_force else GRACE))
+        return self.threads.finish(
+            time.monotonic() + (GRACE_WHEN_FORCED if self.requests.wants_force else GRACE)
+        )
 
     def _watch(self) -> None:
         if self.requests.wants_stacks:
@@ -122,7 +124,7 @@ class Worker:
         if self.options.poll_interval >= lease > settings().poll_interval:
             message = (
                 "the poll interval of this worker (%g s) is not below DURABLE['LEASE'] (%g s): "
-                "a run given back or taken over waits longer than it took to notice"
+                "a run released or taken over waits longer than it took to notice"
             )
             logger.warning(message, self.options.poll_interval, lease, extra=_event("seldom"))
 
@@ -131,7 +133,7 @@ class Worker:
         given_back = done.pop("released", 0)
         counts = ", ".join(f"{count} {word}" for word, count in done.items()) or "nothing claimed"
         extra = _event("end", seconds=seconds, released=given_back, **done)
-        message = "worker %d ends after %.1f s: %s, %d given back"
+        message = "worker %d ends after %.1f s: %s, %d released"
         logger.info(message, os.getpid(), seconds, counts, given_back, extra=extra)
 
 

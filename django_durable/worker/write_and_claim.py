@@ -48,8 +48,8 @@ class WriteAndClaim(Job):
         if self._is_gathering:
             return GATHER
         if self.writer.backlog and self._write() and (until_next := self.poller.until_next_poll) > 0:
-            return min(until_next, self.writer.due_in, self._give_back_stalled())
-        return min(self.poller.tick(), self.writer.due_in, self._give_back_stalled())
+            return min(until_next, self.writer.due_in, self._release_stalled())
+        return min(self.poller.tick(), self.writer.due_in, self._release_stalled())
 
     def finish(self) -> None:
         self.writer.finish()
@@ -71,7 +71,7 @@ class WriteAndClaim(Job):
         """Write the results, with a claim if possible. Returns whether that claim was filled."""
         self._throughput.note(self.slots.ended, time.monotonic())
         ahead = self._ahead
-        claim = None if self._goes_apart else self.poller.plain_claim(ahead)
+        claim = None if self._goes_apart else self.poller.unlimited_claim(ahead)
         if claim is None:
             self.writer.write()
             self._goes_apart = False
@@ -95,7 +95,7 @@ class WriteAndClaim(Job):
         batch = min(int(self._throughput.per_second * BATCH), LARGEST_BATCH)
         return batch if self.slots.unstarted <= (BATCHES_AHEAD - 1) * batch else 0
 
-    def _give_back_stalled(self) -> float:
+    def _release_stalled(self) -> float:
         """Release runs claimed ahead if the slots have slowed. Returns the seconds to the next check."""
         if self._ahead_since == math.inf or not self.slots.unstarted:
             self._ahead_since = math.inf
@@ -103,5 +103,5 @@ class WriteAndClaim(Job):
         stalled_at = max(self._throughput.last_end, self._ahead_since) + STALLED
         left = min(stalled_at, self._ahead_since + LONGEST_AHEAD) - time.monotonic()
         if left <= 0:
-            self.slots.give_back_unstarted()
+            self.slots.release_unstarted()
         return max(left, 0.0)

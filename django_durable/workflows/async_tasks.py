@@ -28,9 +28,9 @@ from django_durable.exceptions import (
     Suspended,
     UnexpectedStep,
 )
-from django_durable.workflows.blocking_calls import surely
+from django_durable.workflows.blocking_calls import on_thread_uncancellable
 from django_durable.workflows.context import GIVEN_UP, WorkflowContext, current
-from django_durable.workflows.step_numbers import TaskScope, place_here
+from django_durable.workflows.step_numbers import TaskScope, scope_here
 
 Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
 
@@ -38,7 +38,7 @@ MAKERS = ("as_completed", "_AsCompletedIterator")
 DEEPEST = 10  # frames between the start of a task and as_completed
 
 
-class counted_apart:
+class tasks_as_branches:
     """Makes each task that the body starts within the block a branch of it."""
 
     def __init__(self, context: WorkflowContext) -> None:
@@ -47,14 +47,14 @@ class counted_apart:
         self._before = self._loop.get_task_factory()
 
     def __enter__(self) -> None:
-        be_quiet_about_ends(self._loop)
-        self._token = place_here.set(self._scope)
+        ignore_control_flow(self._loop)
+        self._token = scope_here.set(self._scope)
         if not isinstance(self._before, CountingTaskFactory):
             self._loop.set_task_factory(CountingTaskFactory(self._before))
 
     def __exit__(self, *_: object) -> None:
         self._loop.set_task_factory(self._before)
-        place_here.reset(self._token)
+        scope_here.reset(self._token)
 
 
 class CountingTaskFactory:
@@ -64,15 +64,15 @@ class CountingTaskFactory:
         self.before = before
 
     def __call__(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
-        place, run = place_here.get(), current()
-        if place is None or run is None:  # tasks of a step do not count: a replay does not start them
+        scope, run = scope_here.get(), current()
+        if scope is None or run is None:  # tasks of a step do not count: a replay does not start them
             return self._make(loop, work, **options)
         in_order = not _is_started_as_completed()
         own = TaskScope(
-            place.numbering, place.numbering.started(place.branch, _kind_of(work), in_order=in_order)
+            scope.numbering, scope.numbering.started(scope.branch, _kind_of(work), in_order=in_order)
         )
         given = options.get("context")
-        options["context"] = _context_of(own, place, copy_context() if given is None else given)
+        options["context"] = _context_of(own, scope, copy_context() if given is None else given)
         task = self._make(loop, work, **options)
         run.branches.started(task, own)
         return task
@@ -83,10 +83,10 @@ class CountingTaskFactory:
         return self.before(loop, work, **options)
 
 
-def _context_of(own: TaskScope, place: TaskScope, context: Context) -> Context:
+def _context_of(own: TaskScope, scope: TaskScope, context: Context) -> Context:
     """Return the context for a new task. If tasks share one, all but the first get a copy."""
-    context = context if context.get(place_here) is place else context.copy()
-    context.run(place_here.set, own)
+    context = context if context.get(scope_here) is scope else context.copy()
+    context.run(scope_here.set, own)
     return context
 
 
@@ -122,7 +122,7 @@ class AsyncCall(NamedTuple):
 
     title: str
     number: int
-    place: int  # its position among the recorded calls, by time of completion
+    order: int  # its index among the recorded calls, by time of completion
 
 
 async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
@@ -133,7 +133,7 @@ async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseExcepti
     context.note_failure(cancel, (call.number,))
     refuse_to_record(context, call)
     if not context.is_ending and call.number not in context.history:
-        await surely(lambda: _record(context, call))
+        await on_thread_uncancellable(lambda: _record(context, call))
 
 
 def refuse_to_record(context: WorkflowContext, call: AsyncCall) -> None:
@@ -159,7 +159,7 @@ async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
         context.broken_by = UnexpectedStep(context.run.id, call.number, kept["call"], call.title)
         raise context.broken_by
     await asyncio.sleep(max(kept["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
-    await surely(lambda: _forget(context, call.number))
+    await on_thread_uncancellable(lambda: _forget(context, call.number))
 
 
 def _forget(context: WorkflowContext, number: int) -> None:
@@ -180,7 +180,7 @@ def _write(statement: str, context: WorkflowContext, number: int, **values: obje
 ENDS = (DeadlinePassed, GivenUp, Superseded, Suspended)
 
 
-class QuietAboutEnds:
+class IgnoreControlFlow:
     """An exception handler for the loop that ignores ENDS and passes the rest to the previous handler."""
 
     def __init__(self, before: Any) -> None:
@@ -195,10 +195,10 @@ class QuietAboutEnds:
             self.before(loop, context)
 
 
-def be_quiet_about_ends(loop: asyncio.AbstractEventLoop) -> None:
+def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
     before = loop.get_exception_handler()
-    if not isinstance(before, QuietAboutEnds):
-        loop.set_exception_handler(QuietAboutEnds(before))
+    if not isinstance(before, IgnoreControlFlow):
+        loop.set_exception_handler(IgnoreControlFlow(before))
 
 
 def _is_an_end(error: BaseException | None) -> bool:

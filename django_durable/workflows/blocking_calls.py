@@ -20,7 +20,7 @@ from asgiref.sync import sync_to_async
 from django_durable.exceptions import ControlFlow, GivenUp
 from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.runs.step_record import Receipt
-from django_durable.workflows.context import surrounding
+from django_durable.workflows.context import enclosing_workflow
 
 R = TypeVar("R")
 
@@ -49,7 +49,7 @@ async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> A
     return future.result()
 
 
-async def surely(work: Callable[[], None]) -> None:
+async def on_thread_uncancellable(work: Callable[[], None]) -> None:
     """Run `work` on a thread to its end, ignoring cancellations."""
     done: list[bool] = []
 
@@ -128,7 +128,7 @@ def _note_outage(error: BaseException) -> None:
     # needs the models, which may not be loaded when this module is
     from django_durable.database.outages import note_outage
 
-    context = surrounding()
+    context = enclosing_workflow()
     if context is not None:
         note_outage(error, context.using)
 

@@ -24,13 +24,13 @@ class Branches:
     def joined(self) -> Wait:
         return Wait.joined(self.waits)
 
-    def started(self, task: asyncio.Task[Any], place: TaskScope) -> None:
-        self.tasks[task] = place
+    def started(self, task: asyncio.Task[Any], scope: TaskScope) -> None:
+        self.tasks[task] = scope
         task.add_done_callback(self._ended)
 
     def that_called(self) -> set[asyncio.Task[Any]]:
         """The tasks under way that have made a durable call."""
-        return {task for task, place in self.tasks.items() if place.has_called and not task.done()}
+        return {task for task, scope in self.tasks.items() if scope.has_called and not task.done()}
 
     def _ended(self, task: asyncio.Task[Any]) -> None:
         self.was_one_cancelled = self.was_one_cancelled or task.cancelled()

@@ -19,7 +19,7 @@ from django_durable.claimed_run import Run
 from django_durable.exceptions import ControlFlow, DeadlinePassed, Suspended
 from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.request_context import restored
-from django_durable.workflows.async_tasks import counted_apart
+from django_durable.workflows.async_tasks import tasks_as_branches
 from django_durable.workflows.context import WorkflowContext, running_workflow
 from django_durable.workflows.skipped_calls import refuse_to_end
 from django_durable.workflows.threads_of_bodies import watch
@@ -113,7 +113,7 @@ async def _call_async(
     watch_connections()
     context.threads.add(threading.get_ident())
     try:
-        with counted_apart(context):
+        with tasks_as_branches(context):
             body = _call_and_end_generators(context, declaration, args, kwargs)
             return await (body if context.due is None else _until(context.due, body, context.run.id))
     finally:

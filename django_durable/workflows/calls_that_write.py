@@ -171,7 +171,7 @@ def cancel(runs: Sequence[RunAddress], *, reason: str, cascade: bool) -> Any:
 
     def ended(changed: list[str]) -> list[str]:
         if own in changed:
-            raise Cancel(reason or (cancels.HEIR if own not in ids else ""))
+            raise Cancel(reason or (cancels.PARENT_CANCELLED if own not in ids else ""))
         return changed
 
     return as_step("cancel", lambda: change_each(runs, act), ended)

@@ -8,8 +8,8 @@ from functools import partial
 from django_durable.database import routing
 from django_durable.exceptions import OutsideWorkflow
 from django_durable.options import Options
-from django_durable.runs import enqueue as launcher
-from django_durable.runs.enqueue import Call
+from django_durable.registry import Call
+from django_durable.runs import enqueue as enqueue_runs
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.durable_call import DurableCall, Operation, Raised, at_once, converted
@@ -25,7 +25,7 @@ ENQUEUE_MANY = "durable.enqueue_many"
 def enqueue(name: str, options: Options, call: Call, *, title: str = "enqueue()") -> Handle:
     """Enqueue a run. Inside a body, the run is a child and the call is a recorded step."""
     if is_plain_call():
-        run = launcher.put(name, options, launcher.encoded(name, call))
+        run = enqueue_runs.enqueue_one(name, options, enqueue_runs.encoded(name, call))
         return Handle(run.id, routing.routed(options.queue))
     return perform(title, lambda: _begin(name, options, call))
 
@@ -54,22 +54,24 @@ def _begin(name: str, options: Options, call: Call) -> DurableCall:
 
 
 def _enqueue(name: str, options: Options, call: Call) -> Handle:
-    given = launcher.encoded(name, call)
-    return Handle(guarded(lambda: launcher.put(name, options, given)).id, routing.routed(options.queue))
+    given = enqueue_runs.encoded(name, call)
+    return Handle(
+        guarded(lambda: enqueue_runs.enqueue_one(name, options, given)).id, routing.routed(options.queue)
+    )
 
 
 def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
     context = current()
     if context is None:
-        ids = partial(launcher.enqueue_many, name, options, calls)
+        ids = partial(enqueue_runs.enqueue_many, name, options, calls)
         using = routing.routed(options.queue)
         return at_once(lambda: [Handle(workflow_id, using) for workflow_id in guarded(ids)])
     if options.id is not None or options.deduplication_id is not None:
-        launcher.refuse_shared_identity()
+        enqueue_runs.refuse_shared_identity()
     inherited = _inherited(context, options)
 
     def do(number: int) -> WriteResult:
-        return WriteResult(launcher.enqueue_children(name, inherited, calls, (context.run.id, number)))
+        return WriteResult(enqueue_runs.enqueue_children(name, inherited, calls, (context.run.id, number)))
 
     return converted(effect(context, ENQUEUE_MANY, do), lambda ids: list(map(Handle, ids)))
 
@@ -93,7 +95,7 @@ def _start(context: WorkflowContext, name: str, options: Options, call: Call) ->
     inherited = _inherited(context, options)
 
     def do(number: int) -> WriteResult:
-        child = launcher.enqueue_child(name, inherited, call, (context.run.id, number))
+        child = enqueue_runs.enqueue_child(name, inherited, call, (context.run.id, number))
         return WriteResult(child.id, child=child.id)
 
     return effect(context, ENQUEUE, do)

@@ -30,7 +30,7 @@ from django_durable.exceptions import (
     UnexpectedStep,
     UnknownPatch,
 )
-from django_durable.runs.step_record import Checkpoint, Receipt, Recorded, Recorder, StepNumber
+from django_durable.runs.step_record import Checkpoint, Receipt, Recorder, StepNumber, StoredCheckpoint
 from django_durable.runs.steps_to_repeat import FailureOrigin, SeenFailures
 from django_durable.workflows.branches import Branches
 from django_durable.workflows.durable_call import NonBlocking, Operation, Raised
@@ -38,9 +38,9 @@ from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.replay import ResultOrder, is_light
 from django_durable.workflows.step_context import step_here
 from django_durable.workflows.step_numbers import LAST, Numbering, current_task
-from django_durable.workflows.tasks_of_sync_bodies import SideBySide
+from django_durable.workflows.tasks_of_sync_bodies import SyncBodyTasks
 
-EventLoop = Callable[[Awaitable[Any]], Future[Any]]  # submits an awaitable to a loop
+SubmitToLoop = Callable[[Awaitable[Any]], Future[Any]]  # submits an awaitable to a loop
 StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]
 
 PATCH = "durable.patch:"  # prefix of the name of a patch marker
@@ -68,7 +68,7 @@ class WorkflowContext:
     is_dry_run: ClassVar[bool] = False  # a dry run writes nothing
 
     run: Run
-    history: dict[int, Recorded]
+    history: dict[int, StoredCheckpoint]
     recorder: Recorder
     using: str
     call_step: StepCaller
@@ -78,7 +78,7 @@ class WorkflowContext:
     # the topics that had messages when they were last read; None: not read yet
     topics: frozenset[str] | None = None
     topics_until: float = 0.0  # by the monotonic clock; then they are read again
-    event_loop: EventLoop | None = None  # runs the async steps of a sync body
+    event_loop: SubmitToLoop | None = None  # runs the async steps of a sync body
     calls: int = 0  # how many step numbers were taken
     broken_by: BaseException | None = None
     in_flight: Receipt | None = None
@@ -112,8 +112,8 @@ class WorkflowContext:
         return SeenFailures()
 
     @cached_property
-    def side_by_side(self) -> SideBySide:
-        return SideBySide()
+    def sync_body_tasks(self) -> SyncBodyTasks:
+        return SyncBodyTasks()
 
     @property
     def fence(self) -> Fence:
@@ -132,7 +132,7 @@ class WorkflowContext:
         if self._connection is not None and len(self._connection.atomic_blocks) > self.atomic_depth:
             raise InsideTransaction(call)
 
-    def begin_call(self, name: str, title: str) -> tuple[StepNumber, Recorded | None]:
+    def begin_call(self, name: str, title: str) -> tuple[StepNumber, StoredCheckpoint | None]:
         """Number a durable call, and find its checkpoint. Error messages refer to it by `title`."""
         self.refuse_open_transaction(title)
         number = self.take_number()
@@ -159,7 +159,7 @@ class WorkflowContext:
         if self.refusals >= REFUSALS:
             time.sleep(REFUSED_FOR)
 
-    def find(self, number: int, name: str) -> Recorded | None:
+    def find(self, number: int, name: str) -> StoredCheckpoint | None:
         """The checkpoint of this number; raises UnexpectedStep if another call was recorded there."""
         recorded = self.history.get(number)
         if recorded is not None and recorded.name == GIVEN_UP and self.is_async:
@@ -274,7 +274,7 @@ def current() -> WorkflowContext | None:
     return None if step_here.get() is not None else _workflow.get()
 
 
-def surrounding() -> WorkflowContext | None:
+def enclosing_workflow() -> WorkflowContext | None:
     """Return the current run's context if called from its body or one of its steps."""
     return _workflow.get()
 

@@ -15,8 +15,8 @@ from django_durable.ids_and_keys import MAX_BYTES, check_identifier
 from django_durable.models import DEFAULT_QUEUE
 from django_durable.options import Options, duration
 from django_durable.payloads import serializer
-from django_durable.runs import enqueue as launcher
-from django_durable.runs.enqueue import Call
+from django_durable.registry import Call
+from django_durable.runs import enqueue as enqueue_runs
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import current
 from django_durable.workflows.durable_call import Operation, at_once, converted
@@ -66,7 +66,7 @@ def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Hand
         "name": name,
         "deduplication_ids": [held, debounce.key],  # older runs have the key alone as their id
         "period": debounce.period,
-        "input": launcher.encoded(name, call),
+        "input": enqueue_runs.encoded(name, call),
         "serialization": serializer.own().tag,
     }
     own = options.changed(deduplication_id=held, delay=debounce.period, on_duplicate="reject")
@@ -76,7 +76,7 @@ def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Hand
             return Handle(moved[0][0], using)
         try:
             with transaction.atomic(using=using):  # other calls must not find the run before it is marked
-                run = launcher.put(name, own, params["input"]).id
+                run = enqueue_runs.enqueue_one(name, own, params["input"]).id
                 statements.change("update_debounce_begun", {"id": run, "max_wait": debounce.max_wait}, using)
         except Deduplicated:
             if attempt == TRIES:  # an ordinary run of the queue holds this deduplication id

@@ -27,7 +27,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import recorded_exceptions, serializer
 from django_durable.payloads.redaction import redacted_failure, redacts
 from django_durable.registry import WorkflowDeclaration, workflows
-from django_durable.runs.step_record import Checkpoint, Ended, Ending, Receipt, Recorded
+from django_durable.runs.step_record import Checkpoint, Ended, Ending, Receipt, StoredCheckpoint
 from django_durable.statuses import Status
 from django_durable.workflows.call_body import call_body
 from django_durable.workflows.calls_that_write import depth
@@ -138,7 +138,7 @@ class ReplayContext(WorkflowContext):
     is_dry_run = True
     stopped_at: EndOfHistory | None = None
 
-    def find(self, number: int, name: str) -> Recorded | None:
+    def find(self, number: int, name: str) -> StoredCheckpoint | None:
         recorded = WorkflowContext.find(self, number, name)
         if recorded is None and not self.was_given_up(number):
             self.refuse_live(number, name)

@@ -11,7 +11,7 @@ from collections.abc import Awaitable, Callable, Generator
 from functools import partial
 from typing import Any, NamedTuple
 
-from django_durable.runs.step_record import Receipt, Recorded
+from django_durable.runs.step_record import Receipt, StoredCheckpoint
 
 Operation = Generator[Any, Any, Any]
 
@@ -47,7 +47,7 @@ class Commit(NamedTuple):
 class FromRecord(NamedTuple):
     """A call that is replayed from its checkpoint without a query."""
 
-    recorded: Recorded
+    recorded: StoredCheckpoint
 
 
 DurableCall = Operation | NonBlocking | OnLoop | FromRecord

@@ -15,7 +15,7 @@ from django_durable.payloads import serializer
 from django_durable.runs.suspend_and_wake import wake_for_event
 from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import WriteResult, effect, keep, keep_error
-from django_durable.workflows.context import WorkflowContext, current, required, surrounding
+from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.durable_call import DurableCall, Operation, Pause, at_once
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import fenced
@@ -112,7 +112,7 @@ def _read_or_give_up(workflow_id: str, key: str, using: str) -> Any:
 
 def set_from_step(key: str, value: Any) -> None:
     """Set an event if the run is still owned. This is not recorded, so a repeated step sets it again."""
-    context = surrounding() or required("set_event()")
+    context = enclosing_workflow() or required("set_event()")
     row = _row(context, key, value)
     fenced(lambda number: _set(row, number, context.using))
 

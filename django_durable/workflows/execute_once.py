@@ -9,8 +9,8 @@ from typing import Any
 from django_durable.claimed_run import (
     Completed,
     Failed,
+    NoLongerOwned,
     Outcome,
-    Overtaken,
     Run,
     Wait,
     Waiting,
@@ -18,22 +18,20 @@ from django_durable.claimed_run import (
 from django_durable.database import statements
 from django_durable.database.outages import await_database, is_outage, through_outages
 from django_durable.exceptions import (
-    BegunAnew,
+    ContinuedAsNew,
     Suspended,
     UnknownPatch,
     UnknownSerialization,
 )
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import looked_up_at_once
-from django_durable.registry import WorkflowDeclaration
+from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.suspend_and_wake import SuspendResult, suspend, warn_of_starvation
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.call_body import acall_body, call_body
 from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.executions import Execution
 from django_durable.workflows.outcome import outcome_of
-
-Arguments = tuple[tuple[Any, ...], dict[str, Any]]
 
 
 def execute_once(
@@ -79,8 +77,8 @@ async def aexecute_once(
 
 
 def _arguments(
-    context: WorkflowContext, declaration: WorkflowDeclaration, decode: Callable[[str, str], Arguments]
-) -> Arguments | Outcome | None:
+    context: WorkflowContext, declaration: WorkflowDeclaration, decode: Callable[[str, str], Call]
+) -> Call | Outcome | None:
     """Decode the run's arguments, for each call anew, as the body may mutate them.
 
     Returns `Failed` if they are invalid, or None after an outage.
@@ -99,7 +97,7 @@ def _arguments(
     return given
 
 
-def _decode_and_fetch(text: str, tag: str) -> Arguments:
+def _decode_and_fetch(text: str, tag: str) -> Call:
     with looked_up_at_once():
         return serializer.decode_call(text, tag)
 
@@ -123,18 +121,18 @@ def _conclude(
         return _leave(run, error.wait, context.using)
     if isinstance(error, UnknownPatch):
         raise error
-    if isinstance(error, BegunAnew):
-        return _begin_anew(run, error, context.using)
+    if isinstance(error, ContinuedAsNew):
+        return _continue_as_new(run, error, context.using)
     if not is_outage(error, context.using) or not context.lost_connections.allow_again(error):
         return outcome_of(error, context, declaration)
     return None
 
 
-def _begin_anew(run: Run, given: BegunAnew, using: str) -> Outcome:
+def _continue_as_new(run: Run, given: ContinuedAsNew, using: str) -> Outcome:
     """Reset the run and suspend it for no time, so that other runs or a shutdown can come first."""
     params = {"id": run.id, "token": run.token, "input": given.input, "serialization": given.serialization}
-    held = through_outages(lambda: statements.fetch("update_begun_anew", params, using), using)
-    return Waiting(Wait(until=run.started_at)) if held else Overtaken()
+    held = through_outages(lambda: statements.fetch("update_continued_as_new", params, using), using)
+    return Waiting(Wait(until=run.started_at)) if held else NoLongerOwned()
 
 
 def _leave(run: Run, wait: Wait, using: str) -> Outcome | None:
@@ -144,6 +142,6 @@ def _leave(run: Run, wait: Wait, using: str) -> Outcome | None:
         case SuspendResult.HAS_COME:
             return None
         case SuspendResult.SUPERSEDED:
-            return Overtaken()
+            return NoLongerOwned()
     through_outages(lambda: warn_of_starvation(run, wait.runs, using), using)
     return Waiting(wait, is_written=True)

@@ -7,10 +7,10 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any
 
-from django_durable.claimed_run import Fence, Outcome, Overtaken, Run
+from django_durable.claimed_run import Fence, NoLongerOwned, Outcome, Run
 from django_durable.exceptions import Superseded
 from django_durable.instrumentation import Span, report
-from django_durable.runs.step_record import Recorded
+from django_durable.runs.step_record import StoredCheckpoint
 from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import WorkflowContext
 
@@ -24,7 +24,7 @@ class Execution:
         self,
         run: Run,
         on_written: Callable[[Execution, bool], None] = lambda execution, held: None,
-        history: dict[int, Recorded] | None = None,
+        history: dict[int, StoredCheckpoint] | None = None,
     ) -> None:
         self.run = run
         self.fence = run.fence
@@ -62,7 +62,7 @@ class Execution:
 
     def written(self, held: bool) -> None:
         """Report the outcome. Logs get it only now, so that they never show one that was not written."""
-        self.span.facts["outcome"] = self.outcome if held else Overtaken()
+        self.span.facts["outcome"] = self.outcome if held else NoLongerOwned()
         try:
             self._on_written(self, held)
         finally:

@@ -5,12 +5,13 @@ from __future__ import annotations
 import threading
 from collections.abc import Sequence
 from functools import partial
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from django_durable.database import statements
 from django_durable.database.bulk_rows import text_array
 from django_durable.database.outages import through_outages
-from django_durable.runs.step_record import Recorded
+from django_durable.database.statements import Rows
+from django_durable.runs.step_record import StoredCheckpoint
 
 LARGE = 100_000  # bytes; larger results are loaded on demand
 FEW_STEPS, SMALL = 20, 2_000  # a short history has at most so many checkpoints, of so many bytes each
@@ -20,10 +21,8 @@ CACHE_SIZE = 32 * 1024 * 1024  # about so many bytes
 CACHED_RUNS = 500
 CHECKPOINT_SIZE = 400  # bytes, without its payloads
 
-Rows = Sequence[tuple[Any, ...]]
 
-
-def read_history(workflow_id: str, using: str) -> dict[int, Recorded]:
+def read_history(workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:
     """Return all checkpoints of a run, by step number."""
     return _checkpoints(_rows_after(START, workflow_id, using), workflow_id, using)
 
@@ -32,17 +31,20 @@ def _rows_after(mark: int, workflow_id: str, using: str) -> Rows:
     return statements.fetch("select_steps", {"id": workflow_id, "mark": mark, "large": LARGE}, using)
 
 
-def _checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, Recorded]:
-    def later(step: int) -> Recorded:
+def _checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:
+    def later(step: int) -> StoredCheckpoint:
         return through_outages(lambda: read_step(workflow_id, step, using), using)
 
-    return {row[0]: Recorded._make((*row[:-2], partial(later, row[0]) if row[-2] else None)) for row in rows}
+    return {
+        row[0]: StoredCheckpoint._make((*row[:-2], partial(later, row[0]) if row[-2] else None))
+        for row in rows
+    }
 
 
 class CachedHistory(NamedTuple):
     """The checkpoints of a run up to the step `mark`."""
 
-    checkpoints: dict[int, Recorded]
+    checkpoints: dict[int, StoredCheckpoint]
     mark: int = START
     checksum: int = 0
     size: int = 0
@@ -59,7 +61,7 @@ class HistoryCache:
         self._histories: dict[str, CachedHistory] = {}  # the least recently used first
         self._lock = threading.Lock()
 
-    def read(self, workflow_id: str) -> dict[int, Recorded]:
+    def read(self, workflow_id: str) -> dict[int, StoredCheckpoint]:
         """Return all checkpoints of a run, by step number."""
         cached = self._take(workflow_id)
         rows = _rows_after(cached.mark, workflow_id, self.using)
@@ -90,14 +92,14 @@ class HistoryCache:
                 size -= self._histories.pop(next(iter(self._histories))).size
 
 
-def read_short_histories(workflow_ids: Sequence[str], using: str) -> dict[str, dict[int, Recorded]]:
+def read_short_histories(workflow_ids: Sequence[str], using: str) -> dict[str, dict[int, StoredCheckpoint]]:
     """Return the checkpoints of those runs whose history is short, with one query."""
     params = {"ids": text_array(workflow_ids), "most": FEW_STEPS + 1, "large": SMALL}
-    histories: dict[str, dict[int, Recorded]] = {}
+    histories: dict[str, dict[int, StoredCheckpoint]] = {}
     long = set()
     for workflow_id, is_large, step, *rest in statements.fetch("select_steps_of_runs", params, using):
         history = histories.setdefault(workflow_id, {})
-        history[step] = Recorded(step, *rest)
+        history[step] = StoredCheckpoint(step, *rest)
         if is_large or len(history) > FEW_STEPS:
             long.add(workflow_id)
     return {workflow_id: history for workflow_id, history in histories.items() if workflow_id not in long}
@@ -113,7 +115,7 @@ def has_step(workflow_id: str, number: int, using: str) -> bool:
     return bool(statements.fetch("select_step", {"id": workflow_id, "step": number}, using))
 
 
-def read_step(workflow_id: str, number: int, using: str) -> Recorded:
+def read_step(workflow_id: str, number: int, using: str) -> StoredCheckpoint:
     """Return one checkpoint, which must exist."""
     (row,) = statements.fetch("select_step", {"id": workflow_id, "step": number}, using)
-    return Recorded(*row)
+    return StoredCheckpoint(*row)

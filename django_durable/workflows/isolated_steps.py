@@ -26,7 +26,7 @@ from django_durable.database import routing
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.blocking_calls import in_thread
-from django_durable.workflows.context import WorkflowContext, running_workflow, surrounding
+from django_durable.workflows.context import WorkflowContext, enclosing_workflow, running_workflow
 from django_durable.workflows.step_context import StepContext, running_step, step_context
 
 OUT_OF_MEMORY = "out of memory"
@@ -77,7 +77,7 @@ async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: di
 def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> bytes:
     from django.db import connections
 
-    context, function = surrounding(), step.function
+    context, function = enclosing_workflow(), step.function
     work = IsolatedCall(
         function.__module__,
         function.__qualname__,

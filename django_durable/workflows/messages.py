@@ -138,7 +138,7 @@ def _deliver_alone(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
 
 
 def _deliver(ids: Sequence[str], row: dict[str, Any], using: str) -> None:
-    found = dict(statements.fetch("lock_receivers", {"ids": ids}, using))
+    found: dict[str, str] = dict(statements.fetch("lock_receivers", {"ids": ids}, using))
     for workflow_id in ids:
         if workflow_id not in found:
             raise WorkflowNotFound(workflow_id)

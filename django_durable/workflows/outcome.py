@@ -7,7 +7,7 @@ from typing import Any
 
 from django.db import transaction
 
-from django_durable.claimed_run import Cancelled, Deferred, Failed, Outcome, Overtaken, Run
+from django_durable.claimed_run import Cancelled, Deferred, Failed, NoLongerOwned, Outcome, Run
 from django_durable.database.outages import through_outages
 from django_durable.database.transactions import read_committed
 from django_durable.exceptions import (
@@ -52,7 +52,7 @@ def _judged(
 ) -> Outcome:
     match error:
         case Superseded():
-            return Overtaken()
+            return NoLongerOwned()
         case DeadlinePassed():
             return Cancelled(serializer.encode_error(WorkflowCancelled(run.id, DEADLINE)))
         case Snooze():
@@ -98,7 +98,7 @@ def _retried(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -
     try:
         through_outages(lambda: _drop(context, origin, delay), context.using)
     except Superseded:
-        return Overtaken()
+        return NoLongerOwned()
     return retry
 
 

@@ -13,7 +13,7 @@ from django.db import transaction
 
 from django_durable.database.transactions import read_committed, through_conflicts
 from django_durable.runs.ownership import lock_own_run
-from django_durable.workflows.context import WorkflowContext, current, surrounding
+from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow
 from django_durable.workflows.step_context import step_number
 
 R = TypeVar("R")
@@ -21,7 +21,7 @@ R = TypeVar("R")
 
 def fenced(do: Callable[[int], Any]) -> Any:
     """Call `do` with the current step number, in a transaction that checks ownership. Records nothing."""
-    context = surrounding()
+    context = enclosing_workflow()
     assert context is not None
     number = step_number() or context.numbering.last
     return guarded(lambda: do(number))
@@ -32,7 +32,7 @@ def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
 
     Raises Superseded only inside a step. In a body, writing the checkpoint checks ownership.
     """
-    context = surrounding()
+    context = enclosing_workflow()
     if context is None or current() is not None:
         return act()
     return through_conflicts(

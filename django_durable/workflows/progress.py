@@ -7,7 +7,7 @@ import time
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import Superseded
 from django_durable.runs.ownership import still_owned
-from django_durable.workflows.context import WorkflowContext, surrounding
+from django_durable.workflows.context import WorkflowContext, enclosing_workflow
 from django_durable.workflows.durable_call import Operation, at_once
 from django_durable.workflows.events import set_from_step
 from django_durable.workflows.sync_and_async import is_on_loop
@@ -22,7 +22,7 @@ def progress(done: float | str) -> Operation:
 
 
 def _report(done: float | str) -> None:
-    context = surrounding()
+    context = enclosing_workflow()
     if context is None:
         return
     now = time.monotonic()
@@ -33,7 +33,7 @@ def _report(done: float | str) -> None:
 
 def is_cancelled() -> bool:
     """Whether the run should stop. A worker polls for its runs; elsewhere, sync code polls here."""
-    context = surrounding()
+    context = enclosing_workflow()
     if context is None:
         return False
     if context.recorder.blocks and not is_on_loop():

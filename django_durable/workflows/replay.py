@@ -18,14 +18,14 @@ from django_durable.exceptions import ControlFlow
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import may_hold
 from django_durable.payloads.recorded_exceptions import as_recorded
-from django_durable.runs.step_record import Recorded
+from django_durable.runs.step_record import StoredCheckpoint
 from django_durable.workflows.durable_call import Raised
 from django_durable.workflows.step_numbers import Numbering
 
 TURNS = 24  # loop iterations for branches to get from a result to their next call
 SKIP_AFTER = 0.1  # seconds to wait for an earlier recorded call, whose branch may still be busy
 LAST = 1 << 62
-LEAVING = LAST + 1  # the position of a branch that may suspend once all results are delivered
+LEAVING = LAST + 1  # the index of a branch that may suspend once all results are delivered
 STARTS = "durable.enqueue"
 TIMERS = ("durable.recv.timer", "durable.get_event.timer", "durable.result.timer")
 SLEEP = "durable.sleep"
@@ -41,7 +41,7 @@ class EndOfHistory(ControlFlow):
 
 
 class Waiter(NamedTuple):
-    place: int
+    order: int
     arrival: int
     is_next: asyncio.Future[None]
 
@@ -49,11 +49,11 @@ class Waiter(NamedTuple):
 class ResultOrder:
     """Delivers results to an async body in their recorded order. Use it only on the event loop."""
 
-    def __init__(self, history: Mapping[int, Recorded], numbering: Numbering) -> None:
+    def __init__(self, history: Mapping[int, StoredCheckpoint], numbering: Numbering) -> None:
         ended = sorted(filter(_has_ended, history.values()), key=lambda row: (row.completed_at, row.step))
-        self._places = {row.step: place for place, row in enumerate(ended)}
+        self._indexes = {row.step: index for index, row in enumerate(ended)}
         self._starts = {row.step for row in ended if row.name == STARTS and row.error is None}
-        self._left = dict.fromkeys(range(len(ended)))  # undelivered positions, in order
+        self._left = dict.fromkeys(range(len(ended)))  # undelivered indexs, in order
         self._numbering = numbering
         self._waiters: list[Waiter] = []
         self._to_be_given_up: set[int] = set()
@@ -63,48 +63,48 @@ class ResultOrder:
 
     def has(self, number: int) -> bool:
         """Whether the call is recorded as one that has ended."""
-        return number in self._places
+        return number in self._indexes
 
-    def place_of(self, numbers: Sequence[int]) -> int:
-        """Return the position in the delivery order of the call that just took these numbers."""
+    def index_of(self, numbers: Sequence[int]) -> int:
+        """Return the index in the delivery order of the call that just took these numbers."""
         if len(numbers) == 1:
-            return self._places.get(numbers[0], LAST)
-        places = sorted(self._places[number] for number in numbers if number in self._places)
-        only_started = bool(numbers) and numbers[0] in self._starts and numbers[1] not in self._places
-        own = LAST if only_started or not places else places.pop()
-        for place in places:
-            self.delivered(place)
+            return self._indexes.get(numbers[0], LAST)
+        indexes = sorted(self._indexes[number] for number in numbers if number in self._indexes)
+        only_started = bool(numbers) and numbers[0] in self._starts and numbers[1] not in self._indexes
+        own = LAST if only_started or not indexes else indexes.pop()
+        for index in indexes:
+            self.delivered(index)
         return own
 
-    def delivered(self, place: int) -> None:
-        self._left.pop(place, None)
+    def delivered(self, index: int) -> None:
+        self._left.pop(index, None)
 
     @contextmanager
-    def until_given_up(self, place: int) -> Iterator[None]:
+    def until_given_up(self, index: int) -> Iterator[None]:
         """Hold back later results, without a timeout, while a call waits to be cancelled again."""
-        self._to_be_given_up.add(place)
+        self._to_be_given_up.add(index)
         try:
             yield
         finally:
-            self._to_be_given_up.discard(place)
-            self.delivered(place)
+            self._to_be_given_up.discard(index)
+            self.delivered(index)
             self._schedule_delivery()
 
-    async def turn(self, place: int = LAST) -> None:
+    async def turn(self, index: int = LAST) -> None:
         """Wait until all earlier results are delivered to the body."""
         if not self._numbering.body.tasks:  # without tasks, calls are sequential
-            self.delivered(place)
+            self.delivered(index)
             return
-        if place >= LAST and not self._is_turning and not self._waiters and not self._left:
+        if index >= LAST and not self._is_turning and not self._waiters and not self._left:
             self._schedule_delivery()
             return
-        waiter = Waiter(place, next(self._arrivals), asyncio.get_running_loop().create_future())
+        waiter = Waiter(index, next(self._arrivals), asyncio.get_running_loop().create_future())
         heappush(self._waiters, waiter)
         self._schedule_delivery()
         try:
             await waiter.is_next
         finally:
-            self.delivered(place)
+            self.delivered(index)
 
     @property
     def _first_left(self) -> int:
@@ -128,13 +128,13 @@ class ResultOrder:
             heappop(self._waiters)
         if not self._waiters:
             return
-        if self._first_left < self._waiters[0].place:
+        if self._first_left < self._waiters[0].order:
             if self._first_left not in self._to_be_given_up:
                 self._skip_timer = loop.call_later(SKIP_AFTER, self._pass_over)
             return
         first = heappop(self._waiters)
         first.is_next.set_result(None)
-        if first.place == LEAVING:
+        if first.order == LEAVING:
             for waiter in self._waiters:
                 if not waiter.is_next.done():
                     waiter.is_next.set_result(None)
@@ -144,14 +144,14 @@ class ResultOrder:
     def _pass_over(self) -> None:
         """Skip recorded calls that the body does not repeat, for example after a code change."""
         self._skip_timer = None
-        first = self._waiters[0].place
+        first = self._waiters[0].order
         self._left = dict.fromkeys(
-            place for place in self._left if place >= first or place in self._to_be_given_up
+            index for index in self._left if index >= first or index in self._to_be_given_up
         )
         self._schedule_delivery()
 
 
-def _has_ended(row: Recorded) -> bool:
+def _has_ended(row: StoredCheckpoint) -> bool:
     """Whether the recorded call has ended. A sleep is recorded at its start, and updated at its end."""
     if row.step < 0 or row.name in TIMERS:
         return False
@@ -160,7 +160,7 @@ def _has_ended(row: Recorded) -> bool:
     return row.completed_at >= float(row.output or 0) - NEAR
 
 
-def replayed(recorded: Recorded) -> Any:
+def replayed(recorded: StoredCheckpoint) -> Any:
     """Decode a checkpoint into its value, or into `Raised`."""
     if recorded.later is not None:
         recorded = recorded.later()
@@ -179,7 +179,7 @@ def raised(error: BaseException, record: str, number: int) -> Raised:
     return Raised(as_recorded(error, record), (number,))
 
 
-def is_light(recorded: Recorded) -> bool:
+def is_light(recorded: StoredCheckpoint) -> bool:
     """Whether the checkpoint replays without a query. Large results, models and codecs may need one."""
     if recorded.later is not None or may_hold(recorded.error):
         return False

@@ -11,8 +11,8 @@ from asgiref.sync import async_to_sync
 
 from django_durable.claimed_run import (
     Deferred,
+    NoLongerOwned,
     Outcome,
-    Overtaken,
     Parked,
     Run,
     Waiting,
@@ -30,10 +30,10 @@ from django_durable.exceptions import (
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
 from django_durable.registry import WorkflowDeclaration, workflows
-from django_durable.runs.step_record import Ending, Recorded, Recorder
+from django_durable.runs.step_record import Ending, Recorder, StoredCheckpoint
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.calls_that_write import depth
-from django_durable.workflows.context import EventLoop, WorkflowContext
+from django_durable.workflows.context import SubmitToLoop, WorkflowContext
 from django_durable.workflows.execute_once import aexecute_once, execute_once
 from django_durable.workflows.executions import Execution, Executions
 from django_durable.workflows.history import HistoryCache, read_topics
@@ -52,7 +52,7 @@ worker_logger = logging.getLogger("django_durable.worker")
 class Runner:
     """Executes claimed runs; every write goes through `recorder`."""
 
-    def __init__(self, recorder: Recorder, using: str, event_loop: EventLoop | None = None) -> None:
+    def __init__(self, recorder: Recorder, using: str, event_loop: SubmitToLoop | None = None) -> None:
         self.recorder = recorder
         self.using = using
         self._event_loop = event_loop
@@ -105,7 +105,7 @@ class Runner:
         run = execution.run
         extra = {"event": "slot_error", "workflow_id": run.id, "workflow": run.name}
         worker_logger.critical("workflow %r broke its slot: %r", run.id, error, exc_info=error, extra=extra)
-        self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_place=True))
+        self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_position=True))
 
     def _call(self, execution: Execution, declaration: WorkflowDeclaration) -> Outcome:
         """Call the body until it has an outcome. Only a wait for a message, event or run is written here.
@@ -127,7 +127,7 @@ class Runner:
             if outcome is not None:
                 return outcome
             history = self._history(run)
-        return Overtaken()
+        return NoLongerOwned()
 
     async def _acall(self, execution: Execution, declaration: WorkflowDeclaration) -> Outcome:
         """Call an async body until it has an outcome. Database work runs on a thread."""
@@ -141,20 +141,24 @@ class Runner:
             if outcome is not None:
                 return outcome
             history, topics = await in_thread(read)
-        return Overtaken()
+        return NoLongerOwned()
 
-    def _history(self, run: Run) -> dict[int, Recorded]:
+    def _history(self, run: Run) -> dict[int, StoredCheckpoint]:
         return through_outages(lambda: self._histories.read(run.id), self.using)
 
     def _history_and_topics(
-        self, run: Run, known: dict[int, Recorded] | None = None
-    ) -> tuple[dict[int, Recorded], frozenset[str]]:
+        self, run: Run, known: dict[int, StoredCheckpoint] | None = None
+    ) -> tuple[dict[int, StoredCheckpoint], frozenset[str]]:
         history = known or self._history(run)
         # read the topics last: a later message wakes the run, and an earlier one is in this result
         return history, through_outages(lambda: read_topics(run.id, self.using), self.using)
 
     def _context(
-        self, execution: Execution, history: dict[int, Recorded], last: WorkflowContext | None, **fields: Any
+        self,
+        execution: Execution,
+        history: dict[int, StoredCheckpoint],
+        last: WorkflowContext | None,
+        **fields: Any,
     ) -> WorkflowContext:
         context = WorkflowContext(
             execution.run, history, self.recorder, self.using, call_step, execution.due, **fields
@@ -182,7 +186,7 @@ class Runner:
             age = (run.started_at - run.created_at).total_seconds()
         seconds = self._deferrals.after(max(age / 10, SHORTEST_DEFERRAL), time.monotonic())
         error = serializer.encode_error(not_here)
-        return Deferred(min(seconds, LONGEST_DEFERRAL), forgiven=1, keeps_place=True, error=error)
+        return Deferred(min(seconds, LONGEST_DEFERRAL), forgiven=1, keeps_position=True, error=error)
 
 
 def _parked(run: Run) -> Outcome | None:

@@ -16,7 +16,7 @@ from django_durable.exceptions import ControlFlow, StepRetriesExhausted, StepTim
 from django_durable.instrumentation import Span, report
 from django_durable.payloads import recorded_exceptions
 from django_durable.registry import StepDeclaration
-from django_durable.workflows.context import surrounding
+from django_durable.workflows.context import enclosing_workflow
 from django_durable.workflows.durable_call import Operation, Pause, Raised, Try
 from django_durable.workflows.isolated_steps import call_isolated
 from django_durable.workflows.step_context import StepContext, running_step
@@ -96,7 +96,7 @@ class Attempts:
 
     def _report(self, error: BaseException, pause: float | None) -> None:
         """Report a failed attempt, except the last (`pause` is None) outside a run: the caller sees it."""
-        run = surrounding()
+        run = enclosing_workflow()
         if pause is not None or run is not None:
             facts = {"step": self.step.name, "attempt": self.failures, "next_in": pause}
             facts |= {"max_attempts": self.step.retries.max_attempts}

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from django_durable.exceptions import TooManyBranches, UncountedTask, UnorderedTask
-from django_durable.runs.step_record import Recorded, StepNumber
+from django_durable.runs.step_record import StepNumber, StoredCheckpoint
 
 FIRST = 1_000_000  # the lowest number that older releases gave to calls in tasks
 WIDTH = 1_000
@@ -36,7 +36,7 @@ class Branch:
     calls: int = 0
     tasks: int = 0  # how many it has started
     kinds: dict[str, int] = field(default_factory=dict)  # the same, by function
-    has_place: bool = True
+    is_ordered: bool = True
     path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
     def started(self, kind: str = "task", *, in_order: bool = True) -> Branch:
@@ -46,7 +46,7 @@ class Branch:
         name = f"{self.name}/{kind}.{self.kinds[kind]}"
         if len(name) > LONGEST_NAME:
             name = hashlib.sha256(name.encode()).hexdigest()
-        return Branch(name, has_place=self.has_place and in_order, path=(*self.path, self.tasks))
+        return Branch(name, is_ordered=self.is_ordered and in_order, path=(*self.path, self.tasks))
 
     def key_of(self, call: int) -> str:
         return f"{self.name}:{call}"
@@ -59,8 +59,8 @@ def number_of(path: tuple[int, ...], call: int) -> int:
     number = FIRST + path[0] * WIDTH + call - 1
     if len(path) == 1 and call <= WIDTH and number < SCATTERED:
         return number
-    place = ".".join(map(str, (*path, call))).encode()
-    return SCATTERED + int.from_bytes(hashlib.sha256(place).digest()[:8], "big") % (LAST - SCATTERED)
+    name = ".".join(map(str, (*path, call))).encode()
+    return SCATTERED + int.from_bytes(hashlib.sha256(name).digest()[:8], "big") % (LAST - SCATTERED)
 
 
 class OldNumbers:
@@ -72,14 +72,14 @@ class OldNumbers:
     def take(self, branch: Branch, call: int) -> StepNumber:
         return self.of(branch, call)
 
-    def left_behind(self, started: Mapping[str, Branch]) -> Recorded | None:
+    def left_behind(self, started: Mapping[str, Branch]) -> StoredCheckpoint | None:
         return None
 
 
 class NumbersInOrder:
     """Gives a recorded call its old number, and any other call the next number."""
 
-    def __init__(self, history: Mapping[int, Recorded]) -> None:
+    def __init__(self, history: Mapping[int, StoredCheckpoint]) -> None:
         self._history = history
         self._recorded = {row.key: abs(row.step) for row in history.values() if row.key is not None}
         self.highest = max(map(abs, history), default=0)
@@ -118,7 +118,7 @@ class NumbersInOrder:
         )
         return timer - 1 if timer is not None and is_there else None
 
-    def left_behind(self, started: Mapping[str, Branch]) -> Recorded | None:
+    def left_behind(self, started: Mapping[str, Branch]) -> StoredCheckpoint | None:
         """Return a checkpoint of a branch that this execution did not start, though its parent ran."""
         for key, number in self._recorded.items():
             name = key.rpartition(":")[0]
@@ -136,7 +136,7 @@ class NumbersInOrder:
 class Numbering:
     """Hands out step numbers. A replay gets the same ones, even if its branches run in another order."""
 
-    def __init__(self, workflow_id: str, history: Mapping[int, Recorded] | None = None) -> None:
+    def __init__(self, workflow_id: str, history: Mapping[int, StoredCheckpoint] | None = None) -> None:
         self.workflow_id = workflow_id
         self.body = Branch()
         self.last = 0
@@ -153,18 +153,18 @@ class Numbering:
     @property
     def branch(self) -> Branch:
         """The branch of the calling code."""
-        place = self._place
-        return self.body if place is None else place.branch
+        scope = self._scope
+        return self.body if scope is None else scope.branch
 
     @property
     def next(self) -> int:
         return self._numbers.of(self.branch, self.branch.calls + 1)
 
     @property
-    def _place(self) -> TaskScope | None:
+    def _scope(self) -> TaskScope | None:
         """The current scope in an async body or a `keyed()` block, else None."""
-        place = place_here.get()
-        return place if place is not None and place.numbering is self else None
+        scope = scope_here.get()
+        return scope if scope is not None and scope.numbering is self else None
 
     def started(self, starter: Branch, kind: str, *, in_order: bool) -> Branch:
         """The branch of a task that `starter` starts now."""
@@ -180,11 +180,11 @@ class Numbering:
         return self.branches.setdefault(name, Branch(name, path=path))
 
     def take(self) -> StepNumber:
-        place = self._place
-        if place is not None and place.is_of_another_task():
+        scope = self._scope
+        if scope is not None and scope.is_of_another_task():
             raise UncountedTask(self.workflow_id)
-        branch = self.body if place is None else place.branch
-        if not branch.has_place:
+        branch = self.body if scope is None else scope.branch
+        if not branch.is_ordered:
             raise UnorderedTask(self.workflow_id)
         branch.calls += 1
         number = self._numbers.take(branch, branch.calls)
@@ -199,7 +199,7 @@ class Numbering:
             self._order[number] = len(self._order) + 1
         return number
 
-    def left_behind(self) -> Recorded | None:
+    def left_behind(self) -> StoredCheckpoint | None:
         """Return a checkpoint of a branch that this execution has skipped, or None."""
         return self._numbers.left_behind(self.branches)
 
@@ -247,17 +247,17 @@ def current_task() -> asyncio.Task[Any] | None:
         return None
 
 
-place_here: ContextVar[TaskScope | None] = ContextVar("durable_place", default=None)
+scope_here: ContextVar[TaskScope | None] = ContextVar("durable_place", default=None)
 
 
 @contextmanager
 def calls_under(numbering: Numbering, key: str) -> Iterator[None]:
     """Identify the durable calls in the block, and in the tasks that it starts, by `key`."""
-    outer = place_here.get()
+    outer = scope_here.get()
     if outer is not None:
         outer.has_called = True
-    token = place_here.set(TaskScope(numbering, numbering.keyed(key)))
+    token = scope_here.set(TaskScope(numbering, numbering.keyed(key)))
     try:
         yield
     finally:
-        place_here.reset(token)
+        scope_here.reset(token)

@@ -17,7 +17,7 @@ from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.text import quoted
 from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import WriteResult, effect
-from django_durable.workflows.context import WorkflowContext, current, required, surrounding
+from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.durable_call import DurableCall, at_once
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.ownership import fenced
@@ -39,14 +39,14 @@ class StreamPage(NamedTuple):
 
 def write_stream(key: str, value: Any) -> DurableCall:
     check_identifier("stream key", key)
-    context = surrounding() or required("write_stream()")
+    context = enclosing_workflow() or required("write_stream()")
     text = serializer.encode(value, f"a value of stream {key!r}", context.run.serialization)
     return _append(context, WRITE, key, text)
 
 
 def close_stream(key: str) -> DurableCall:
     check_identifier("stream key", key)
-    return _append(surrounding() or required("close_stream()"), CLOSE, key, None)
+    return _append(enclosing_workflow() or required("close_stream()"), CLOSE, key, None)
 
 
 def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> DurableCall:

@@ -19,7 +19,7 @@ from django_durable.claimed_run import Wait
 from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePassed, Superseded, Suspended
 from django_durable.workflows.async_tasks import AsyncCall, give_up, give_up_again, refuse_to_record
 from django_durable.workflows.blocking_calls import committed, on_thread
-from django_durable.workflows.context import WorkflowContext, current, surrounding
+from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow
 from django_durable.workflows.durable_call import (
     Commit,
     DurableCall,
@@ -90,14 +90,14 @@ def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], Durabl
         begun = _raising(end)
     finally:
         context.numbering.noted = None
-    place = context.deliveries.place_of(numbers) if context.history else LAST
-    return _adrive(context, begun, AsyncCall(call, numbers[0], place) if numbers else None)
+    index = context.deliveries.index_of(numbers) if context.history else LAST
+    return _adrive(context, begun, AsyncCall(call, numbers[0], index) if numbers else None)
 
 
 def is_plain_call() -> bool:
     """Whether the caller is sync code outside any run, so that the call can be made directly."""
     refuse_threads_of_bodies()
-    return surrounding() is None and not wants_coroutine.get() and not is_on_loop()
+    return enclosing_workflow() is None and not wants_coroutine.get() and not is_on_loop()
 
 
 def is_on_loop() -> bool:
@@ -178,7 +178,7 @@ def _raising(error: BaseException) -> Operation:
 async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall | None) -> Any:
     """Run a call of an async body."""
     if isinstance(begun, FromRecord) and call is not None and not context.numbering.has_tasks:
-        context.deliveries.delivered(call.place)
+        context.deliveries.delivered(call.order)
         return context.unwrap(replayed(begun.recorded))
     branches = context.branches
     branches.running += 1
@@ -203,14 +203,14 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
 
 async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
     try:
-        place = call.place
+        index = call.order
         if context.history and context.was_given_up(call.number):
-            with context.deliveries.until_given_up(place):
+            with context.deliveries.until_given_up(index):
                 await give_up_again(context, call)
-            place = LAST
+            index = LAST
         result = await adrive(context, begun, partial(refuse_to_record, context, call))
         if context.history or context.numbering.has_tasks:  # or there is no order to keep
-            await context.deliveries.turn(place)
+            await context.deliveries.turn(index)
         return result
     except asyncio.CancelledError as cancel:
         await give_up(context, call, cancel)
@@ -239,7 +239,7 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
 
 
 async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowContext | None) -> Any:
-    with nullcontext() if context is None else context.side_by_side.calling():
+    with nullcontext() if context is None else context.sync_body_tasks.calling():
         begun = await sync_to_async(begin, thread_sensitive=True)()
         return _unwrap(None, await adrive(None, begun, lambda: None))
 

@@ -28,7 +28,7 @@ class Caller:
     is_calling: bool = False
 
 
-class SideBySide:
+class SyncBodyTasks:
     """The tasks of one execution that have made durable calls."""
 
     def __init__(self) -> None:

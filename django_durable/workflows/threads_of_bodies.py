@@ -13,7 +13,7 @@ from functools import partial, wraps
 from typing import Any
 
 from django_durable.exceptions import AnotherThread
-from django_durable.workflows.context import current, surrounding
+from django_durable.workflows.context import current, enclosing_workflow
 
 
 class _Thread(threading.local):
@@ -29,7 +29,7 @@ _watching = threading.Event()
 
 def refuse_threads_of_bodies() -> None:
     """Raise AnotherThread in a thread that a body started."""
-    if _thread.started_by is not None and surrounding() is None:
+    if _thread.started_by is not None and enclosing_workflow() is None:
         raise AnotherThread(_thread.started_by)
 
 
@@ -65,7 +65,7 @@ def watch() -> None:
 
 def _body() -> str | None:
     """Return the run's id if the caller is a body or a thread that it started; None inside a step."""
-    if surrounding() is None:
+    if enclosing_workflow() is None:
         return _thread.started_by
     context = current()
     return None if context is None else context.run.id

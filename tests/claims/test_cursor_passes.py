@@ -83,7 +83,7 @@ def test_a_new_connection_begins_with_a_pass(poll):
 def test_a_server_that_began_anew_behind_a_pooler_begins_with_a_pass(poll):
     """It may have lost the commit of a claim, which waits for no disk: the row is back as it was."""
     poll()
-    poll.claimer.cursors.tail._since = "an earlier start"
+    poll.claimer.cursors.arrivals._since = "an earlier start"
     WorkflowStatus.objects.filter(pk=echo.enqueue().id).update(enqueued_xid=3)
     assert len(poll()) == 1
     assert poll.passes == 2
@@ -153,7 +153,7 @@ def test_a_version_that_becomes_the_newest_begins_with_a_pass(poll):
 
 
 def test_too_many_places_are_left_alone_for_a_while(poll, monkeypatch):
-    monkeypatch.setattr(skip_dead_rows, "MOST_PLACES", 2)
+    monkeypatch.setattr(skip_dead_rows, "MOST_CURSORS", 2)
     Limit.objects.create(key="other", max_running=1)
     for number in range(5):
         runs = [echo.using(limit_key=f"k{key}").enqueue(number).id for key in range(3)]
@@ -207,4 +207,4 @@ def test_a_question_for_many_idle_queues_makes_none_of_them_a_slow_one():
     claimer = Claimer(uuid4(), "default")
     for _ in range(skip_dead_rows.SLOW_READS + 2):
         assert claimer.queues_with_work([*names, "busy"]) == ["busy"]
-    assert not [name for name in names if claimer.cursors.engages(name)]
+    assert not [name for name in names if claimer.cursors.is_used_for(name)]

@@ -111,7 +111,7 @@ class History:
     def requeue(self) -> None:
         for run in self._running(2):
             params = {"ids": [run.id], "tokens": [run.claim_token], "unstarted": []}
-            self._execute("update_given_back", params)
+            self._execute("update_released", params)
 
     def settle(self) -> None:
         for run in self._running(3):
@@ -152,7 +152,7 @@ class History:
     def claim(self) -> None:
         slots = self.dice.randint(1, 6)
         claimer = self.claimer_at_work()
-        expected = self._expected(slots, claimer.memory.served.get(self.queue.name, ServedGroups()).groups)
+        expected = self._expected(slots, claimer.hints.served.get(self.queue.name, ServedGroups()).groups)
         taken = [run.id for run in claimer.claim(self.queue.name, slots).runs]
         if taken != expected:
             self.differences.append(f"took {taken}, the ranking says {expected}")
@@ -234,7 +234,7 @@ class PlainHistory(History):
     def claim_behind_a_look(self) -> None:
         """A claim that goes along with writes leaves what came since the last one to the next."""
         super().claim_behind_a_look()
-        claim = self.claimer_at_work().plain_claim(self.queue.name, self.dice.randint(1, 6))
+        claim = self.claimer_at_work().unlimited_claim(self.queue.name, self.dice.randint(1, 6))
         self.dice.choice([self.enqueue, self.enqueue_openly, self.end_a_peer, self.requeue, self.hold])()
         if claim is not None:
             record_and_settle([], [], "default", claim)
@@ -312,8 +312,8 @@ def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
     sizes.setattr(skip_dead_rows, "POLL_MAX_AGE", 3600)
     sizes.setattr(claim_plan, "FIRST_WINDOW", dice.choice([1, 2, 4]))
     sizes.setattr(cursor_positions, "FEWEST", dice.choice([1, 2]))
-    sizes.setattr(read_from_cursor, "FEW_PLACES", dice.choice([0, 2, 500]))
-    sizes.setattr(read_from_cursor, "PLACES_A_CURSOR", dice.choice([0, 1, 2]))
+    sizes.setattr(read_from_cursor, "FEW_POSITIONS", dice.choice([0, 2, 500]))
+    sizes.setattr(read_from_cursor, "POSITIONS_A_CURSOR", dice.choice([0, 1, 2]))
     sizes.setattr(read_from_cursor, "GROWTH", dice.choice([1, 2, 4]))
     sizes.setattr(read_from_cursor, "DEPTH", dice.choice([1, 4, 16]))
 

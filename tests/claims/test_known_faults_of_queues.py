@@ -61,7 +61,7 @@ def settle(workflow_id: str) -> None:
 def give_back(ids: list[str]) -> None:
     rows = {row.id: row.claim_token for row in WorkflowStatus.objects.filter(pk__in=ids)}
     params = {"ids": [*rows], "tokens": [*rows.values()], "unstarted": []}
-    assert statements.change("update_given_back", params, "default") == len(ids)
+    assert statements.change("update_released", params, "default") == len(ids)
 
 
 def peer() -> psycopg.Connection[Any]:

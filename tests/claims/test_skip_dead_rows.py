@@ -24,7 +24,7 @@ def engaged(settings, clock) -> CursorChoice:
     choice = CursorChoice()
     for extra in range(SLOW_READS):
         assert not choice.includes("q")
-        choice.note_cold("q", SLOW + extra)
+        choice.note_front_read("q", SLOW + extra)
     return choice
 
 
@@ -33,8 +33,8 @@ def test_slow_claims_count_though_the_question_for_work_is_quick(settings, clock
     choice = CursorChoice()
     for _ in range(SLOW_READS):
         assert not choice.includes("q")
-        choice.note_cold("q", QUICK, "poll")
-        choice.note_cold("q", SLOW)
+        choice.note_front_read("q", QUICK, "poll")
+        choice.note_front_read("q", SLOW)
     assert choice.includes("q")
 
 
@@ -42,39 +42,39 @@ def test_slow_reads_in_a_row_engage_and_a_quick_one_begins_the_row_anew(settings
     settings.DURABLE = {"CURSORS": "auto"}
     choice = CursorChoice()
     for seconds in [SLOW] * (SLOW_READS - 1) + [QUICK] + [SLOW] * (SLOW_READS - 1):
-        choice.note_cold("q", seconds)
+        choice.note_front_read("q", seconds)
     assert not choice.includes("q")
-    choice.note_cold("q", SLOW)
+    choice.note_front_read("q", SLOW)
     assert choice.includes("q")
 
 
 def test_one_read_that_the_machine_made_slow_does_not_end_it(engaged):
     for seconds in [SLOW * 99, SLOW, SLOW * 99, SLOW]:
-        assert not engaged.note_warm("q", seconds)
+        assert not engaged.note_cursor_read("q", seconds)
     assert engaged.includes("q")
 
 
 def test_reads_worse_than_the_best_of_the_slow_ones_end_it_for_a_while(engaged, clock):
-    found = [engaged.note_warm("q", SLOW * 1.01) for _ in range(SLOW_READS)]
+    found = [engaged.note_cursor_read("q", SLOW * 1.01) for _ in range(SLOW_READS)]
     assert found == [False] * (SLOW_READS - 1) + [True]
     for _ in range(SLOW_READS):
-        engaged.note_cold("q", SLOW)
+        engaged.note_front_read("q", SLOW)
     assert not engaged.includes("q")
     clock[0] += REFUSAL
     for _ in range(SLOW_READS):
-        engaged.note_cold("q", SLOW)
+        engaged.note_front_read("q", SLOW)
     assert engaged.includes("q")
 
 
 @pytest.mark.parametrize("are_too_many", [False, True])
 def test_cursors_that_were_slower_come_back_as_soon_as_dead_rows_make_them_faster(engaged, are_too_many):
     for _ in range(SLOW_READS):
-        engaged.note_warm("q", SLOW * 1.01)
+        engaged.note_cursor_read("q", SLOW * 1.01)
     if are_too_many:
         engaged.refuse("q")
     for _ in range(SLOW_READS):
         assert not engaged.includes("q")
-        engaged.note_cold("q", SLOW * 2)
+        engaged.note_front_read("q", SLOW * 2)
     assert engaged.includes("q") is not are_too_many
 
 
@@ -82,15 +82,15 @@ def test_a_claim_is_not_measured_by_the_question_alone(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
     choice = CursorChoice()
     for _ in range(SLOW_READS):
-        choice.note_cold("q", SLOW, "poll")
-        choice.note_cold("q", SLOW)
-    assert not any(choice.note_warm("q", SLOW * 1.5) for _ in range(SLOW_READS))
+        choice.note_front_read("q", SLOW, "poll")
+        choice.note_front_read("q", SLOW)
+    assert not any(choice.note_cursor_read("q", SLOW * 1.5) for _ in range(SLOW_READS))
 
 
 def test_who_always_wants_positions_has_them_however_slow(settings, clock):
     settings.DURABLE = {"CURSORS": "always"}
     choice = CursorChoice()
-    assert not any(choice.note_warm("q", 99.0) for _ in range(SLOW_READS))
+    assert not any(choice.note_cursor_read("q", 99.0) for _ in range(SLOW_READS))
     assert choice.includes("q")
     choice.refuse("q")
     assert not choice.includes("q")
@@ -100,5 +100,5 @@ def test_who_never_wants_them_has_none(settings, clock):
     settings.DURABLE = {"CURSORS": "never"}
     choice = CursorChoice()
     for _ in range(SLOW_READS):
-        choice.note_cold("q", SLOW)
+        choice.note_front_read("q", SLOW)
     assert not choice.includes("q")

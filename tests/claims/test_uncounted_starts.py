@@ -12,7 +12,7 @@ from django_durable.claimed_run import Run
 from django_durable.claims.claim_runs import Claimer
 from django_durable.maintenance.release import release
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
-from django_durable.worker.returned_runs import ReturnedRuns
+from django_durable.worker.releaser import Releaser
 from tests.drain import Drain
 from tests.testapp.workflows import echo
 
@@ -61,10 +61,10 @@ def test_runs_given_back_unbegun_leave_their_rate_to_those_that_start(claimer: C
 
 def test_runs_that_began_and_are_given_back_have_started(claimer: Claimer) -> None:
     enqueued(5)
-    returns = ReturnedRuns("default")
+    returns = Releaser("default")
     taken = claimed(claimer)
     returns.hand_over(taken[2:])
-    returns.take_away(taken[:2])
+    returns.release_started(taken[:2])
     returns.tick()
     assert returns.released == 3
     assert RateStart.objects.count() == 2

@@ -15,7 +15,7 @@ import django_durable
 from django_durable import control, decorators, exceptions, signals, testing
 from django_durable.exceptions import ControlFlow, DurableError
 from django_durable.models import Limit
-from django_durable.models.queues_from_settings import LIMITS
+from django_durable.models.queues_from_settings import DECLARABLE_FIELDS
 from django_durable.options import NAMES, Options
 from django_durable.workflow_function import Workflow
 from django_durable.workflows.handle import Handle
@@ -57,7 +57,9 @@ def test_each_option_of_using_stands_there_with_its_default():
 
 
 def test_each_limit_of_a_queue_stands_there_with_its_default():
-    own = {name: column.default if column.has_default() else None for name, column in LIMITS.items()}
+    own = {
+        name: column.default if column.has_default() else None for name, column in DECLARABLE_FIELDS.items()
+    }
     assert with_defaults("Limits of a queue") == own
 
 

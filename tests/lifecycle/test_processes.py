@@ -31,7 +31,7 @@ def test_a_killed_child_is_replaced_and_its_work_taken_over(start):
     open_gate("g")
     until(are_all(Status.SUCCESS))
     assert parent.stop() == 0
-    assert parent.lines.count("given back") == 2
+    assert parent.lines.count("released") == 2
     assert not Executor.objects.exists()
 
 

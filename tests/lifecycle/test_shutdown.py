@@ -1,4 +1,4 @@
-"""How a worker ends when it is asked to: drained, given back, or at once; never counted as a failure."""
+"""How a worker ends when it is asked to: drained, released, or at once; never counted as a failure."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def test_term_lets_what_runs_run_to_its_end_and_claims_no_more(start):
     assert [claims for (claims,) in columns("claims")] == [1, 1, 0, 0, 0]
     assert not Executor.objects.exists()
     assert "5 claimed" not in worker.lines
-    assert "2 claimed, 2 succeeded, 0 given back" in worker.lines
+    assert "2 claimed, 2 succeeded, 0 released" in worker.lines
 
 
 def test_what_is_not_done_in_time_goes_back_to_its_place_and_its_claim_does_not_count(start):

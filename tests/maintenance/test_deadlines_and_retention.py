@@ -245,7 +245,7 @@ class TestRelease:
         assert release([mine], "default") == set()
         assert WorkflowStatus.objects.get().claim_token == theirs.token
 
-    def test_nothing_to_give_back_asks_nothing(self, db, django_assert_num_queries):
+    def test_nothing_to_release_asks_nothing(self, db, django_assert_num_queries):
         with django_assert_num_queries(0):
             assert release([], "default") == set()
 

@@ -50,13 +50,20 @@ def _public_module() -> str:
     return path.read_text()
 
 
-def test_no_two_classes_have_the_same_name():
-    names = Counter(
-        node.name
-        for path in (ROOT / PACKAGE).rglob("*.py")
-        for node in ast.parse(path.read_text()).body
-        if isinstance(node, ast.ClassDef)
-    )
+def _types(tree: ast.Module) -> list[str]:
+    """The classes and type aliases that a module defines."""
+    aliases = [
+        ast.unparse(node.targets[0])
+        for node in tree.body
+        if isinstance(node, ast.Assign) and isinstance(node.value, ast.Subscript | ast.BinOp)
+    ]
+    classes = [node.name for node in tree.body if isinstance(node, ast.ClassDef)]
+    return classes + [name for name in aliases if name[0].isupper() and not name.isupper()]
+
+
+def test_no_two_classes_or_type_aliases_have_the_same_name():
+    paths = (ROOT / PACKAGE).rglob("*.py")
+    names = Counter(name for path in paths for name in _types(ast.parse(path.read_text())))
     assert {name for name, count in names.items() if count > 1} == {"Command", "Migration"}  # Django's
 
 

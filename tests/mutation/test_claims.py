@@ -10,7 +10,7 @@ from django.db import DatabaseError, connection
 
 from django_durable.claims import unlimited_queue as head_module
 from django_durable.claims.count_running import UsageCounter
-from django_durable.claims.limited_queue import WindowedClaim
+from django_durable.claims.limited_queue import LimitedClaim
 from django_durable.claims.read_from_front import FrontReader, GroupHeads, Window
 from django_durable.queues.limits import Usage
 from tests.claims.test_claim_oracle import (
@@ -38,7 +38,7 @@ def forgets_how_far_it_read(self, planner):
 
 def takes_a_part_for_all(self, planner, busy):
     directory = right_walk(self, planner, busy)
-    return directory and GroupHeads(directory.places, True)
+    return directory and GroupHeads(directory.positions, True)
 
 
 right_window, right_walk = FrontReader.next_window, FrontReader.walk
@@ -111,7 +111,7 @@ MUTANTS = [
             "w.group_line > seek.line",
         ),
     ),
-    Mutant("starts are counted", in_python(WindowedClaim, "_count_starts", lambda self, runs: None)),
+    Mutant("starts are counted", in_python(LimitedClaim, "_count_starts", lambda self, runs: None)),
     Mutant(
         "keys are counted as they are met", in_python(UsageCounter, "_count_keys", lambda self, keys: False)
     ),

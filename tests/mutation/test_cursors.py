@@ -41,7 +41,7 @@ def test_cursors_die_when_the_floor_follows_what_was_claimed(monkeypatch: pytest
         if lines and cursor.rank in self._cursors.get(cursor.group, {}):
             self._set(cursor.group, cursor.rank, max(lines))
 
-    monkeypatch.setattr(QueueCursors, "rise", follow)
+    monkeypatch.setattr(QueueCursors, "advance", follow)
     assert differences(range(120))
 
 
@@ -52,7 +52,7 @@ def test_cursors_die_when_the_tail_ignores_running_transactions(monkeypatch: pyt
 
 
 def test_cursors_die_when_a_group_that_gave_nothing_is_forgotten(monkeypatch: pytest.MonkeyPatch) -> None:
-    rise = QueueCursors.rise
+    rise = QueueCursors.advance
 
     def forget_blocked(self: QueueCursors, cursor: Any, seen: Any, taken: Any) -> None:
         if seen and not any(row.id in taken for row in seen):
@@ -61,7 +61,7 @@ def test_cursors_die_when_a_group_that_gave_nothing_is_forgotten(monkeypatch: py
         else:
             rise(self, cursor, seen, taken)
 
-    monkeypatch.setattr(QueueCursors, "rise", forget_blocked)
+    monkeypatch.setattr(QueueCursors, "advance", forget_blocked)
     assert differences(range(120))
 
 
@@ -73,7 +73,7 @@ def test_cursors_die_when_a_failed_claim_lets_them_rise(monkeypatch: pytest.Monk
     def take_and_rise(self: CursorReader, *args: Any) -> dict[Cursor, list[Candidate]]:
         rows = take(self, *args)
         for cursor, seen in list(self._seen.items()):
-            self.queue_cursors.rise(cursor, seen, frozenset(row.id for row in seen))
+            self.queue_cursors.advance(cursor, seen, frozenset(row.id for row in seen))
         self._seen.clear()
         return rows
 
@@ -96,7 +96,7 @@ def test_cursors_die_when_a_requeue_keeps_its_old_stamp(monkeypatch: pytest.Monk
     def requeue(self: History) -> None:
         for run in self._running(2):
             with connection.cursor() as cursor:
-                statement = sql.load("update_given_back").replace(
+                statement = sql.load("update_released").replace(
                     "enqueued_xid = pg_current_xact_id()", "enqueued_xid = '3'"
                 )
                 cursor.execute(statement, {"ids": [run.id], "tokens": [run.claim_token], "unstarted": []})
@@ -106,7 +106,7 @@ def test_cursors_die_when_a_requeue_keeps_its_old_stamp(monkeypatch: pytest.Monk
 
 
 def test_cursors_die_when_the_tail_starts_after_the_full_pass(monkeypatch: pytest.MonkeyPatch) -> None:
-    walk = skip_dead_rows.Cursors._walk_places
+    walk = skip_dead_rows.Cursors._walk_groups
 
     def late_start(self: skip_dead_rows.Cursors, queue: str) -> Any:
         found = walk(self, queue)
@@ -114,11 +114,11 @@ def test_cursors_die_when_the_tail_starts_after_the_full_pass(monkeypatch: pytes
             peer.execute(
                 sql.load("insert_runs"), {**NOTHING, "ids": [str(uuid4())], "inputs": ["[]"], "queue": queue}
             )
-        self.tail.stop(queue)
-        self.tail.start(queue)
+        self.arrivals.stop(queue)
+        self.arrivals.start(queue)
         return found
 
-    monkeypatch.setattr(skip_dead_rows.Cursors, "_walk_places", late_start)
+    monkeypatch.setattr(skip_dead_rows.Cursors, "_walk_groups", late_start)
     assert differences(range(120))
 
 

@@ -18,7 +18,7 @@ from tests.races.test_claim_interleavings import (
     LOCK_LIMITS,
     LOCK_QUEUE,
     LOCK_ROWS,
-    Recorded,
+    StoredCheckpoint,
     assert_right,
     assert_within_limits,
     claim,
@@ -84,7 +84,7 @@ def test_a_meeting_notices_its_broken_rule(meeting, stages, monkeypatch):
 @pytest.fixture
 def stages(transactional_db, monkeypatch):
     stages: list[Stage] = []
-    monkeypatch.setattr(attempt_module, "WindowedClaim", Recorded)
+    monkeypatch.setattr(attempt_module, "LimitedClaim", StoredCheckpoint)
     yield stages
     for stage in stages:
         stage.close()

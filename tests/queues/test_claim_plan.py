@@ -6,7 +6,7 @@ import pytest
 
 from django_durable.queues.claim_plan import Planner
 from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
-from django_durable.queues.waiting_run import END, HEAD, Candidate, Place
+from django_durable.queues.waiting_run import END, HEAD, Candidate, Position
 
 
 def row(line: int, key: str | None = None, partition: str | None = None, rank: int = 0) -> Candidate:
@@ -208,7 +208,7 @@ class TestDirectory:
     def test_only_groups_that_can_still_win_are_named_the_least_loaded_first(self):
         planner = Planner(FreeCapacity(3), fair=True, busy={"k:b": 1, "k:c": 2, "k:d": 3})
         planner.read(rows_of("a", "a", "a", "a"), ended=False)
-        places: dict[str, Place] = {
+        places: dict[str, Position] = {
             "k:a": (0, 0),
             "k:b": (0, 30),
             "k:c": (0, 20),

@@ -15,7 +15,7 @@ from itertools import islice
 from django_durable.queues.claim_plan import MAX_PASSES, Planner
 from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
 from django_durable.queues.unread_rows import Exclusions
-from django_durable.queues.waiting_run import HEAD, Candidate, Place
+from django_durable.queues.waiting_run import HEAD, Candidate, Position
 from tests import oracle
 
 
@@ -50,9 +50,11 @@ class Reader:
         self.stretch = world.stretch
         self.rows_read = 0
 
-    def window(self, after: Place, out: Exclusions, size: int) -> tuple[list[Candidate], bool, Place | None]:
+    def window(
+        self, after: Position, out: Exclusions, size: int
+    ) -> tuple[list[Candidate], bool, Position | None]:
         """Rows that were not left out of the next stretch of the line, if the line ended, and where not."""
-        stretch = list(islice((row for row in self.line if row.place > after), self.stretch))
+        stretch = list(islice((row for row in self.line if row.position > after), self.stretch))
         keys, partitions, groups = (set(names) for names in out)
         rows, short = self._read(
             size,
@@ -63,18 +65,18 @@ class Reader:
             ),
         )
         if short and len(stretch) == self.stretch:
-            return rows, False, stretch[-1].place
+            return rows, False, stretch[-1].position
         return rows, short, None
 
-    def group(self, group: str, after: Place, keys: list[str], size: int) -> tuple[list[Candidate], bool]:
-        rows = (row for row in self.line if row.group == group and row.place > after)
+    def group(self, group: str, after: Position, keys: list[str], size: int) -> tuple[list[Candidate], bool]:
+        rows = (row for row in self.line if row.group == group and row.position > after)
         return self._read(size, (row for row in rows if row.limit_key not in keys))
 
-    def groups(self) -> list[tuple[str, Place]]:
+    def groups(self) -> list[tuple[str, Position]]:
         """Every group and its first row, in the order of a walk along the group index."""
-        first: dict[str, Place] = {}
+        first: dict[str, Position] = {}
         for row in self.line:
-            first.setdefault(row.group, row.place)
+            first.setdefault(row.group, row.position)
         return sorted(first.items())
 
     def _read(self, size: int, rows: Iterator[Candidate]) -> tuple[list[Candidate], bool]:

@@ -55,9 +55,7 @@ def checkpoint(run: Run, step: int = 1) -> bool:
 
 def release(run: Run) -> bool:
     return bool(
-        statements.fetch(
-            "update_given_back", {"ids": [run.id], "tokens": [run.token], "unstarted": []}, USING
-        )
+        statements.fetch("update_released", {"ids": [run.id], "tokens": [run.token], "unstarted": []}, USING)
     )
 
 

@@ -28,7 +28,7 @@ from django_durable.claims import claim_runs as claimer_module
 from django_durable.claims import claim_transaction as attempt_module
 from django_durable.claims import count_running, read_from_front
 from django_durable.claims.claim_runs import Claimer, ClaimResult
-from django_durable.claims.limited_queue import WindowedClaim
+from django_durable.claims.limited_queue import LimitedClaim
 from django_durable.models import RateStart, WorkflowStatus
 from django_durable.queues import claim_plan
 from tests import oracle
@@ -50,7 +50,7 @@ class Account:
     """One claim and, where it planned in windows, how."""
 
     claims: ClaimResult
-    planned: WindowedClaim | None
+    planned: LimitedClaim | None
 
     @property
     def ids(self) -> list[str]:
@@ -73,13 +73,13 @@ class Account:
         )
 
 
-class Recorded(WindowedClaim):
+class StoredCheckpoint(LimitedClaim):
     """Remembers the last claim of each thread."""
 
     of_thread = threading.local()
 
     def take(self) -> ClaimResult:
-        Recorded.of_thread.claim = self
+        StoredCheckpoint.of_thread.claim = self
         return super().take()
 
 
@@ -113,7 +113,7 @@ def peer(transactional_db) -> Iterator[Peer]:
 
 @pytest.fixture
 def crew(transactional_db, monkeypatch) -> Iterator[ThreadPoolExecutor]:
-    monkeypatch.setattr(attempt_module, "WindowedClaim", Recorded)
+    monkeypatch.setattr(attempt_module, "LimitedClaim", StoredCheckpoint)
     monkeypatch.setattr(claimer_module, "PEER_TIMEOUT", WAIT)
     with ThreadPoolExecutor(MOST_CLAIMERS) as crew:
         yield crew
@@ -175,9 +175,9 @@ def claim(world: QueueWorld, executor: int = 1) -> Account:
 
 
 def claim_once(claimer: Claimer, world: QueueWorld) -> Account:
-    Recorded.of_thread.claim = None
+    StoredCheckpoint.of_thread.claim = None
     claims = claimer.claim(HERE, world.slots)
-    return Account(claims, Recorded.of_thread.claim)
+    return Account(claims, StoredCheckpoint.of_thread.claim)
 
 
 def interleave(stage: Stage, world: QueueWorld, rng: random.Random) -> list[Account]:

@@ -17,8 +17,8 @@ from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.worker.background_loop import JobThread
+from django_durable.worker.releaser import Releaser
 from django_durable.worker.result_writer import ResultWriter
-from django_durable.worker.returned_runs import ReturnedRuns
 from tests.factories import ExecutorFactory
 from tests.race import LONGEST
 from tests.races.executions import running, status
@@ -208,8 +208,8 @@ def test_a_service_writes_what_is_free_and_later_what_was_not(race):
     assert job_thread.stop(LONGEST)
 
 
-def test_a_run_to_give_back_whose_row_is_locked_holds_up_no_other(race):
-    side, returns = race.side(), ReturnedRuns("default")
+def test_a_run_to_release_whose_row_is_locked_holds_up_no_other(race):
+    side, returns = race.side(), Releaser("default")
     held, free = running("held"), running("free")
     with race.holding(lock, "held"):
         returns.hand_over([held, free])
@@ -220,8 +220,8 @@ def test_a_run_to_give_back_whose_row_is_locked_holds_up_no_other(race):
     assert status("held") == Status.ENQUEUED
 
 
-def test_a_run_to_give_back_whose_row_stays_locked_is_left_at_the_end(race):
-    side, returns = race.side(), ReturnedRuns("default")
+def test_a_run_to_release_whose_row_stays_locked_is_left_at_the_end(race):
+    side, returns = race.side(), Releaser("default")
     held = running("held")
     with race.holding(lock, "held"):
         returns.hand_over([held])

@@ -7,7 +7,7 @@ import threading
 import pytest
 
 from django_durable import Status, step, workflow
-from django_durable.claimed_run import Overtaken
+from django_durable.claimed_run import NoLongerOwned
 from django_durable.models import StepOutput
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.workflows.runner import Runner
@@ -136,7 +136,7 @@ def test_an_atomic_step_of_a_worker_that_was_overtaken_meanwhile_leaves_no_row(r
         (second,) = claim()
         execute(second)
         go_on.set()
-        assert late.result(30) == Overtaken()
+        assert late.result(30) == NoLongerOwned()
     finally:
         go_on.set()
     assert run.status == Status.SUCCESS

@@ -22,7 +22,7 @@ from django_durable import (
     workflow,
     write_stream,
 )
-from django_durable.claimed_run import Completed, Overtaken
+from django_durable.claimed_run import Completed, NoLongerOwned
 from django_durable.models import Event, EventHistory, Message, Queue, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.runs import cancel
 from django_durable.runs.save_results import DirectRecorder
@@ -126,7 +126,7 @@ def test_a_superseded_execution_changes_nothing(world, how, call):
     send("zombie", "for its successor", "waiting")
     (run,) = claim("zombies")
     outcome = Runner(DirectRecorder(USING), USING).run(run)
-    assert isinstance(outcome, Overtaken)
+    assert isinstance(outcome, NoLongerOwned)
     assert everything() == seen[0]
 
 

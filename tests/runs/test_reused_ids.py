@@ -60,7 +60,7 @@ def test_the_old_body_leaves_nothing_on_the_new_run(drain, call):
     def body():
         cancel.cancel([run.id], using="default")
         fork_delete_edit.delete([run.id], using="default")
-        enqueue.put("old", Options(id=run.id, queue="elsewhere"), enqueue.encoded("old", ((), {})))
+        enqueue.enqueue_one("old", Options(id=run.id, queue="elsewhere"), enqueue.encoded("old", ((), {})))
         call()
         return "old"
 

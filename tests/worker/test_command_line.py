@@ -16,7 +16,7 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from django_durable import logs, step, workflow
-from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Overtaken, Parked
+from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked
 from django_durable.instrumentation import Span, report
 from django_durable.payloads.recorded_exceptions import describe
 from django_durable.worker.child_processes import ProcessSupervisor, start_again
@@ -202,8 +202,8 @@ ENDS = [
         "WARNING",
         "to be retried: due in 5.0 s: ValueError: x",
     ),
-    (Deferred(5.0), "INFO", "set aside: due in 5.0 s"),
-    (Overtaken(), "INFO", "superseded"),
+    (Deferred(5.0), "INFO", "deferred: due in 5.0 s"),
+    (NoLongerOwned(), "INFO", "superseded"),
 ]
 
 

@@ -15,8 +15,8 @@ from django_durable.claimed_run import Run
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker.poller import Poller
+from django_durable.worker.releaser import Releaser
 from django_durable.worker.result_writer import ResultWriter
-from django_durable.worker.returned_runs import ReturnedRuns
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
 from django_durable.worker.when_to_poll import FOLLOW_UP, LISTENING_INTERVAL, SOON
@@ -48,7 +48,7 @@ class StillPool(Slots):
     def submit(self, *runs: Run) -> bool:
         if not self._is_open:
             return False
-        self.counts.take(runs)
+        self.counts.note_claimed(runs)
         for execution in map(Execution, runs):
             self._owned[execution] = execution.run
             self._busy.add(execution)
@@ -78,7 +78,7 @@ class Watch:
     def __init__(self, slots: int, interval: float = 1.0, **queues: object) -> None:
         self.lease = Lease()
         self.lease.executor = ExecutorFactory.create().id
-        self.pool = StillPool(slots, ResultWriter("default"), ReturnedRuns("default"), "default")
+        self.pool = StillPool(slots, ResultWriter("default"), Releaser("default"), "default")
         self.served_queues = ServedQueues("default", interval, **queues)
         self.poller = Poller(self.served_queues, self.pool, self.lease, wake=self._wake)
         self.wakes = 0
@@ -180,7 +180,7 @@ def test_what_a_closed_pool_refuses_is_given_back():
     ready(2)
     watch = Watch(slots=2)
     given_back: list[Run] = []
-    watch.pool.returns.hand_over = given_back.extend
+    watch.pool.releaser.hand_over = given_back.extend
     watch.pool.close()
     watch.tick()
     assert len(given_back) == 2

@@ -99,7 +99,7 @@ def test_where_runs_are_quick_more_are_claimed_than_there_are_slots(full, monkey
 
 @pytest.fixture
 def given_back(full, monkeypatch, clock):
-    """Runs are claimed ahead and wait for a slot; those that are given back come here."""
+    """Runs are claimed ahead and wait for a slot; those that are released come here."""
     given_back = []
     submit = full.pool.submit
 
@@ -111,7 +111,7 @@ def given_back(full, monkeypatch, clock):
         return True
 
     monkeypatch.setattr(full.pool, "submit", wait_where_slots_are_taken)
-    monkeypatch.setattr(full.pool.returns, "hand_over", given_back.extend)
+    monkeypatch.setattr(full.pool.releaser, "hand_over", given_back.extend)
     ahead(full, monkeypatch, clock)
     assert full.pool.unstarted
     return given_back
@@ -140,7 +140,7 @@ def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_ba
     full.poller.served_queues.tick()
     full.poller.notice()
     full.tick()
-    assert full.poller.plain_claim(SLOTS).queue == "other"
+    assert full.poller.unlimited_claim(SLOTS).queue == "other"
 
 
 def test_where_the_line_has_ended_nothing_is_waited_for():

@@ -12,7 +12,7 @@ import pytest
 from django.db import connection
 
 from django_durable import Status, sql
-from django_durable.claimed_run import Completed, Deferred, Fence, Overtaken, Run
+from django_durable.claimed_run import Completed, Deferred, Fence, NoLongerOwned, Run
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
@@ -198,7 +198,7 @@ def test_two_executions_of_one_run_in_one_batch_are_told_apart(desk):
 
 def test_what_was_superseded_anyway_is_answered_at_once(desk):
     (run,) = claimed(1)
-    desk.end(run, Overtaken())
+    desk.end(run, NoLongerOwned())
     assert desk.told == [(run.id, False)]
     assert desk.recorder.backlog == 0
 

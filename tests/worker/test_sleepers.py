@@ -96,7 +96,7 @@ def test_woken_runs_are_claimed_ahead_only_where_no_limit_keeps_their_place(limi
     due(sleeps, [[1]])
     claimer = Claimer(uuid4(), "default")
     claimer.queues_with_work(["default"])
-    claim = claimer.plain_claim("default", 5)
+    claim = claimer.unlimited_claim("default", 5)
     limit()
     assert len(record_and_settle([], [], "default", claim).claimed) == taken
 

@@ -21,8 +21,8 @@ from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
 from django_durable.worker import connection_reset
 from django_durable.worker.background_loop import JobThread
+from django_durable.worker.releaser import Releaser
 from django_durable.worker.result_writer import ResultWriter
-from django_durable.worker.returned_runs import ReturnedRuns
 from django_durable.worker.slots import Slots
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
@@ -41,7 +41,7 @@ class House:
         self.job_thread = JobThread("recorder", self.recorder, using="default")
         self.recorder.wake = lambda: self.job_thread.wake(self.recorder)
         self.job_thread.start()
-        self.pool = Slots(slots, self.recorder, ReturnedRuns("default"), "default")
+        self.pool = Slots(slots, self.recorder, Releaser("default"), "default")
         self.ended = threading.Condition()
         self.pool.on_end = self._ended
 
@@ -363,7 +363,7 @@ def test_after_it_is_closed_nothing_begins_and_what_had_not_begun_is_handed_back
 def test_outcomes_that_cannot_be_written_hold_back_further_claims():
     """Else a worker would claim without end while the database takes nothing."""
     recorder = ResultWriter("default")
-    pool = Slots(2, recorder, ReturnedRuns("default"), "default")
+    pool = Slots(2, recorder, Releaser("default"), "default")
     freed = threading.Semaphore(0)
     pool.on_slot_free = freed.release
     told = []

@@ -72,11 +72,11 @@ def test_a_burst_goes_on_after_a_run_that_began_and_ended_between_two_glances():
     poller, counts = supervisor.threads.poller, supervisor.threads.slots.counts
     run = running()
     assert not supervisor._burst_is_over()
-    counts.take([run])
+    counts.note_claimed([run])
     poller.last_full_poll = FullPoll(
         1, found=False
     )  # it looked while the run was about to put another in line
-    counts.give_back(run, "succeeded")
+    counts.note_ended(run, "succeeded")
     assert not supervisor._burst_is_over()
     assert not supervisor._burst_is_over()
     poller.last_full_poll = FullPoll(2, found=False)

@@ -314,7 +314,7 @@ class TestLeash:
     def ends(self) -> Iterator[tuple[StopRequests, int]]:
         requests = StopRequests()
         read, write = os.pipe()
-        child_processes.obey(requests, read)
+        child_processes.watch_parent(requests, read)
         yield requests, write
         for end in (read, write):
             with suppress(OSError):

@@ -10,7 +10,7 @@ import pytest
 from django_durable import Status, arecv, control, send, step, workflow
 from django_durable.models import Message, StepOutput
 from django_durable.workflows import async_tasks
-from django_durable.workflows.context import GIVEN_UP, surrounding
+from django_durable.workflows.context import GIVEN_UP, enclosing_workflow
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db
@@ -24,7 +24,7 @@ def _nothing_was_called() -> None:
 
 def until_given_up() -> None:
     """The first call lasts until the body has given it up."""
-    while len(calls) == 1 and not surrounding().given_up:
+    while len(calls) == 1 and not enclosing_workflow().given_up:
         Event().wait(0.001)
 
 

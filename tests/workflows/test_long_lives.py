@@ -21,7 +21,7 @@ from django_durable import (
     workflow,
     write_stream,
 )
-from django_durable.exceptions import BegunAnew, OutsideWorkflow
+from django_durable.exceptions import ContinuedAsNew, OutsideWorkflow
 from django_durable.models import Message, StepOutput
 from django_durable.testing import drain
 
@@ -103,7 +103,7 @@ def test_a_body_cannot_go_on_after_it():
             return "second"
         try:
             continue_as_new(life + 1)
-        except BegunAnew:
+        except ContinuedAsNew:
             count(1)
 
     run = body.enqueue()

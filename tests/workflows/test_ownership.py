@@ -8,7 +8,7 @@ from uuid import uuid4
 import pytest
 
 from django_durable import Cancel, Fail, Snooze, Status, retrieve, step, workflow
-from django_durable.claimed_run import Overtaken
+from django_durable.claimed_run import NoLongerOwned
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from tests.testapp.models import Ledger
@@ -55,7 +55,7 @@ def test_a_checkpoint_is_refused_and_the_writes_of_its_step_go_with_it(drain, ta
 
     body.using(id="w").enqueue()
     outcomes = drain()
-    assert outcomes[0] == Overtaken()
+    assert outcomes[0] == NoLongerOwned()
     assert not Ledger.objects.exists()
     assert not StepOutput.objects.exists()
     if not atomic:
@@ -84,7 +84,7 @@ def test_a_body_that_swallows_the_loss_is_told_again_at_every_call(drain, take, 
         return "all is well"
 
     run = body.using(id="w").enqueue()
-    assert drain()[0] == Overtaken()
+    assert drain()[0] == NoLongerOwned()
     assert called == ["first"]
     assert told == ([Superseded] * 3 if caught is BaseException else [])
     assert run.status != Status.SUCCESS

@@ -12,7 +12,7 @@ from django_durable import Status, arecv, asleep, retrieve, send, step, workflow
 from django_durable.testing import drain as drain_all
 from django_durable.testing import shift
 from django_durable.workflows import suspend_branches
-from django_durable.workflows.async_tasks import be_quiet_about_ends
+from django_durable.workflows.async_tasks import ignore_control_flow
 
 pytestmark = pytest.mark.django_db
 
@@ -47,6 +47,7 @@ async def left_alone(tasks):
 
 @pytest.fixture
 def complaints(caplog):
+    gc.collect()  # tasks of earlier tests complain when they are collected
     caplog.set_level(logging.WARNING, "asyncio")
 
     def told():
@@ -113,9 +114,9 @@ def test_a_handler_that_a_loop_had_is_asked_and_is_not_wrapped_twice():
     async def complain():
         loop = asyncio.get_running_loop()
         loop.set_exception_handler(lambda loop, context: heard.append(context["message"]))
-        be_quiet_about_ends(loop)
+        ignore_control_flow(loop)
         handler = loop.get_exception_handler()
-        be_quiet_about_ends(loop)
+        ignore_control_flow(loop)
         assert loop.get_exception_handler() is handler
         loop.call_exception_handler({"message": "something else"})
 

@@ -116,7 +116,7 @@ def test_a_cancelled_run_says_so_with_its_reason(db):
 
 def test_a_parked_run_says_so(db):
     parked = WorkflowFactory.create(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, raised=WorkflowParked("a"))
-    with pytest.raises(WorkflowParked, match="set aside"):
+    with pytest.raises(WorkflowParked, match="was parked"):
         control.handle(parked.id).result()
 
 

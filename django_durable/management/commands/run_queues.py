@@ -115,7 +115,7 @@ class Command(BaseCommand):
             logger.warning("the connections that are left were not counted: %s", first_line(error))
         _close_idle_connections()
         if options["child"]:
-            child_processes.obey(self.requests)
+            child_processes.watch_parent(self.requests)
         if options["metrics_port"] is not None:
             _serve_metrics(options["metrics_port"])
         return Worker(parsed, self.requests).run()

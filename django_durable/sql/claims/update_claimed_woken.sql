@@ -9,7 +9,7 @@ WITH allowed AS MATERIALIZED (
         {{commit_without_disk}}, {{idle_timeout}}
     FROM durable_queue AS q
     WHERE q.name = %(queue)s AND q.paused_at IS NULL
-        -- a run that is claimed ahead may be given back, and would then lose its place in a limit
+        -- a run that is claimed ahead may be released, and would then lose its place in a limit
         AND (NOT %(ahead)s OR ({{queue_without_limits}} AND {{read_committed}} AND NOT EXISTS (SELECT FROM durable_limit)))
 ), own AS MATERIALIZED (
     SELECT coalesce(w.partition_key, '') AS partition, count(*) AS running

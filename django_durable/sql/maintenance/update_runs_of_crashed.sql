@@ -21,7 +21,7 @@ WITH owned AS MATERIALIZED (
         error = json_build_object(
             'type', 'django_durable.exceptions.WorkflowParked',
             'message', format(
-                'workflow %%L was set aside after %%s dispatches that never ended, the last by executor %%s%%s, '
+                'workflow %%L was parked after %%s dispatches that never ended, the last by executor %%s%%s, '
                     'which was lost; look at what kills its workers, then resume it',
                 w.id, w.claims, w.executor_id, (SELECT lost.place FROM lost)
             )

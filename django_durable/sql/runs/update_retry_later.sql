@@ -5,7 +5,7 @@
 --   returns    the id; nothing if the run was superseded
 UPDATE durable_workflow_status AS w
 SET status = 'DELAYED', delay_until = clock_timestamp() + %(delay)s::interval, updated_at = clock_timestamp(),
-    seq = CASE WHEN %(keeps_place)s THEN w.seq END, attempt = w.attempt + %(failures)s,
+    seq = CASE WHEN %(keeps_position)s THEN w.seq END, attempt = w.attempt + %(failures)s,
     claims = greatest(w.claims - %(forgiven)s, 0), claim_seq = NULL, started_at = NULL, error = %(error)s,
     failed_attempts = CASE WHEN %(failures)s > 0 THEN {{failed_attempts}} ELSE w.failed_attempts END,
     expires_at = CASE WHEN w.id = ANY(%(unstarted)s::text[]) THEN w.expires_at END,

@@ -48,7 +48,7 @@ def limits(found: Evidence) -> Iterator[Verdict]:
 
 
 def _starts(found: Evidence) -> Iterator[Change]:
-    """Claims from the line, except those that were given back before a step began."""
+    """Claims from the line, except those that were released before a step began."""
     begun = defaultdict(list)
     for call in found.calls:
         begun[call.run, call.pid].append(call.since)

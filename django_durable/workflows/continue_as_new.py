@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any, NoReturn
 
-from django_durable.exceptions import BegunAnew
+from django_durable.exceptions import ContinuedAsNew
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
 from django_durable.workflows.context import required
 
 
-def begin_anew(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
+def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
     """Restart the run with these arguments; raises TypeError or NotSerializable for invalid ones."""
     context = required("continue_as_new()")
     context.refuse_open_transaction("continue_as_new()")
@@ -18,5 +18,5 @@ def begin_anew(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
     declaration.check_call(args, kwargs)
     if context.broken_by is None:
         text = serializer.encode_call(args, kwargs)
-        context.broken_by = BegunAnew(context.run.id, text, serializer.own().tag)
+        context.broken_by = ContinuedAsNew(context.run.id, text, serializer.own().tag)
     raise context.broken_by

@@ -22,7 +22,7 @@ BATCH = 500
 HELD_ELSEWHERE = 0.5  # seconds until the next try to free the limits of runs whose rows are locked
 
 
-class ReturnedRuns(Job):
+class Releaser(Job):
     """Releases runs, and retries during an outage. A locked row delays only its own run."""
 
     name = "returns"
@@ -43,7 +43,7 @@ class ReturnedRuns(Job):
         self._runs.extend(runs)
         self.wake()
 
-    def take_away(self, runs: Sequence[Run]) -> None:
+    def release_started(self, runs: Sequence[Run]) -> None:
         """Release runs that have started and may still be running. Their starts still count."""
         self._begun.update(run.fence for run in runs)
         self.hand_over(runs)
@@ -71,7 +71,7 @@ class ReturnedRuns(Job):
         self._ended -= ended - free_places(ended, self.using)
         self._runs.extend(self._locked.take(time.monotonic()))
         while self._runs:
-            batch = [self._runs[position] for position in range(min(len(self._runs), BATCH))]
+            batch = [self._runs[index] for index in range(min(len(self._runs), BATCH))]
             unstarted = [run for run in batch if run.fence not in self._begun]
             released = release(batch, self.using, unstarted)
             self.released += len(released)
@@ -98,5 +98,5 @@ class ReturnedRuns(Job):
         if self.backlog:
             extra = {"event": "left_locked", "runs": self.backlog}
             logger.warning(
-                "%d runs are not given back, as other transactions hold their rows", self.backlog, extra=extra
+                "%d runs are not released, as other transactions hold their rows", self.backlog, extra=extra
             )

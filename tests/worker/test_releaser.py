@@ -7,7 +7,7 @@ import pytest
 from django.db import connection
 
 from django_durable.models import Limit, WorkflowStatus
-from django_durable.worker.returned_runs import ReturnedRuns
+from django_durable.worker.releaser import Releaser
 from tests.factories import ExecutorFactory
 from tests.race import Side
 from tests.testapp.workflows import echo
@@ -40,7 +40,7 @@ def test_other_workers_hear_of_room_under_a_limit(notices, key, workers, expecte
     for _ in range(workers):
         ExecutorFactory.create()
     notices()
-    returns = ReturnedRuns("default")
+    returns = Releaser("default")
     returns.limit_freed(key)
     returns.tick()
     assert notices() == expected
@@ -52,7 +52,7 @@ def test_the_place_of_a_cancelled_run_whose_row_others_hold_is_freed_later():
     handle = echo.enqueue()
     (run,) = claim_ready(1)
     handle.cancel()
-    returns, other = ReturnedRuns("default"), Side()
+    returns, other = Releaser("default"), Side()
     try:
         other.begin()
         other.do(WorkflowStatus.objects.select_for_update().get, pk=run.id)
