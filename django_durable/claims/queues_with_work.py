@@ -86,7 +86,7 @@ class PollResult(NamedTuple):
 
     * `wakes`: seconds until the first waiting run wakes (0 or less if due), and until the first not yet due.
     * `in_line`: the limits of the queues that were read from the front and have queued runs.
-    * `behind_positions`: the queues whose cursors show that they may have runs, or are not built yet.
+    * `after_cursors`: the queues whose cursors show that they may have runs, or are not built yet.
     """
 
     wakes: Mapping[str, tuple[float, float | None]]
@@ -96,24 +96,24 @@ class PollResult(NamedTuple):
 
 def poll(queues: Sequence[str], ready: Mapping[str, Any], cursors: Cursors, using: str) -> PollResult:
     """Poll the queues for work; for queues that use cursors, read only the new arrivals."""
-    warm = {queue for queue in queues if cursors.is_used_for(queue)}
-    cold = [queue for queue in queues if queue not in warm]
-    tail = cursors.queries() if warm else []
+    with_cursors = {queue for queue in queues if cursors.is_used_for(queue)}
+    from_front = [queue for queue in queues if queue not in with_cursors]
+    arrivals = cursors.queries() if with_cursors else []
     queries: list[statements.Statement] = [
         ("select_next_wake_times", {"queues": list(queues), **ready}),
-        *tail,
+        *arrivals,
     ]
-    if cold:
-        queries.append(("select_queues_with_work", {"queues": cold, **ready}))
+    if from_front:
+        queries.append(("select_queues_with_work", {"queues": from_front, **ready}))
     stopwatch = Stopwatch()
     wakes, *answers = statements.fetch_all(queries, using)
     elapsed = stopwatch.seconds
-    lines = answers.pop() if cold else []
-    for queue in cold:
-        cursors.note_front_read(queue, elapsed / len(cold), "poll")
-    known = cursors.note_poll(answers) if warm else set()
+    lines = answers.pop() if from_front else []
+    for queue in from_front:
+        cursors.note_front_read(queue, elapsed / len(from_front), "poll")
+    known = cursors.note_poll(answers) if with_cursors else set()
     return PollResult(
         wakes={queue: (seconds, later) for queue, seconds, later in wakes},
         in_line={queue: QueueLimits(*limits) for queue, *limits in lines},
-        after_cursors={queue for queue in warm if queue in known or not cursors.knows(queue)},
+        after_cursors={queue for queue in with_cursors if queue in known or not cursors.knows(queue)},
     )

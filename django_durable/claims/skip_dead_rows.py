@@ -2,7 +2,8 @@
 
 While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
 front reads them all. Cursors skip them. With CURSORS "auto", a queue gets cursors after several reads in a
-row took more than a few milliseconds. The setting can also force or forbid cursors.
+row took more than a few milliseconds, and keeps them while its full passes are slow too. The setting can also
+force or forbid cursors.
 """
 
 from __future__ import annotations
@@ -25,6 +26,7 @@ COSTLY = 0.003  # seconds; cursors are worth their upkeep when a read takes long
 MOST_CURSORS = 20_000  # cursors per queue; with more, one full pass takes a third of a second
 SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
 REFUSAL = 60.0  # seconds of back-off before cursors are tried again where they did not help
+UNNEEDED = 600.0  # seconds of back-off where reads were slow without dead rows, as on a distant server
 CLEARLY = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
 POLL_MAX_AGE = 0.02  # seconds for which the first claim after a poll can reuse its result
 JITTER = 0.25  # keeps workers from reading in step; only shortens the interval, so that it stays a bound
@@ -119,13 +121,19 @@ class Cursors:
         self.arrivals.start(queue)
         try:
             with instrument("claim.full_pass", queue=queue) as facts:
-                found = self._walk_groups(queue) if by_group else self._walk_ranks(queue)
+                found, seconds = self._read_whole_queue(queue, by_group)
                 facts["places"] = len(found)
         except BaseException:
             self.forget(queue)  # or polls would keep using the snapshot above, even on a new connection
             raise
         if len(found) > MOST_CURSORS:
             self._choice.refuse(queue)
+            self.forget(queue)
+            return None
+        skips_only_dead_rows = not (
+            by_group and found
+        )  # cursors of groups also skip runs that limits hold back
+        if skips_only_dead_rows and self._choice.note_full_pass(queue, seconds):
             self.forget(queue)
             return None
         self._due[queue] = time.monotonic() + self._interval()
@@ -144,16 +152,14 @@ class Cursors:
         rows = statements.fetch("select_queue_limits", {"queue": queue}, self.using)
         return not rows or QueueLimits(*rows[0]).paused
 
-    def _walk_groups(self, queue: str) -> list[Arrival]:
-        params = {"queue": queue, "most": MOST_CURSORS + 1}
-        return [
-            Arrival(queue, *row)
-            for row in statements.fetch("select_waiting_groups_and_priorities", params, self.using)
-        ]
-
-    def _walk_ranks(self, queue: str) -> list[Arrival]:
-        rows = statements.fetch("select_waiting_priorities", {"queue": queue}, self.using)
-        return [Arrival(queue, WHOLE_QUEUE, rank, line) for rank, line in rows]
+    def _read_whole_queue(self, queue: str, by_group: bool) -> tuple[list[Arrival], float]:
+        """Return the first position of each group and rank, and the seconds that the server took."""
+        walk = "select_waiting_groups_and_priorities" if by_group else "select_waiting_priorities"
+        clock: statements.Statement = ("select_time", {})
+        queries = [clock, (walk, {"queue": queue, "most": MOST_CURSORS + 1}), clock]
+        [(began,)], rows, [(ended,)] = statements.fetch_all(queries, self.using)
+        group = () if by_group else (WHOLE_QUEUE,)
+        return [Arrival(queue, *group, *row) for row in rows], (ended - began).total_seconds()
 
     def _note_arrivals(self, arrivals: list[Arrival]) -> None:
         by_queue = defaultdict(list)
@@ -219,8 +225,21 @@ class CursorChoice:
         self._cursor_seconds[queue] = seconds
         return True
 
-    def refuse(self, queue: str) -> None:
+    def note_full_pass(self, queue: str, seconds: float) -> bool:
+        """Record the server's time for a full pass; return True if there are too few dead rows to skip.
+
+        The reads were slow for another reason then, such as planning or the network. Cursors would only add
+        a round trip to each claim.
+        """
+        if settings().cursors != "auto" or seconds > COSTLY:
+            return False
+        front_seconds = self._front_seconds.get(queue, COSTLY)
+        self.refuse(queue, UNNEEDED)
+        self._cursor_seconds[queue] = front_seconds
+        return True
+
+    def refuse(self, queue: str, seconds: float = REFUSAL) -> None:
         self._front_seconds.pop(queue, None)
         self._cursor_seconds.pop(queue, None)
         self._worse.pop(queue, None)
-        self._refused_until[queue] = time.monotonic() + REFUSAL
+        self._refused_until[queue] = time.monotonic() + seconds

@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 import time
+from uuid import uuid4
 
 import pytest
 
+from django_durable.claims import skip_dead_rows
+from django_durable.claims.claim_runs import Claimer
 from django_durable.claims.skip_dead_rows import COSTLY, REFUSAL, SLOW_READS, CursorChoice
+from django_durable.models import Queue
+from tests.testapp.workflows import echo
 
 SLOW, QUICK = COSTLY * 2, COSTLY / 2
 
@@ -102,3 +107,34 @@ def test_who_never_wants_them_has_none(settings, clock):
     for _ in range(SLOW_READS):
         choice.note_front_read("q", SLOW)
     assert not choice.includes("q")
+
+
+def test_a_quick_full_pass_ends_cursors_until_reads_become_clearly_slower(engaged, clock):
+    assert engaged.note_full_pass("q", QUICK)
+    clock[0] += REFUSAL
+    for _ in range(SLOW_READS):
+        engaged.note_front_read("q", SLOW)
+    assert not engaged.includes("q")
+    for _ in range(SLOW_READS):
+        engaged.note_front_read("q", SLOW * 2)
+    assert engaged.includes("q")
+
+
+def test_a_slow_full_pass_keeps_cursors(engaged):
+    assert not engaged.note_full_pass("q", SLOW)
+    assert engaged.includes("q")
+
+
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize(
+    ("fair", "is_quick", "keeps"), [(False, True, False), (False, False, True), (True, True, True)]
+)
+def test_slow_reads_get_cursors_only_where_these_have_something_to_skip(monkeypatch, fair, is_quick, keeps):
+    monkeypatch.setattr(skip_dead_rows, "COSTLY", 60.0 if is_quick else 0.0)
+    Queue.objects.set("default", fair=fair)
+    run, claimer = echo.enqueue(1), Claimer(uuid4(), "default")
+    for _ in range(SLOW_READS):
+        claimer.cursors.note_front_read("default", 99.0)
+
+    assert [each.id for each in claimer.claim("default", 1).runs] == [run.id]
+    assert claimer.cursors.is_used_for("default") is keeps
