@@ -187,6 +187,7 @@ class Poller:
         (state,) = self._queues.values()
         free = 0 if state.has_backlog or state.is_limited else self._capacity(state, 1)
         if free > 0 and self._claim(state, free, claimer):
+            self.timer.pause(time.monotonic())
             return True
         self._notices.set()  # it was for something else, which a poll finds
         return False

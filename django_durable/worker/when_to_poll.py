@@ -61,9 +61,13 @@ class PollTimer:
         latest = FOLLOW_UP + LONGER * self.backoff.length
         if not self.backoff.take(now):
             return False
-        self._next_follow_up = now + self._shortest_pause
+        self.pause(now)
         self._again_at = now + self.backoff.between(SOON, latest)
         return True
+
+    def pause(self, now: float) -> None:
+        """Let no poll follow at once: a notice has just been answered."""
+        self._next_follow_up = now + self._shortest_pause
 
     def take_follow_up(self, now: float) -> bool:
         """Return True, once, when a poll is due that follows found work or an empty poll."""

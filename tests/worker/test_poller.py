@@ -231,6 +231,15 @@ def test_a_notice_makes_it_ask_for_all_at_once_and_once_more(clock):
     assert watch.taken == ["default"]
 
 
+def test_no_poll_competes_with_a_run_that_was_claimed_at_a_notice():
+    watch = Watch(slots=2, interval=100.0)
+    watch.tick()
+    ready(1)
+    watch.poller.notice()
+    assert watch.tick() == pytest.approx(SOON)
+    assert watch.taken == ["default"]
+
+
 def test_it_cools_down_when_nothing_is_found(clock):
     watch = Watch(slots=1, interval=100.0)
     watch.poller.notice()
