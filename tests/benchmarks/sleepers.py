@@ -20,6 +20,7 @@ SLEEPERS = 100_000
 ON_TIME = 200
 SLOTS = 20
 IDLE = 10.0
+REPORTED_AFTER = 11.0  # seconds until an idle session has reported its earlier transactions
 WAKES = 9
 
 
@@ -44,6 +45,7 @@ def _asleep(report: Report, count: int) -> None:
         report.add("sleeping", _count(Status.WAITING), "workflows", **named)
         report.add("asleep_per_s", count / seconds, "workflows/s", **named)
         report.add("rss_mb", rss_mb(worker.pid), "MiB", **named)
+        rest(REPORTED_AFTER)
         before = _queries()
         rest(IDLE)
         report.add("idle_queries_per_s", (_queries() - before) / IDLE, "transactions/s", **named)
