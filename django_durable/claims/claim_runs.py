@@ -24,7 +24,6 @@ from django_durable.claims.meeting_peers import PEER_TIMEOUT, Contention
 from django_durable.claims.queues_with_work import QueueHints
 from django_durable.claims.rate_limits import seconds_to_next_start
 from django_durable.claims.read_from_cursor import CursorReader
-from django_durable.claims.skip_dead_rows import Cursors
 from django_durable.claims.stopwatch import Stopwatch
 from django_durable.claims.unlimited_queue import (
     UnlimitedClaim,
@@ -33,6 +32,7 @@ from django_durable.claims.unlimited_queue import (
     from_front,
     of_woken,
 )
+from django_durable.claims.when_to_use_cursors import Cursors
 from django_durable.instrumentation import instrument
 from django_durable.queues.limits import QueueLimits
 from django_durable.queues.limits_reached import StoppedBy

@@ -15,7 +15,7 @@ from django.db import connections
 from django_durable.claimed_run import Run
 from django_durable.claims.queues_with_work import QueueHints
 from django_durable.claims.read_from_cursor import CursorReader
-from django_durable.claims.skip_dead_rows import Cursors
+from django_durable.claims.when_to_use_cursors import Cursors
 from django_durable.database import statements
 from django_durable.database.statements import Rows
 from django_durable.models import WorkflowStatus

@@ -16,7 +16,7 @@ from subprocess import Popen
 
 from django_durable.worker.code_changes import CodeChanges
 from django_durable.worker.command_line import heartbeat_of
-from django_durable.worker.shutdown import StopRequests, log_stacks
+from django_durable.worker.stop_signals import StopRequests, log_stacks
 
 WATCH = 0.2
 GRACE = 10.0  # seconds to wait for workers beyond their shutdown timeout

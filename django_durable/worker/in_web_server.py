@@ -11,7 +11,7 @@ from django.db import connections
 
 from django_durable.conf import settings
 from django_durable.worker.command_line import WorkerOptions, database_of_queues
-from django_durable.worker.shutdown import StopRequests
+from django_durable.worker.stop_signals import StopRequests
 
 GRACE = 10.0  # seconds beyond the shutdown timeout
 Application = Callable[[Any, Any, Any], Awaitable[None]]

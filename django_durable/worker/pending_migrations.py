@@ -9,7 +9,7 @@ from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connectio
 from django.db.migrations.executor import MigrationExecutor
 
 from django_durable.models import Queue
-from django_durable.worker.shutdown import StopRequests
+from django_durable.worker.stop_signals import StopRequests
 
 LONGEST = 60.0  # seconds; a project may leave a migration out on purpose
 CHECK_INTERVAL = 1.0

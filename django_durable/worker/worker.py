@@ -12,7 +12,7 @@ from pathlib import Path
 from django_durable.conf import settings
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.connection_budget import connections_needed
-from django_durable.worker.shutdown import ExitStatus, StopRequests, log_stacks
+from django_durable.worker.stop_signals import ExitStatus, StopRequests, log_stacks
 from django_durable.worker.thread_events import keep_on
 from django_durable.worker.threads import WorkerThreads
 

@@ -32,7 +32,7 @@ from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
-HISTORIES = range(25)
+HISTORIES = range(25 if IS_THOROUGH else 10)
 QUEUE = "default"
 DEAD = 20_000
 FEW = 400  # buffers of a claim that takes one row; its counts alone would walk some 1 900 of the graveyard

@@ -17,7 +17,7 @@ from django.db import connection
 from django.test import override_settings
 
 from django_durable import sql
-from django_durable.claims import read_from_cursor, skip_dead_rows
+from django_durable.claims import read_from_cursor, when_to_use_cursors
 from django_durable.claims.claim_runs import Claimer
 from django_durable.claims.queues_with_work import ServedGroups
 from django_durable.models import Limit, Queue, WorkflowStatus
@@ -309,7 +309,7 @@ def differences(seeds: range, length: int = 40, kind: type[History] = History) -
 
 def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
     """Make several windows, and a directory after some, happen in short lines too."""
-    sizes.setattr(skip_dead_rows, "POLL_MAX_AGE", 3600)
+    sizes.setattr(when_to_use_cursors, "POLL_MAX_AGE", 3600)
     sizes.setattr(claim_plan, "FIRST_WINDOW", dice.choice([1, 2, 4]))
     sizes.setattr(cursor_positions, "FEWEST", dice.choice([1, 2]))
     sizes.setattr(read_from_cursor, "FEW_POSITIONS", dice.choice([0, 2, 500]))

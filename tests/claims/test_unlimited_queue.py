@@ -45,7 +45,7 @@ class Poll:
 @pytest.fixture(params=["update_claimed_from_front", "update_claimed_after_cursor"])
 def poll(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Iterator[Poll]:
     # a claim follows its question at once, on a slow machine too
-    monkeypatch.setattr("django_durable.claims.skip_dead_rows.POLL_MAX_AGE", 60.0)
+    monkeypatch.setattr("django_durable.claims.when_to_use_cursors.POLL_MAX_AGE", 60.0)
     is_warm = request.param == "update_claimed_after_cursor"
     with override_settings(DURABLE={"CURSORS": "always" if is_warm else "never"}):
         yield Poll(request.param)

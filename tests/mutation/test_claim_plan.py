@@ -142,7 +142,9 @@ def a_group_is_taken_to_have_ended_with_the_first_rows_read(original, reading, g
 
 @breaks(ReadProgress, "_starts")
 def a_directory_makes_known_what_was_left_out(_, reading):
-    return {group: max(reading.cursor, (place[0], place[1] - 1)) for group, place in reading._places.items()}
+    return {
+        group: max(reading.cursor, (place[0], place[1] - 1)) for group, place in reading._positions.items()
+    }
 
 
 # What rows use

@@ -10,7 +10,7 @@ import pytest
 from django.db import connection
 
 from django_durable import sql
-from django_durable.claims import read_from_cursor, skip_dead_rows
+from django_durable.claims import read_from_cursor, when_to_use_cursors
 from django_durable.claims.new_arrivals import Snapshot
 from django_durable.queues.cursor_positions import Cursor, QueueCursors
 from django_durable.queues.waiting_run import END, Candidate
@@ -82,13 +82,13 @@ def test_cursors_die_when_a_failed_claim_lets_them_rise(monkeypatch: pytest.Monk
 
 
 def test_cursors_die_when_a_look_serves_more_than_one_claim(monkeypatch: pytest.MonkeyPatch) -> None:
-    right = skip_dead_rows.Cursors._poll_unless_fresh
+    right = when_to_use_cursors.Cursors._poll_unless_fresh
 
-    def look_once(self: skip_dead_rows.Cursors, queue: str) -> None:
+    def look_once(self: when_to_use_cursors.Cursors, queue: str) -> None:
         if queue not in self._polled_at:
             right(self, queue)
 
-    monkeypatch.setattr(skip_dead_rows.Cursors, "_poll_unless_fresh", look_once)
+    monkeypatch.setattr(when_to_use_cursors.Cursors, "_poll_unless_fresh", look_once)
     assert differences(range(120))
 
 
@@ -106,10 +106,10 @@ def test_cursors_die_when_a_requeue_keeps_its_old_stamp(monkeypatch: pytest.Monk
 
 
 def test_cursors_die_when_the_tail_starts_after_the_full_pass(monkeypatch: pytest.MonkeyPatch) -> None:
-    walk = skip_dead_rows.Cursors._walk_groups
+    walk = when_to_use_cursors.Cursors._read_whole_queue
 
-    def late_start(self: skip_dead_rows.Cursors, queue: str) -> Any:
-        found = walk(self, queue)
+    def late_start(self: when_to_use_cursors.Cursors, queue: str, by_group: bool) -> Any:
+        found = walk(self, queue, by_group)
         with psycopg.connect(connection.connection.info.dsn, cursor_factory=psycopg.ClientCursor) as peer:
             peer.execute(
                 sql.load("insert_runs"), {**NOTHING, "ids": [str(uuid4())], "inputs": ["[]"], "queue": queue}
@@ -118,7 +118,7 @@ def test_cursors_die_when_the_tail_starts_after_the_full_pass(monkeypatch: pytes
         self.arrivals.start(queue)
         return found
 
-    monkeypatch.setattr(skip_dead_rows.Cursors, "_walk_groups", late_start)
+    monkeypatch.setattr(when_to_use_cursors.Cursors, "_read_whole_queue", late_start)
     assert differences(range(120))
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from django_durable.claims.count_from_oldest import OldestInFlight
-from tests.queues.test_count_from_oldest import HISTORIES, History
+from tests.claims.test_claim_numbers import HISTORIES, History
 
 
 def looks_at_numbers_alone(self, last, under_way):

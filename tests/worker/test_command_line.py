@@ -21,7 +21,7 @@ from django_durable.instrumentation import Span, report
 from django_durable.payloads.recorded_exceptions import describe
 from django_durable.worker.child_processes import ProcessSupervisor, start_again
 from django_durable.worker.command_line import add_arguments, child_arguments, heartbeat_of, worker_options
-from django_durable.worker.shutdown import StopRequests
+from django_durable.worker.stop_signals import StopRequests
 
 BASE = {"verbosity": 1, "settings": None, "pythonpath": None}
 

@@ -7,7 +7,7 @@ from django.db.migrations.recorder import MigrationRecorder
 
 from django_durable.worker import pending_migrations
 from django_durable.worker.pending_migrations import await_migrations, pending
-from django_durable.worker.shutdown import StopRequests
+from django_durable.worker.stop_signals import StopRequests
 
 pytestmark = pytest.mark.django_db
 MISSING = "sessions.0001_initial"

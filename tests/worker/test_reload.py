@@ -8,7 +8,7 @@ import threading
 
 from django_durable.worker.child_processes import ProcessSupervisor
 from django_durable.worker.code_changes import CodeChanges
-from django_durable.worker.shutdown import StopRequests
+from django_durable.worker.stop_signals import StopRequests
 from tests.testapp import workflows as known
 
 CHILD = """

@@ -20,7 +20,7 @@ from django_durable import Status, asleep, workflow
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.poller import FullPoll
-from django_durable.worker.shutdown import StopRequests
+from django_durable.worker.stop_signals import StopRequests
 from django_durable.worker.when_to_poll import LISTENING_INTERVAL
 from django_durable.worker.worker import Worker
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory

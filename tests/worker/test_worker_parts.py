@@ -26,7 +26,7 @@ from django_durable.worker import child_processes
 from django_durable.worker.queue_state import EARLY, SLOWEST, QueueState
 from django_durable.worker.run_counts import word_for
 from django_durable.worker.served_queues import ServedQueue
-from django_durable.worker.shutdown import StopRequests
+from django_durable.worker.stop_signals import StopRequests
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.unwritten_results import TRIES, WriteQueue, is_unstorable
 from django_durable.worker.worker import resident_megabytes

@@ -34,7 +34,7 @@ from django_durable.worker.command_line import WorkerOptions, add_arguments, chi
 from django_durable.worker.connecting import bound_waits, refused_for_good
 from django_durable.worker.missing_psycopg import REMEDY, fault_of_driver
 from django_durable.worker.pending_migrations import await_migrations
-from django_durable.worker.shutdown import ExitStatus, StopRequests
+from django_durable.worker.stop_signals import ExitStatus, StopRequests
 
 UNSEEN = (
     "A transaction is open here on {!r}, as in a TestCase: workers see nothing of it, so nothing that was "

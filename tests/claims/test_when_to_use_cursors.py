@@ -7,9 +7,9 @@ from uuid import uuid4
 
 import pytest
 
-from django_durable.claims import skip_dead_rows
+from django_durable.claims import when_to_use_cursors
 from django_durable.claims.claim_runs import Claimer
-from django_durable.claims.skip_dead_rows import COSTLY, REFUSAL, SLOW_READS, CursorChoice
+from django_durable.claims.when_to_use_cursors import COSTLY, REFUSAL, SLOW_READS, CursorChoice
 from django_durable.models import Queue
 from tests.testapp.workflows import echo
 
@@ -130,7 +130,7 @@ def test_a_slow_full_pass_keeps_cursors(engaged):
     ("fair", "is_quick", "keeps"), [(False, True, False), (False, False, True), (True, True, True)]
 )
 def test_slow_reads_get_cursors_only_where_these_have_something_to_skip(monkeypatch, fair, is_quick, keeps):
-    monkeypatch.setattr(skip_dead_rows, "COSTLY", 60.0 if is_quick else 0.0)
+    monkeypatch.setattr(when_to_use_cursors, "COSTLY", 60.0 if is_quick else 0.0)
     Queue.objects.set("default", fair=fair)
     run, claimer = echo.enqueue(1), Claimer(uuid4(), "default")
     for _ in range(SLOW_READS):
