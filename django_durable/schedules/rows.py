@@ -57,9 +57,8 @@ def set_schedule(
             row = Schedule(name=name, zone=get_default_timezone_name())
         elif row.code_owned:
             raise InvalidSchedule(name, "the code declares it by @schedule: change it there, or pause it")
-        given = None if args is None and kwargs is None else (tuple(args or ()), dict(kwargs or {}))
-        if workflow is not None or given is not None:
-            _set_call(row, workflow, given)
+        if workflow is not None or args is not None or kwargs is not None:
+            _set_call(row, workflow, args, kwargs)
         if cron is not None or every is not None:
             row.cron, row.interval = cron, duration("every", every)
         for column, value in {
@@ -170,11 +169,16 @@ def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
     return between(row.times, start, end)
 
 
-def _set_call(row: Schedule, workflow: Any, given: Call | None) -> None:
+def _set_call(
+    row: Schedule, workflow: Any, args: Iterable[Any] | None, kwargs: Mapping[str, Any] | None
+) -> None:
     """Set the schedule's workflow, options and arguments; omitted values stay unchanged."""
     if workflow is None and not row.workflow:
         return
-    call = given or _call_of(row)
+    call = (
+        _call_of(row)[0] if args is None else tuple(args),
+        _call_of(row)[1] if kwargs is None else dict(kwargs),
+    )
     if workflow is None or workflow == row.workflow:
         target = target_of(row.workflow, call)
         row.options = _options_kept(row, target)

@@ -110,6 +110,18 @@ def test_what_is_not_given_stays(report):
     assert "ops" in row.input
 
 
+def test_args_and_kwargs_each_stay_when_only_the_other_is_given(drain):
+    report = workflow(name="test.team_report", schedulable=True)(lambda team="all", days=1: [team, days])
+    schedules.set("weekly", report, every=60, args=["ops"])
+    found = []
+    for change in ({"kwargs": {"days": 7}}, {"args": ["web"]}, {"args": []}):
+        schedules.set("weekly", **change)
+        run = schedules.run_now("weekly")
+        drain()
+        found.append(run.result())
+    assert found == [["ops", 7], ["web", 7], ["all", 7]]
+
+
 @pytest.mark.parametrize(
     ("given", "why"),
     [
