@@ -60,6 +60,11 @@ class QueueLimits(NamedTuple):
         return any(limit is not None for limit in fleet)
 
     @property
+    def has_fleet_concurrency(self) -> bool:
+        """Whether the end of a run in one worker may let a run start in another."""
+        return self.concurrency is not None or self.partition_concurrency is not None
+
+    @property
     def limits_partitions(self) -> bool:
         partition = (self.partition_concurrency, self.partition_worker_concurrency, self.partition_rate_limit)
         return any(limit is not None for limit in partition)

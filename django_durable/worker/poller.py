@@ -87,6 +87,11 @@ class Poller:
         if waiting:
             self.wake()
 
+    def shares_places(self, queue: str) -> bool:
+        """Whether the last claim found a concurrency limit over all workers on this queue."""
+        limits = None if self._claimer is None else self._claimer.hints.limits.get(queue)
+        return limits is not None and limits.has_fleet_concurrency
+
     def run_waits(self) -> None:
         """Poll in a moment to learn when a suspended run wakes; one poll serves all of them."""
         if self.timer.expect_wake(time.monotonic() + LEARN_WAKES):

@@ -1,11 +1,11 @@
-"""Releases claimed runs to their queues when no slot takes them, or when the worker shuts down."""
+"""Releases the runs that a worker does not finish, and tells other workers of capacity that it leaves."""
 
 from __future__ import annotations
 
 import logging
 import math
 import time
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Iterable, Sequence
 
 from django_durable.claimed_run import Fence, Run
@@ -35,6 +35,7 @@ class Releaser(Job):
         self._begun: set[Fence] = set()
         self._ended: set[Fence] = set()
         self._keys: set[str] = set()
+        self._unfilled: Counter[str] = Counter()  # places that were freed since the last tick, by queue
         self._locked: LockedWrites[Run] = LockedWrites()
         self._give_up_at = math.inf
 
@@ -59,14 +60,22 @@ class Releaser(Job):
             self._keys.add(limit_key)
             self.wake()
 
+    def queue_freed(self, queue: str) -> None:
+        """Notify other workers of a free place in this queue, unless this worker fills it first."""
+        if settings().notify:
+            self._unfilled[queue] += 1
+            self.wake()
+
+    def note_claimed(self, runs: Sequence[Run]) -> None:
+        if self._unfilled:
+            self._unfilled.subtract(run.queue for run in runs)
+
     @property
     def backlog(self) -> int:
         return len(self._runs) + len(self._locked) + len(self._ended)
 
     def tick(self) -> float:
-        if self._keys:
-            keys, self._keys = self._keys, set()
-            statements.fetch("notify_of_capacity", {"keys": list(keys)}, self.using)
+        self._notify_of_capacity()
         ended = self._ended.copy()
         self._ended -= ended - free_places(ended, self.using)
         self._runs.extend(self._locked.take(time.monotonic()))
@@ -85,6 +94,13 @@ class Releaser(Job):
                     self._begun.discard(run.fence)
         rest = self._locked.due_in(time.monotonic())
         return min(rest, HELD_ELSEWHERE) if self._ended else rest
+
+    def _notify_of_capacity(self) -> None:
+        keys, self._keys = self._keys, set()
+        unfilled, self._unfilled = self._unfilled, Counter()
+        params = {"keys": list(keys), "of_queue": any(count > 0 for count in unfilled.copy().values())}
+        if any(params.values()):
+            statements.fetch("notify_of_capacity", params, self.using)
 
     def give_up_at(self, instant: float) -> None:
         """Set the monotonic time at which `finish` leaves runs with locked rows to recovery."""

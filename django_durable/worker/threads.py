@@ -66,7 +66,7 @@ class WorkerThreads:
             self.slots,
             self.heartbeat,
             wake=self._wake_poller,
-            on_claimed=self._keep_deadlines,
+            on_claimed=self._claimed,
             may_begin=self._may_begin,
         )
         self.write_and_claim: WriteAndClaim = WriteAndClaim(
@@ -196,6 +196,10 @@ class WorkerThreads:
         maintenance = self.job_threads.get("maintenance")
         return maintenance is None or maintenance.rounds > 0 or time.monotonic() > self._opens_at
 
+    def _claimed(self, runs: list[Run]) -> None:
+        self.releaser.note_claimed(runs)
+        self._keep_deadlines(runs)
+
     def _keep_deadlines(self, runs: list[Run]) -> None:
         """Tell maintenance, here or in other workers, of the deadlines that a claim has set."""
         lengths = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
@@ -215,6 +219,8 @@ class WorkerThreads:
 
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
         self.poller.run_ended(run.queue, run.limit_key)
+        if self.poller.shares_places(run.queue):
+            self.releaser.queue_freed(run.queue)
         if run.limit_key is not None:
             self.releaser.limit_freed(run.limit_key)
         if outcome is None or isinstance(outcome, Waiting):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 from collections.abc import Callable
 from functools import partial
 
@@ -72,3 +73,16 @@ def test_room_that_an_edit_makes_is_used_before_its_queue_is_due(start, limit, m
     open_gate("g")
     until(are_all(Status.SUCCESS))
     assert worker.stop() == 0
+
+
+def test_a_place_that_a_stopping_worker_leaves_is_filled_without_waiting_for_a_poll(start):
+    Queue.objects.set("default", concurrency=1)
+    gated.enqueue("first")
+    stopping = start("--poll-interval=100")
+    until(have_entered(1))
+    gated.enqueue("second")
+    start("--poll-interval=100", "-v2").says("held back")
+    stopping.send(signal.SIGTERM)
+    stopping.says("stopping")
+    open_gate("first")
+    until(have_entered(2), 20)

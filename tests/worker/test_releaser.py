@@ -65,3 +65,17 @@ def test_the_place_of_a_cancelled_run_whose_row_others_hold_is_freed_later():
         other.close()
     assert returns.backlog == 0
     assert WorkflowStatus.objects.get(pk=run.id).claim_seq is None
+
+
+@pytest.mark.parametrize(("freed", "expected"), [(1, 0), (2, 1)])
+def test_other_workers_hear_only_of_places_in_a_queue_that_this_one_did_not_fill(notices, freed, expected):
+    ExecutorFactory.create_batch(2)
+    echo.enqueue()
+    claimed = claim_ready(1)
+    notices()
+    releaser = Releaser("default")
+    for _ in range(freed):
+        releaser.queue_freed("default")
+    releaser.note_claimed(claimed)
+    releaser.tick()
+    assert notices() == expected
