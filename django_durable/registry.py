@@ -136,6 +136,8 @@ class StepDeclaration:
                 f"step {self.name!r} is async, and Django has no async transactions: make it a plain def"
             )
         self._check_isolation()
+        if self.isolated:
+            isolated_steps.add(self.name)
 
     def _check_isolation(self) -> None:
         """Check that an isolated step can be imported and run by a process with its own connection."""
@@ -286,4 +288,5 @@ class Registry:
 
 
 workflows: Registry = Registry()
+isolated_steps: set[str] = set()  # their names; a worker needs connections for their processes
 schedulable_tasks: set[str] = set()  # dotted paths; `workflows` resolves them once the models are loaded

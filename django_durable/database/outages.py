@@ -5,7 +5,8 @@ from __future__ import annotations
 import logging
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import TypeVar
 from weakref import WeakKeyDictionary
 
@@ -31,7 +32,7 @@ LONGEST_PAUSE = 5.0
 
 logger = logging.getLogger("django_durable.outages")
 _mine = threading.local()
-_waiting: set[int] = set()  # threads that have no connection
+_waiting: set[object] = set()  # threads and isolated steps that have no connection
 _noted: WeakKeyDictionary[BaseException, bool] = WeakKeyDictionary()
 
 
@@ -146,8 +147,26 @@ def await_database(using: str) -> bool:
 
 
 def is_connection_wanted() -> bool:
-    """Whether a thread of this process waits for a connection, so that others should close idle ones."""
+    """Whether something in this process waits for a connection, so that threads should close idle ones."""
     return bool(_waiting)
+
+
+@contextmanager
+def wanting_connection() -> Iterator[None]:
+    """Ask the threads of this process to close their idle connections during the block."""
+    _waiting.add(waiter := object())
+    try:
+        yield
+    finally:
+        _waiting.discard(waiter)
+
+
+def lacks_database(error: BaseException, using: str) -> bool:
+    """Whether the error is an outage, and this thread never got a connection or can get none now."""
+    if not is_outage(error, using):
+        return False
+    hang_up(using)
+    return not (_opened(using).count and _reachable(using))
 
 
 def _reachable(using: str) -> bool:

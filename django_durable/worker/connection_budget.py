@@ -13,9 +13,10 @@ from typing import Any
 from django.db import connections
 
 from django_durable.database import statements
-from django_durable.registry import workflows
+from django_durable.registry import isolated_steps, workflows
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.event_loop import DATABASE_THREADS
+from django_durable.workflows.isolated_steps import ASYNC_PROCESSES
 
 LEAST = 3  # the lease, claims and results, and one for a run
 WITH_NOTICES = 6  # with fewer connections than this, the worker does not listen
@@ -49,9 +50,11 @@ def within_budget(options: WorkerOptions) -> WorkerOptions:
 
 
 def connections_needed(options: WorkerOptions) -> int:
-    """Count one connection per job thread and slot, plus those that async runs share."""
-    shared = DATABASE_THREADS if any(each.is_async for each in workflows) else 0
-    return 2 + options.maintains + options.listens + options.slots + shared
+    """Count one connection for each thread that may query, and for each process of an isolated step."""
+    threads, processes = options.slots, options.slots
+    if any(each.is_async for each in workflows):
+        threads, processes = threads + DATABASE_THREADS, processes + ASYNC_PROCESSES
+    return 2 + options.maintains + options.listens + threads + (processes if isolated_steps else 0)
 
 
 def connections_left(using: str) -> tuple[int, str]:

@@ -18,7 +18,7 @@ from django.db.backends.signals import connection_created
 from psycopg import IsolationLevel
 from psycopg.pq import TransactionStatus
 
-from django_durable.database.outages import is_connection_wanted
+from django_durable.database.outages import is_connection_wanted, note_connection
 
 # statements whose effect outlives a transaction
 CHANGES_SESSION = re.compile(
@@ -41,6 +41,7 @@ def adopt_thread() -> None:
     _mine.used = set()
     _mine.changed = set()
     _mine.brief = set()
+    _mine.iterated = set()  # aliases on which the run may still read a server-side cursor
     connection_created.connect(_watch_new, dispatch_uid="django_durable.worker.connection_reset")
 
 
@@ -57,6 +58,16 @@ def close_idle() -> None:
     for alias in list(wanted):
         connections[alias].close()
     _mine.brief.clear()
+
+
+def lend() -> None:
+    """Close the connections that a waiting run can spare, if they belong to a pool or others want one."""
+    for connection in list(getattr(_mine, "opened", {}).values()):
+        is_scarce = is_connection_wanted() or getattr(connection, "pool", None)
+        is_spare = connection.autocommit and connection.alias not in _mine.iterated
+        if is_scarce and is_spare and connection.connection is not None and not is_left_changed(connection):
+            connection.close()
+            note_connection(connection.alias)  # its next one is no sign of an outage
 
 
 def idle_timeout() -> float:
@@ -87,6 +98,7 @@ def _undo_changes() -> None:
         elif connection.alias in _mine.used:
             connection.close_if_unusable_or_obsolete()
     _mine.used.clear()
+    _mine.iterated.clear()
 
 
 def is_left_changed(connection: BaseDatabaseWrapper) -> bool:
@@ -128,7 +140,7 @@ def _watch_new(sender: object, connection: BaseDatabaseWrapper, **_: object) -> 
 
 
 class _Watch:
-    """Notes the alias on which a statement changed the session."""
+    """Notes the alias on which a statement changed the session, or opened a server-side cursor."""
 
     def __init__(self, alias: str) -> None:
         self.alias = alias
@@ -138,4 +150,6 @@ class _Watch:
         text = sql if isinstance(sql, str) else sql.as_string(None) if hasattr(sql, "as_string") else str(sql)
         if OWN not in text and CHANGES_SESSION.search(text):
             _mine.changed.add(self.alias)
+        if getattr(context["cursor"].cursor, "name", None):
+            _mine.iterated.add(self.alias)
         return execute(sql, params, many, context)

@@ -10,13 +10,13 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable
-from concurrent.futures import Executor, Future
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from functools import partial
 from queue import Empty, SimpleQueue
 from typing import Any, ParamSpec, TypeVar
 
 from asgiref.sync import SyncToAsync, ThreadSensitiveContext
-from django.db import connections
+from django.db import Error, connections
 
 from django_durable.database.outages import note_connection, note_outage
 from django_durable.exceptions import TransactionLeftOpen
@@ -112,6 +112,27 @@ class OneAtATime(Executor):
                 return
             call = self._waiting.popleft()
         self._threads.put(call)
+
+
+class ClosingThreads(ThreadPoolExecutor):
+    """The threads of `asyncio.to_thread`. They keep no connection, as the worker's budget counts none."""
+
+    def __init__(self, using: str) -> None:
+        super().__init__(thread_name_prefix="asyncio")
+        self.using = using
+
+    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+        def call_and_close() -> R:
+            note_connection(self.using)
+            try:
+                return function(*args, **kwargs)
+            except Error as error:
+                note_outage(error, self.using)
+                raise
+            finally:
+                connections.close_all()
+
+        return super().submit(call_and_close)
 
 
 class _BlockingCall:

@@ -10,16 +10,19 @@ import threading
 import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
-from concurrent.futures import Future
+from concurrent.futures import Future, wait
 from contextlib import suppress
 from typing import Any
 
 from django_durable.runs.request_context import default_context
-from django_durable.worker.database_threads import DatabaseThreads
+from django_durable.worker import connection_reset
+from django_durable.worker.database_threads import ClosingThreads, DatabaseThreads
 from django_durable.worker.loop_load import LoopLoad
 from django_durable.workflows.async_tasks import CountingTaskFactory
+from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.executions import Execution
 from django_durable.workflows.runner import Runner
+from django_durable.workflows.tasks_of_sync_bodies import CHECK_INTERVAL
 
 DATABASE_THREADS = 8
 GRACE = 1.0  # seconds for the `finally` blocks of bodies that a shutdown stops
@@ -99,6 +102,20 @@ class EventLoop:
             loop = self._loop or self._start()
         return asyncio.run_coroutine_threadsafe(self._served(work), loop)
 
+    def await_step(self, context: WorkflowContext, attempt: Awaitable[Any]) -> Any:
+        """Run an async or isolated step of a sync body, and cancel it if the run is lost.
+
+        Meanwhile the slot lends its connections to the step, which may get no other.
+        """
+        connection_reset.lend()
+        answer = self.submit(attempt)
+        while not wait([answer], CHECK_INTERVAL).done:
+            if context.broken_by is not None:
+                answer.cancel()
+                raise context.broken_by
+            connection_reset.lend()
+        return answer.result()
+
     def start_task(self, work: Coroutine[Any, Any, None]) -> None:
         """Start a task in a fresh context. Call this only on the loop."""
         task = asyncio.get_running_loop().create_task(self._served(work), context=self._defaults.copy())
@@ -144,6 +161,7 @@ class EventLoop:
             loop = runner.get_loop()
             closing = loop.create_task(self._closing.wait())
             loop.set_task_factory(CountingTaskFactory())
+            loop.set_default_executor(ClosingThreads(self._threads.using))
             started.set_result(loop)
             while not closing.done():
                 # asyncio stops the loop if a task raises one; the code that awaits the task gets it too

@@ -56,7 +56,7 @@ class Slots:
         self.on_end = on_end
         self._defaults = default_context(using)
         self.event_loop = EventLoop(using)
-        self.runner = Runner(recorder, using, self.event_loop.submit)
+        self.runner = Runner(recorder, using, self.event_loop.await_step)
         self._async_runs = AsyncRuns(self.runner, self.event_loop, on_slot_free)
         self._async_owned: set[Execution] = set()
         self._async_queues = AsyncQueues()

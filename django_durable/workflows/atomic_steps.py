@@ -67,7 +67,7 @@ class AtomicStep:
         with transaction.atomic(using=self.context.using):
             with running_step(self.attempts.context()):
                 value = self.body()
-            self.context.refuse_given_up(self.attempts.number or 0)
+            self.context.refuse_unwanted_result(self.attempts.number or 0)
             ended = self.attempts.succeeded(value)
             output = self._record(ended)
             self.reached_commit = True

@@ -28,8 +28,14 @@ class Branches:
         self.tasks[task] = scope
         task.add_done_callback(self._ended)
 
+    def note_call(self) -> None:
+        """Note that the current task awaits a durable call, which another task may have made."""
+        task = asyncio.current_task()
+        if task is not None and task in self.tasks:
+            self.tasks[task].has_called = True
+
     def that_called(self) -> set[asyncio.Task[Any]]:
-        """The tasks under way that have made a durable call."""
+        """The tasks under way that have made or awaited a durable call."""
         return {task for task, scope in self.tasks.items() if scope.has_called and not task.done()}
 
     def _ended(self, task: asyncio.Task[Any]) -> None:

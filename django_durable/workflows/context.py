@@ -5,12 +5,10 @@ Imports no models, so that declarations can be made before Django has loaded the
 
 from __future__ import annotations
 
-import logging
 import math
 import threading
 import time
 from collections.abc import Awaitable, Callable
-from concurrent.futures import Future
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
@@ -35,24 +33,17 @@ from django_durable.runs.steps_to_repeat import FailureOrigin, SeenFailures
 from django_durable.workflows.branches import Branches
 from django_durable.workflows.durable_call import NonBlocking, Operation, Raised
 from django_durable.workflows.lost_connections import LostConnections
+from django_durable.workflows.refused_calls import slow_down
 from django_durable.workflows.replay import ResultOrder, is_light
 from django_durable.workflows.step_context import step_here
 from django_durable.workflows.step_numbers import LAST, Numbering, current_task
 from django_durable.workflows.tasks_of_sync_bodies import SyncBodyTasks
 
-SubmitToLoop = Callable[[Awaitable[Any]], Future[Any]]  # submits an awaitable to a loop
+AwaitOnLoop = Callable[["WorkflowContext", Awaitable[Any]], Any]
 StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]
 
 PATCH = "durable.patch:"  # prefix of the name of a patch marker
 GIVEN_UP = "durable.given_up"  # the recorded name of a cancelled call in an async body
-REFUSALS = 100  # refused calls after which a body is assumed to loop forever
-REFUSED_FOR = 0.1  # seconds that each further call takes
-GOES_ON = (
-    "the body of workflow %s %s goes on although it was ended (%s): it catches BaseException, "
-    "and keeps its slot until it returns or the process ends"
-)
-
-logger = logging.getLogger("django_durable.bodies")
 
 
 @dataclass(eq=False)
@@ -78,11 +69,12 @@ class WorkflowContext:
     # the topics that had messages when they were last read; None: not read yet
     topics: frozenset[str] | None = None
     topics_until: float = 0.0  # by the monotonic clock; then they are read again
-    event_loop: SubmitToLoop | None = None  # runs the async steps of a sync body
+    await_on_loop: AwaitOnLoop | None = None  # runs the async and isolated steps of a sync body
     calls: int = 0  # how many step numbers were taken
     broken_by: BaseException | None = None
     in_flight: Receipt | None = None
     refusals: int = 0
+    was_told_to_stop: bool = False  # cancelled() has returned True
     given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
     began: float = field(default_factory=time.monotonic)
     is_over: bool = False  # an async body has returned, or raised
@@ -146,18 +138,11 @@ class WorkflowContext:
         if self.broken_by is None and self.is_due:
             self.broken_by = DeadlinePassed(self.run.id)
         if self.broken_by is not None:
-            self._slow_down()
+            self.refusals += 1
+            slow_down(self.run, self.refusals, self.broken_by)
             raise self.broken_by
         self.calls += 1
         return self.numbering.take()
-
-    def _slow_down(self) -> None:
-        """Throttle a body that catches every refusal and calls again, so that it does not spin."""
-        self.refusals += 1
-        if self.refusals == REFUSALS:
-            logger.error(GOES_ON, self.run.name, self.run.id, self.broken_by)
-        if self.refusals >= REFUSALS:
-            time.sleep(REFUSED_FOR)
 
     def find(self, number: int, name: str) -> StoredCheckpoint | None:
         """The checkpoint of this number; raises UnexpectedStep if another call was recorded there."""
@@ -232,8 +217,10 @@ class WorkflowContext:
         dropped = {*self.numbering.numbers(origin.steps), *self.numbering.taken_from(origin.then)}
         return FailureOrigin(tuple(sorted(dropped)), LAST)
 
-    def refuse_given_up(self, number: int) -> None:
-        """Raise GivenUp if the body was cancelled in this call, which may still go on."""
+    def refuse_unwanted_result(self, number: int) -> None:
+        """Raise if the body was cancelled in this call, or if cancelled() may have cut the step short."""
+        if self.was_told_to_stop and self.broken_by is not None:
+            raise self.broken_by
         if number in self.given_up:
             raise GivenUp(f"call {number} of workflow {self.run.id!r} was given up")
 

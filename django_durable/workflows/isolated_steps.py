@@ -1,77 +1,94 @@
 """Runs a step that is declared `isolated=True` in a process of its own, which can be ended at any moment.
 
 The processes are forked from one that has loaded Django and does nothing else, so that a step starts within
-milliseconds and inherits neither threads nor connections.
+milliseconds and inherits neither threads nor connections. `isolated_process` is the code that runs in them.
 """
 
 from __future__ import annotations
 
 import asyncio
+import logging
 import os
 import pickle
 import signal
-import threading
-from collections.abc import Callable
-from contextlib import suppress
-from functools import partial
-from importlib import import_module
+from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from multiprocessing import context as contexts
 from multiprocessing import get_all_start_methods
 from multiprocessing.connection import Connection
 from multiprocessing.process import BaseProcess
-from typing import Any, NamedTuple, NoReturn
+from typing import Any
+from weakref import WeakKeyDictionary
 
-from django_durable.claimed_run import Run
-from django_durable.database import routing
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.registry import StepDeclaration
-from django_durable.workflows.blocking_calls import in_thread
-from django_durable.workflows.context import WorkflowContext, enclosing_workflow, running_workflow
-from django_durable.workflows.step_context import StepContext, running_step, step_context
+from django_durable.workflows.context import enclosing_workflow
+from django_durable.workflows.isolated_process import IsolatedCall, IsolatedResult, main
+from django_durable.workflows.step_context import step_context
 
-OUT_OF_MEMORY = "out of memory"
+ASYNC_PROCESSES = 8  # isolated steps at a time for all async runs of a worker; sync runs have one per slot
+SHORTEST_PAUSE = 0.2  # seconds until a step that got no connection is called again; doubled each time
+LONGEST_PAUSE = 5.0
+NO_CONNECTION = "%s got no connection to the database; it is called again in %.1f s"
+
+logger = logging.getLogger("django_durable.outages")
 
 _forks = "forkserver" in get_all_start_methods()
 _processes = contexts.ForkServerContext() if _forks else contexts.SpawnContext()
 _processes.set_forkserver_preload(["django_durable.workflows.preloaded"])
-
-
-class IsolatedCall(NamedTuple):
-    """The input of the child process: the function to call, its arguments, and its run."""
-
-    module: str
-    function: str
-    args: tuple[Any, ...]
-    kwargs: dict[str, Any]
-    max_memory: int | None
-    step: StepContext
-    run: Run | None
-    using: str
-    databases: dict[str, str]
+_turns: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKeyDictionary()
 
 
 async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    """Call the step in a child process, which is killed when this coroutine ends or is cancelled."""
-    here, there = _processes.Pipe()
-    process = _processes.Process(target=_main, args=(there, _pickled(step, args, kwargs)))
+    """Call the step in a child process. As for any step of a run, an outage costs no attempt."""
+    # these need the driver, and steps can be declared without it
+    from django_durable.database.outages import wanting_connection
+    from django_durable.payloads import serializer
+
+    pickled, pause = _pickled(step, args, kwargs), SHORTEST_PAUSE
+    async with _turn():
+        while (result := await _call_in_process(step, pickled)).lacks_database:
+            logger.warning(NO_CONNECTION, step.title, pause)
+            with wanting_connection():
+                await asyncio.sleep(pause)
+            pause = min(2 * pause, LONGEST_PAUSE)
+    if result.is_out_of_memory:
+        raise StepOutOfMemory(step.name, step.max_memory or 0)
+    if result.error is not None:
+        raise serializer.decode_error(result.error)
+    return result.value
+
+
+def _turn() -> AbstractAsyncContextManager[None]:
+    """Bound the processes of async runs, so that more runs need neither more connections nor more memory."""
+    context = enclosing_workflow()
+    if context is None or not context.is_async:
+        return nullcontext()
+    return _turns.setdefault(asyncio.get_running_loop(), asyncio.Semaphore(ASYNC_PROCESSES))
+
+
+async def _call_in_process(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
+    """Start a process and return its result. It is killed when this coroutine ends or is cancelled.
+
+    Nothing here waits for the database threads, which other steps may hold for long.
+    """
+    results, to_worker = _processes.Pipe(duplex=False)
+    from_worker, lifeline = _processes.Pipe(duplex=False)
+    process = _processes.Process(target=main, args=(to_worker, from_worker, pickled))
     try:
-        await in_thread(process.start)
-        there.close()
-        await _received(step, process, here)  # the process is ready; the timeout starts now
+        await asyncio.to_thread(process.start)
+        to_worker.close()
+        from_worker.close()
+        await _sent_or_ended(process, results)
+        _receive(step, process, results)  # the process is ready; the timeout starts now
         async with asyncio.timeout(step.timeout):
-            value, error = await _received(step, process, here)
+            await _sent_or_ended(process, results)
+        result: IsolatedResult = await asyncio.to_thread(_receive, step, process, results)
     except TimeoutError:
         raise StepTimeout(step.name, step.timeout or 0) from None
     finally:
-        here.close()
+        lifeline.close()
         _end(process)
-    if error == OUT_OF_MEMORY:
-        raise StepOutOfMemory(step.name, step.max_memory or 0)
-    if error is not None:
-        from django_durable.payloads import serializer
-
-        raise serializer.decode_error(error)
-    return value
+    return result
 
 
 def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> bytes:
@@ -96,20 +113,27 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
         raise InvalidOption(f"{what}: {error}") from None
 
 
-async def _received(step: StepDeclaration, process: BaseProcess, connection: Connection) -> Any:
-    """Wait for the next message from the process; raises StepProcessDied."""
+async def _sent_or_ended(process: BaseProcess, results: Connection) -> None:
+    """Wait for a message or the end of the process. Its own children may keep the pipe open after that."""
     loop = asyncio.get_running_loop()
     has_come = asyncio.Event()
-    loop.add_reader(connection.fileno(), has_come.set)
+    files = (results.fileno(), process.sentinel)
+    for file in files:
+        loop.add_reader(file, has_come.set)
     try:
         await has_come.wait()
     finally:
-        loop.remove_reader(connection.fileno())
-    try:
-        return await in_thread(connection.recv)
-    except EOFError:
-        process.join()
-        raise StepProcessDied(step.name, process.exitcode or 0) from None
+        for file in files:
+            loop.remove_reader(file)
+
+
+def _receive(step: StepDeclaration, process: BaseProcess, results: Connection) -> Any:
+    """Read the message that has begun to arrive; raises StepProcessDied if there is none."""
+    with suppress(EOFError, OSError):
+        if results.poll():
+            return results.recv()
+    process.join()
+    raise StepProcessDied(step.name, process.exitcode or 0)
 
 
 def _end(process: BaseProcess) -> None:
@@ -120,72 +144,3 @@ def _end(process: BaseProcess) -> None:
         os.killpg(process.pid, signal.SIGKILL)
     process.kill()
     process.join()
-
-
-def _main(connection: Connection, pickled: bytes) -> None:
-    """Run the step and send back its result. This is the entry point of the child process."""
-    os.setsid()
-    threading.Thread(target=_end_with_worker, args=(connection,), daemon=True).start()
-    import django
-
-    django.setup()
-    call = _prepared(pickle.loads(pickled))
-    connection.send(None)
-    connection.send_bytes(_result(call))
-
-
-def _end_with_worker(connection: Connection) -> None:
-    """Kill this process group when the pipe closes. The worker never writes, so readable means closed."""
-    with suppress(EOFError, OSError):
-        connection.poll(None)
-    os.killpg(0, signal.SIGKILL)
-
-
-def _prepared(work: IsolatedCall) -> Callable[[], Any]:
-    from django.db import connections
-
-    for alias, name in work.databases.items():
-        connections[alias].settings_dict["NAME"] = name
-    function: Any = import_module(work.module)
-    for name in work.function.split("."):
-        function = getattr(function, name)
-    if work.max_memory is not None:
-        import resource
-
-        resource.setrlimit(resource.RLIMIT_DATA, (work.max_memory << 20, work.max_memory << 20))
-    return partial(_call, work, function.declaration.function)
-
-
-def _result(call: Callable[[], Any]) -> bytes:
-    """Call the step, and pickle its value and its serialized error. A value may fail to pickle."""
-    from django.db import connections
-
-    from django_durable.payloads import serializer
-
-    try:
-        return pickle.dumps((call(), None))
-    except MemoryError:
-        return pickle.dumps((None, OUT_OF_MEMORY))
-    except BaseException as error:
-        return pickle.dumps((None, serializer.encode_error(error)))
-    finally:
-        connections.close_all()
-
-
-def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
-    """Call the function in the context of its step and run, as the worker would."""
-    from django_durable.runs.request_context import restored
-    from django_durable.runs.save_results import DirectRecorder
-
-    run, using = work.run, work.using
-    with running_step(work.step):
-        if run is None:
-            return function(*work.args, **work.kwargs)
-        context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)
-        with routing.DatabaseScope(using), running_workflow(context), restored(run.headers, run.id):
-            return function(*work.args, **work.kwargs)
-
-
-def _call_no_step(*call: Any) -> NoReturn:
-    """Fail if reached: a step that is called inside a step is a plain call."""
-    raise AssertionError(call)

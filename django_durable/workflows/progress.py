@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 
 from django_durable.database.outages import through_outages
-from django_durable.exceptions import Superseded
+from django_durable.exceptions import DeadlinePassed, Superseded
 from django_durable.runs.ownership import still_owned
 from django_durable.workflows.context import WorkflowContext, enclosing_workflow
 from django_durable.workflows.durable_call import Operation, at_once
@@ -38,7 +38,10 @@ def is_cancelled() -> bool:
         return False
     if context.recorder.blocks and not is_on_loop():
         _ask(context)
-    return context.broken_by is not None or context.is_due
+    if context.broken_by is None and context.is_due:
+        context.broken_by = DeadlinePassed(context.run.id)
+    context.was_told_to_stop = context.broken_by is not None
+    return context.was_told_to_stop
 
 
 def _ask(context: WorkflowContext) -> None:

@@ -53,7 +53,7 @@ class ResultOrder:
         ended = sorted(filter(_has_ended, history.values()), key=lambda row: (row.completed_at, row.step))
         self._indexes = {row.step: index for index, row in enumerate(ended)}
         self._starts = {row.step for row in ended if row.name == STARTS and row.error is None}
-        self._left = dict.fromkeys(range(len(ended)))  # undelivered indexs, in order
+        self._left = dict.fromkeys(range(len(ended)))  # undelivered indexes, in order
         self._numbering = numbering
         self._waiters: list[Waiter] = []
         self._to_be_given_up: set[int] = set()

@@ -33,7 +33,7 @@ from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.runs.step_record import Ending, Recorder, StoredCheckpoint
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.calls_that_write import depth
-from django_durable.workflows.context import SubmitToLoop, WorkflowContext
+from django_durable.workflows.context import AwaitOnLoop, WorkflowContext
 from django_durable.workflows.execute_once import aexecute_once, execute_once
 from django_durable.workflows.executions import Execution, Executions
 from django_durable.workflows.history import HistoryCache, read_topics
@@ -52,10 +52,10 @@ worker_logger = logging.getLogger("django_durable.worker")
 class Runner:
     """Executes claimed runs; every write goes through `recorder`."""
 
-    def __init__(self, recorder: Recorder, using: str, event_loop: SubmitToLoop | None = None) -> None:
+    def __init__(self, recorder: Recorder, using: str, await_on_loop: AwaitOnLoop | None = None) -> None:
         self.recorder = recorder
         self.using = using
-        self._event_loop = event_loop
+        self._await_on_loop = await_on_loop
         self._deferrals = Deferrals()
         self._histories = HistoryCache(using)
         self.executions = Executions()
@@ -121,7 +121,7 @@ class Runner:
         context = None
         while not execution.is_stopped:
             context = self._context(
-                execution, history, context, event_loop=self._event_loop, atomic_depth=open_blocks
+                execution, history, context, await_on_loop=self._await_on_loop, atomic_depth=open_blocks
             )
             outcome = execute_once(context, declaration, execution)
             if outcome is not None:

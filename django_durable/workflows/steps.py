@@ -171,7 +171,7 @@ def _record(
 ) -> tuple[Any, Receipt | None]:
     """Record the step's outcome. Returns it as a replay would, and the receipt that an async body awaits."""
     run, step, number = context.run, attempts.step, attempts.number or 0
-    context.refuse_given_up(number)
+    context.refuse_unwanted_result(number)
     count, seconds = attempts.count(failure), attempts.seconds
     output = error = None
     try:

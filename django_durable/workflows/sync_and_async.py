@@ -5,8 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Coroutine
-from concurrent.futures import Future, wait
-from contextlib import nullcontext
+from contextlib import ExitStack
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial, wraps
@@ -33,13 +32,13 @@ from django_durable.workflows.durable_call import (
 )
 from django_durable.workflows.replay import LAST, EndOfHistory, replayed
 from django_durable.workflows.suspend_branches import suspend_or_linger, suspend_soon
+from django_durable.workflows.tasks_of_sync_bodies import cancelled_when
 from django_durable.workflows.threads_of_bodies import refuse_threads_of_bodies
 
 P = ParamSpec("P")
 R = TypeVar("R")
 
 LOST = (Superseded, Suspended, DeadlinePassed)
-CHECK_INTERVAL = 0.5  # seconds between checks whether a run that waits for an async step is lost
 
 wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
 
@@ -145,21 +144,13 @@ def _wait(context: WorkflowContext | None, turn: Any) -> Any:
         case Wait():
             raise Suspended(turn)
         case Try(body):
-            loop = None if context is None else context.event_loop
-            return async_to_sync(_awaited)(body) if loop is None else _wait_for(context, loop(body))
+            if context is None or context.await_on_loop is None:
+                return async_to_sync(_awaited)(body)
+            return context.await_on_loop(context, body)
 
 
 async def _awaited(body: Awaitable[Any]) -> Any:
     return await body
-
-
-def _wait_for(context: WorkflowContext | None, answer: Future[Any]) -> Any:
-    """Wait for a future of the event loop, and cancel it if the run is lost."""
-    while not wait([answer], CHECK_INTERVAL).done:
-        if context is not None and context.broken_by is not None:
-            answer.cancel()
-            raise context.broken_by
-    return answer.result()
 
 
 def _advance(operation: Operation, answer: Any) -> Any:
@@ -182,6 +173,8 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
         return context.unwrap(replayed(begun.recorded))
     branches = context.branches
     branches.running += 1
+    if context.numbering.has_tasks:
+        branches.note_call()
     try:
         if call is None:
             result = await adrive(context, begun, lambda: None)
@@ -239,7 +232,11 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
 
 
 async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowContext | None) -> Any:
-    with nullcontext() if context is None else context.sync_body_tasks.calling():
+    """Run an awaited call outside any body, or in async code of a sync body."""
+    with ExitStack() as stack:
+        if context is not None:
+            stack.enter_context(context.sync_body_tasks.calling())
+            stack.enter_context(cancelled_when(lambda: context.broken_by))
         begun = await sync_to_async(begin, thread_sensitive=True)()
         return _unwrap(None, await adrive(None, begun, lambda: None))
 

@@ -1,4 +1,4 @@
-"""Checks the asyncio tasks that a sync body starts.
+"""Checks the asyncio tasks that a sync body starts, and stops their calls when the run is lost.
 
 Tasks with one durable call each start in order, so they replay alike. A task's second call is refused if it
 could race with a call of another task.
@@ -7,7 +7,7 @@ could race with a call of another task.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from itertools import count
@@ -16,6 +16,34 @@ from django_durable.exceptions import AsyncBodyNeeded
 
 WHY = "tasks that go on side by side make several durable calls each, which a replay would mix up"
 INSTEAD = "make the body async, where each task counts its own"
+CHECK_INTERVAL = 0.1  # seconds between checks whether a sync body that awaits a call has lost its run
+
+
+@contextmanager
+def cancelled_when(loss: Callable[[], BaseException | None]) -> Iterator[None]:
+    """Cancel what the current task awaits in the block once `loss` returns an error, and raise that error."""
+    loop, task = asyncio.get_running_loop(), asyncio.current_task()
+    reason: BaseException | None = None
+    timer: asyncio.TimerHandle
+
+    def check() -> None:
+        nonlocal reason, timer
+        reason = loss()
+        if reason is None:
+            timer = loop.call_later(CHECK_INTERVAL, check)
+        elif task is not None:
+            task.cancel()
+
+    timer = loop.call_later(CHECK_INTERVAL, check)
+    try:
+        yield
+    except asyncio.CancelledError:
+        if reason is None or task is None:
+            raise
+        task.uncancel()
+        raise reason from None
+    finally:
+        timer.cancel()
 
 
 @dataclass(slots=True)

@@ -10,11 +10,19 @@ from django.db import connection
 
 from django_durable import Status
 from tests.lifecycle.workers import are_all, database_url, until
-from tests.testapp.lifecycle_workflows import books
+from tests.testapp.lifecycle_workflows import (
+    books,
+    iterates_and_awaits,
+    queries_on_a_thread,
+    queries_then_awaits,
+    queries_then_isolates,
+)
+from tests.testapp.models import Probe
 
 ROLE = "durable_few_connections"
 RUNS = 60
 MINUTE = 60.0
+POOL_TIMEOUT = 30.0  # seconds that psycopg waits for a connection
 
 
 @pytest.fixture
@@ -53,3 +61,27 @@ def test_with_a_pool_of_the_default_size_all_runs_end(start):
     until(are_all(Status.SUCCESS), MINUTE)
     assert "max_size of the pool" in worker.lines
     assert worker.stop() == 0
+
+
+def test_async_steps_isolated_steps_and_threads_get_their_turn_in_a_small_pool(start):
+    start(DURABLE_POOL="1")
+    for body in (queries_then_awaits, queries_on_a_thread, queries_then_isolates):
+        runs = body.enqueue_many([((), {})] * 4)
+        until(are_all(Status.SUCCESS), POOL_TIMEOUT - 5)
+    assert [run.result() for run in runs] == [[True, True]] * 4
+
+
+def test_a_slot_keeps_a_connection_on_which_its_body_still_iterates(start):
+    for name in "abc":
+        Probe.note("", name)
+    run = iterates_and_awaits.enqueue()
+    start(DURABLE_POOL="1")
+    assert run.result(timeout=MINUTE) == ["a", "b", "c"]
+
+
+@pytest.mark.parametrize("url", [8], indirect=True)
+def test_isolated_steps_wait_for_a_connection_and_do_not_fail(start, url):
+    runs = queries_then_isolates.enqueue_many([((), {})] * 6)
+    worker = start(DATABASE_URL=url)
+    assert [run.result(timeout=MINUTE) for run in runs] == [[True, True]] * 6
+    assert "got no connection" in worker.lines

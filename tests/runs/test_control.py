@@ -32,7 +32,7 @@ from django_durable.exceptions import (
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.statuses import ACTIVE, FINAL, sources
 from django_durable.testing import shift
-from django_durable.workflows import context
+from django_durable.workflows import refused_calls
 from tests.factories import WorkflowFactory
 from tests.worker_jobs import enforce_deadlines
 
@@ -289,7 +289,7 @@ def test_a_cancelled_body_runs_no_further_step_whatever_it_catches(drain, caught
 
 
 def test_a_body_that_never_heeds_its_end_is_slowed_down_and_reported_of(drain, monkeypatch, caplog):
-    monkeypatch.setattr(context, "REFUSALS", 3)
+    monkeypatch.setattr(refused_calls, "REFUSALS", 3)
 
     @step
     def tick():
@@ -305,7 +305,7 @@ def test_a_body_that_never_heeds_its_end_is_slowed_down_and_reported_of(drain, m
     began = time.monotonic()
     drain()
     assert run.status == Status.CANCELLED
-    assert time.monotonic() - began > 2 * context.REFUSED_FOR
+    assert time.monotonic() - began > 2 * refused_calls.REFUSED_FOR
     assert [record.getMessage() for record in caplog.records if "deaf deaf goes on" in record.getMessage()]
 
 

@@ -7,7 +7,7 @@ import os
 import time
 from importlib import import_module
 
-from django.db import OperationalError
+from django.db import OperationalError, connection
 
 from django_durable import step, workflow, workflow_id
 from tests.testapp.models import Ledger, Probe
@@ -82,3 +82,45 @@ def books() -> list[str]:
 async def run_agent() -> str:
     agent = await asyncio.to_thread(import_module, "tests.testapp.agent")  # needs the extra pydantic-ai
     return str((await agent.agent.run("go")).output)
+
+
+@step
+def count_probes() -> bool:
+    return Probe.objects.count() >= 0
+
+
+@step
+async def acount_probes() -> bool:
+    return await Probe.objects.acount() >= 0
+
+
+@step(isolated=True)
+def hold_a_connection() -> bool:
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_sleep(0.3)")
+    return getattr(connection, "pool", None) is None
+
+
+@workflow(name="lifecycle.queries_then_awaits")
+def queries_then_awaits() -> list[object]:
+    return [count_probes(), acount_probes()]
+
+
+@workflow(name="lifecycle.queries_then_isolates")
+def queries_then_isolates() -> list[bool]:
+    return [count_probes(), hold_a_connection()]
+
+
+@workflow(name="lifecycle.iterates_and_awaits")
+def iterates_and_awaits() -> list[object]:
+    return [async_echo(probe.step) for probe in Probe.objects.order_by("step").iterator(chunk_size=1)]
+
+
+@step
+async def async_echo(value: str) -> str:
+    return value
+
+
+@workflow(name="lifecycle.queries_on_a_thread")
+async def queries_on_a_thread() -> bool:
+    return await asyncio.to_thread(Probe.objects.count) >= 0

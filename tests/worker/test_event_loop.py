@@ -7,10 +7,11 @@ import socket
 import threading
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextvars import ContextVar
 
 import pytest
-from asgiref.sync import sync_to_async
+from asgiref.sync import async_to_sync, sync_to_async
 from django.db import connection, transaction
 
 from django_durable import Status, control, step, workflow
@@ -41,7 +42,7 @@ class Worker:
         self.ended = threading.Condition()
         self.outcomes = []
         self.loop = EventLoop("default", database_threads=2)
-        self.runner = Runner(self.recorder, "default", self.loop.submit)
+        self.runner = Runner(self.recorder, "default", self.loop.await_step)
         self.runs = AsyncRuns(self.runner, self.loop)
 
     def note(self, execution, held):
@@ -345,3 +346,40 @@ def test_two_calls_of_one_socket_reader_are_not_taken_for_one_that_blocks(worker
             report.tick()
             leave.release()
     assert "busy" not in caplog.text
+
+
+@pytest.mark.parametrize("kind", ["task of an async body", "async_to_sync in a sync body"])
+def test_a_cancel_reaches_a_step_that_the_body_does_not_await_itself(worker, kind):
+    entered, left = threading.Event(), threading.Event()
+
+    @step
+    async def hangs():
+        try:
+            entered.set()
+            await asyncio.Event().wait()
+        finally:
+            left.set()
+
+    @workflow
+    async def in_a_task():
+        await asyncio.wait([asyncio.create_task(hangs())])
+
+    @workflow
+    def in_a_sync_body():
+        async def awaits():
+            await hangs()
+
+        async_to_sync(awaits)()
+
+    is_async = kind.startswith("task")
+    (run,) = worker.claim((in_a_task if is_async else in_a_sync_body).enqueue())
+    execution = Execution(run, worker.note)
+    with ThreadPoolExecutor() as slot:
+        if is_async:
+            worker.runs.submit(execution)
+        else:
+            slot.submit(worker.runner.execute, execution)
+        assert entered.wait(LONGEST)
+        execution.stop()
+        assert left.wait(LONGEST)
+        worker.await_ends(1)

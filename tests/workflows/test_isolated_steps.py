@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import os
+import re
 import signal
 import subprocess
+import sys
 import threading
 import time
 from datetime import date
+from pathlib import Path
 
 import pytest
 
@@ -214,3 +217,102 @@ def test_a_result_that_cannot_leave_the_process_fails_with_its_type(run):
 
     with pytest.raises(TypeError, match=r"cannot pickle .*lock"):
         run(body).result()
+
+
+@pytest.mark.parametrize("atomic", [False, True])
+def test_a_step_that_stops_early_at_the_deadline_is_not_recorded(run, atomic):
+    @step(atomic=atomic)
+    def convert():
+        until(cancelled)
+        return "half"
+
+    @workflow(timeout=0.05)
+    def body():
+        return convert()
+
+    handle = run(body)
+    assert (handle.status, handle.steps()) == (Status.CANCELLED, [])
+
+
+@step(isolated=True, max_memory=300)
+def grows():
+    kept = []
+    while True:
+        kept.append("y" * 1000 + str(len(kept)))
+
+
+def test_it_is_out_of_memory_also_when_nothing_is_left_to_report_that():
+    with pytest.raises(StepOutOfMemory):
+        grows()
+
+
+@step(isolated=True, timeout=30)
+def dies_before_its_child():
+    if os.fork() == 0:
+        time.sleep(60)
+    os._exit(3)
+
+
+def test_its_death_is_noticed_although_a_child_of_it_keeps_its_files_open():
+    with pytest.raises(StepProcessDied, match="exit code 3"):
+        dies_before_its_child()
+
+
+@step(isolated=True, timeout=2)
+def ends_when_blocked(folder):
+    Path(folder, "begun").touch()
+    until(Path(folder, "blocked").exists)
+
+
+def test_a_blocking_step_beside_it_does_not_make_it_time_out(run, tmp_path):
+    @step
+    def blocks():
+        (tmp_path / "blocked").touch()
+        time.sleep(2.1)
+
+    async def blocks_later():
+        await asyncio.to_thread(until, (tmp_path / "begun").exists)
+        await blocks.acall()
+
+    @workflow
+    async def body():
+        return await asyncio.gather(ends_when_blocked.acall(str(tmp_path)), blocks_later())
+
+    assert run(body).result() == [None, None]
+
+
+@step(isolated=True)
+def interval():
+    began = time.time()
+    time.sleep(0.1)
+    return [began, time.time()]
+
+
+def test_async_runs_share_a_bounded_number_of_processes(run, monkeypatch):
+    monkeypatch.setattr("django_durable.workflows.isolated_steps.ASYNC_PROCESSES", 1)
+
+    @workflow
+    async def body():
+        return await asyncio.gather(*[interval.acall() for _ in range(3)])
+
+    instants = [instant for each in sorted(run(body).result()) for instant in each]
+    assert instants == sorted(instants)
+
+
+@step(isolated=True)
+def holds_the_gil(path):
+    Path(path).write_text(str(os.getpid()))
+    re.match("(a+)+$", "a" * 40 + "b")
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="elsewhere only a thread watches the worker")
+def test_it_ends_with_a_killed_worker_even_if_it_holds_the_gil(tmp_path):
+    pid = tmp_path / "pid"
+    pid.touch()
+    call = f"import django; django.setup(); from {__name__} import holds_the_gil; holds_the_gil({str(pid)!r})"
+    with subprocess.Popen([sys.executable, "-c", call]) as worker:
+        try:
+            until(pid.read_text)
+        finally:
+            worker.kill()
+    until(lambda: not is_running(pid.read_text()))

@@ -1,0 +1,128 @@
+"""The code of the process in which an isolated step runs: it calls the step, and sends back the result."""
+
+from __future__ import annotations
+
+import os
+import pickle
+import signal
+import sys
+import threading
+from collections.abc import Callable
+from contextlib import suppress
+from importlib import import_module
+from multiprocessing.connection import Connection
+from typing import Any, NamedTuple, NoReturn
+
+import django
+from django.db import connections
+
+from django_durable.claimed_run import Run
+from django_durable.database import routing
+from django_durable.workflows.context import WorkflowContext, running_workflow
+from django_durable.workflows.step_context import StepContext, running_step
+
+
+class IsolatedCall(NamedTuple):
+    """The input of the process: the function to call, its arguments, and its run."""
+
+    module: str
+    function: str
+    args: tuple[Any, ...]
+    kwargs: dict[str, Any]
+    max_memory: int | None
+    step: StepContext
+    run: Run | None
+    using: str
+    databases: dict[str, str]
+
+
+class IsolatedResult(NamedTuple):
+    """The output of the process; `error` is serialized."""
+
+    value: Any = None
+    error: str | None = None
+    is_out_of_memory: bool = False
+    lacks_database: bool = False
+
+
+OUT_OF_MEMORY = pickle.dumps(IsolatedResult(is_out_of_memory=True))  # made while there still is memory
+
+
+def main(to_worker: Connection, from_worker: Connection, pickled: bytes) -> None:
+    """Report that the process is ready, run the step, and send its result."""
+    os.setsid()
+    _end_with_worker(from_worker)
+    django.setup()
+    work: IsolatedCall = pickle.loads(pickled)
+    function = _prepare(work)
+    to_worker.send(None)
+    to_worker.send_bytes(_result(work, function))
+
+
+def _end_with_worker(from_worker: Connection) -> None:
+    """Kill this process group when the pipe closes. The worker never writes, so readable means closed."""
+
+    def watch() -> None:
+        with suppress(EOFError, OSError):
+            from_worker.poll(None)
+        os.killpg(0, signal.SIGKILL)
+
+    if sys.platform == "linux":  # the kernel does it too, as a step that holds the GIL stops the thread
+        import fcntl
+
+        fcntl.fcntl(from_worker, fcntl.F_SETOWN, -os.getpid())
+        fcntl.fcntl(from_worker, fcntl.F_SETSIG, signal.SIGKILL)
+        fcntl.fcntl(from_worker, fcntl.F_SETFL, os.O_ASYNC)
+    threading.Thread(target=watch, daemon=True).start()
+
+
+def _prepare(work: IsolatedCall) -> Callable[..., Any]:
+    """Set up the databases and the memory limit, and return the step's function."""
+    for alias, name in work.databases.items():
+        database = connections[alias].settings_dict
+        database["NAME"] = name
+        database.get("OPTIONS", {}).pop("pool", None)  # it would open several connections for this one step
+    step: Any = import_module(work.module)
+    for name in work.function.split("."):
+        step = getattr(step, name)
+    if work.max_memory is not None:
+        import resource
+
+        resource.setrlimit(resource.RLIMIT_DATA, (work.max_memory << 20, work.max_memory << 20))
+    function: Callable[..., Any] = step.declaration.function
+    return function
+
+
+def _result(work: IsolatedCall, function: Callable[..., Any]) -> bytes:
+    """Call the step, and pickle its value or its error. A value may fail to pickle."""
+    from django_durable.database.outages import lacks_database
+    from django_durable.payloads import serializer
+
+    try:
+        return pickle.dumps(IsolatedResult(_call(work, function)))
+    except MemoryError:
+        return OUT_OF_MEMORY
+    except BaseException as error:
+        waits = work.run is not None and lacks_database(error, work.using)
+        return pickle.dumps(IsolatedResult(error=serializer.encode_error(error), lacks_database=waits))
+    finally:
+        connections.close_all()
+
+
+def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
+    """Call the function in the context of its step and run, as the worker would."""
+    from django_durable.runs.request_context import restored
+    from django_durable.runs.save_results import DirectRecorder
+
+    run, using = work.run, work.using
+    with running_step(work.step):
+        if run is None:
+            return function(*work.args, **work.kwargs)
+        context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)
+        with routing.DatabaseScope(using), running_workflow(context), restored(run.headers, run.id):
+            return function(*work.args, **work.kwargs)
+
+
+def _call_no_step(*call: Any) -> NoReturn:
+    """Fail if reached: a step that is called inside a step is a plain call."""
+    raise AssertionError(call)
