@@ -36,7 +36,7 @@ def fetch(value=1):
     return value
 
 
-def test_declarations():
+def test_steps_and_workflows_follow_the_options_that_they_declare():
     tries = []
 
     @step(name="pay", max_attempts=3, interval=0, backoff=1.5, max_interval=5, retry_on=OSError, timeout=60)
@@ -86,7 +86,7 @@ def add():
     return add
 
 
-def test_enqueueing(add):
+def test_each_way_to_enqueue_gives_a_run_with_its_result(add):
     async def there():
         more = add.using(priority=1)
         runs = [await add.aenqueue(1), *await add.aenqueue_many([((2,), {})]), await add.astart(3)]
@@ -103,7 +103,7 @@ def test_enqueueing(add):
     assert (last.result(), add.call(1)) == (21, 2)
 
 
-def test_options(add):
+def test_a_run_follows_the_options_of_its_enqueue(add):
     control.pause(models.Queue.objects.set("closed").name)
     in_an_hour = datetime.now(UTC) + HOUR
     given = {"id": "one", "queue": "other", "priority": -3, "partition_key": "p", "limit_key": "k"}
@@ -129,7 +129,7 @@ def test_options(add):
     assert Options(priority=1).changed(priority=2) == Options(priority=2)
 
 
-def test_messages_events_streams_and_patches():
+def test_messages_events_and_streams_work_before_and_after_a_patch():
     release = 1
 
     @workflow(name="program.body")
@@ -167,7 +167,7 @@ def test_messages_events_streams_and_patches():
     assert last.result() == [None, 1, 2, None]
 
 
-def test_children_and_ends():
+def test_a_parent_learns_how_each_child_ended():
     slept = []
 
     @workflow(name="program.child", max_attempts=3)
@@ -194,7 +194,7 @@ def test_children_and_ends():
     assert {row.status for row in control.list_workflows(parent=run)} == {"ERROR", "CANCELLED", "SUCCESS"}
 
 
-def test_async_bodies():
+def test_an_async_body_can_await_each_durable_call():
     @workflow(name="program.small")
     async def small(value):
         return value

@@ -43,7 +43,7 @@ def add():
     return add
 
 
-def test_handles(add):
+def test_a_handle_reads_and_changes_its_run(add):
     with fail_step(fetch, OSError("down")):
         run = add.enqueue()
         drain()
@@ -73,7 +73,7 @@ def test_handles(add):
     async_to_sync(there)()
 
 
-def test_control(add):
+def test_control_changes_runs_and_queues(add):
     with fail_step(fetch, OSError, times=2):
         runs = add.enqueue_many([((), {})] * 2)
         drain()
@@ -97,7 +97,7 @@ def test_control(add):
         control.set_latest_version("nobody ran it")
 
 
-def test_filters(add):
+def test_each_filter_finds_only_the_runs_that_fit(add):
     given = {"partition_key": "p", "limit_key": "k", "deduplication_id": "d", "attributes": {"a": 1}}
     run = add.using(id="listed", app_version="7", **given).enqueue()
     before, after = datetime.now(UTC) - HOUR, datetime.now(UTC) + HOUR
@@ -113,7 +113,7 @@ def test_filters(add):
     assert [control.list_workflows(**each) for each in others] == [[]] * len(others)
 
 
-def test_async_control(add):
+def test_control_works_in_async_code(add):
     async def there():
         with fail_step(fetch, OSError):
             id = (await add.aenqueue()).id
@@ -136,7 +136,7 @@ def test_async_control(add):
     async_to_sync(there)()
 
 
-def test_queues_and_limits(add):
+def test_queues_and_limits_can_be_set_read_and_cleared(add):
     queues, limits = models.Queue.objects, models.Limit.objects
     given = {
         "concurrency": 20,
@@ -172,7 +172,7 @@ def test_queues_and_limits(add):
     assert [getattr(models, name).objects.count() >= 0 for name in names.split()] == [True] * 9
 
 
-def test_tools_for_tests(add):
+def test_the_tools_for_tests_find_runs_and_make_steps_fail(add):
     assert_not_enqueued(add)
     run = add.enqueue(42)
     assert assert_enqueued(add, a=42).id == assert_enqueued("program.add", 42).id == run.id
@@ -187,7 +187,7 @@ def test_tools_for_tests(add):
     assert (run.result(), failures.count, hits.count) == (43, 1, 2)
 
 
-def test_signals(add):
+def test_receivers_hear_of_each_change_and_can_refuse_it(add):
     heard = []
 
     def enqueue(sender, ids, name, queue, **more):
@@ -233,7 +233,7 @@ WORKER = """--queue mail --exclude other --slots 2 --processes 1 --burst --max-t
     --heartbeat-file beat --format json"""
 
 
-def test_settings_and_commands(settings):
+def test_the_settings_and_the_options_of_commands_are_accepted(settings):
     settings.DURABLE = SETTINGS
     assert [fault.msg for fault in run_checks(tags=["durable"]) if fault.is_serious()] == []
     command = load_command_class("django_durable", "run_queues")
@@ -268,7 +268,7 @@ def test_errors_are_of_the_kinds_that_they_were():
     assert wrong + [name for name in UNWINDS if issubclass(getattr(exceptions, name), Exception)] == []
 
 
-def test_errors_of_runs(add, settings):
+def test_each_misuse_and_a_parked_run_raise_their_own_errors(add, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 1, "MAX_PAYLOAD": 100}
     refused = [
         (exceptions.InvalidOption, lambda: add.using(priorty=1)),
