@@ -1,7 +1,7 @@
-"""Make a dump of runs in every status, in the tables of a release.
+"""Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill stored-0.1.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.2.0.sql
 """
 
 from __future__ import annotations
@@ -79,6 +79,7 @@ def fill() -> None:
         drain()
         send("branches", 1, "a")
         drain()
+    fill_tasks()
     control.fork("nothing", from_step=9, new_id="forked")
     w.keeps.using(id="cancelled").enqueue(1).cancel("not needed")
     w.keeps.debounce("key", period=CENTURY).enqueue(1)
@@ -87,6 +88,36 @@ def fill() -> None:
     for number in (2, 3):
         w.keeps.using(id=f"limited {number}", limit_key="stripe").enqueue(number)
     send("time", "unread", "other", idempotency_key="once")
+
+
+def fill_schedules() -> None:
+    """Schedules of the code and of the database; one has fired, and is due again in each later test."""
+    from django.core.management import call_command
+
+    from django_durable import control, schedules
+    from tests.releases.stored_schedules import declare
+
+    report = declare()
+    schedules.set("often", report.using(priority=7), every=1, args=[Decimal("1.10")])
+    schedules.set(
+        "paused", report, cron="30 2 * * mon", timezone="Asia/Tokyo", kwargs={"value": DAY}, jitter=60
+    )
+    schedules.pause("paused"), schedules.pause("yearly")
+    while not control.list_workflows(schedule="often", status="SUCCESS"):
+        call_command("run_queues", "--burst", "-v0")
+
+
+def fill_tasks() -> None:
+    """A task that has ended, one that waits between its steps, and one that has not begun."""
+    from django_durable import send
+    from django_durable.testing import drain, freeze
+    from tests.releases.stored_schedules import confirm
+
+    send(confirm.enqueue("ended").id, "yes")
+    confirm.enqueue("waiting")
+    with freeze():
+        drain()
+    confirm.using(priority=3).enqueue("ready")
 
 
 def leave_in_flight(run: Any) -> None:
@@ -125,15 +156,20 @@ def main(argument: str) -> None:
     os.environ["DJANGO_SETTINGS_MODULE"] = "tests.settings"
     import django
     from django.core.management import call_command
+    from django.test import override_settings
 
     django.setup()
     if argument == "--worker":
         from tests.releases import stored_workflows as stored_workflows  # declared by being imported
 
-        call_command("run_queues", "-v0")
+        call_command("run_queues", "--no-scheduler", "-v0")
         return
     call_command("migrate", verbosity=0)
-    fill()
+    from tests.releases.stored_schedules import TASKS
+
+    with override_settings(TASKS=TASKS):
+        fill_schedules()
+        fill()
     Path(argument).write_text(dump())
 
 

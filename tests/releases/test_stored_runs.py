@@ -5,8 +5,11 @@ from __future__ import annotations
 import os
 from collections import Counter
 from collections.abc import Iterator
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
 from itertools import count
 from pathlib import Path
+from unittest.mock import patch
 
 import psycopg
 import pytest
@@ -14,11 +17,14 @@ from django.core.management import call_command
 from django.db import connection
 from psycopg import sql
 
-from django_durable import control, get_event, read_stream, retrieve, send
+from django_durable import control, get_event, read_stream, retrieve, schedules, send
 from django_durable.exceptions import WorkflowCancelled, WorkflowParked
-from django_durable.models import Limit, Queue
+from django_durable.models import Limit, Queue, Schedule
+from django_durable.registry import workflows
+from django_durable.schedules.declare import declared
 from django_durable.testing import drain, shift
-from tests.releases.fill import CENTURY, values
+from tests.releases.fill import CENTURY, DAY, values
+from tests.releases.stored_schedules import TASKS, asked, confirm, declare
 from tests.releases.stored_workflows import HOUR, Declined, called, keeps
 
 BEGUN = ["plain", "atomic", "retried", 404, True, "child"]
@@ -39,7 +45,9 @@ STATUSES |= {"closed": "ENQUEUED", "limited 1": "SUCCESS", "limited 2": "ENQUEUE
 NEW_SERVER = (
     "UPDATE durable_workflow_status SET enqueued_xid = pg_current_xact_id() WHERE enqueued_xid IS NOT NULL"
 )
+DUMPS = sorted(Path(__file__).parent.glob("stored-*.sql"))
 _numbers = count()
+since_0_2 = pytest.mark.parametrize("migrated", DUMPS[1:], indirect=True, ids=lambda path: path.stem)
 
 
 def administer(statement: str, *names: str) -> None:
@@ -61,22 +69,25 @@ def database(statement: str, *more: str) -> Iterator[str]:
         administer("DROP DATABASE {} WITH (FORCE)", name)
 
 
-@pytest.fixture(
-    scope="module", params=sorted(Path(__file__).parent.glob("stored-*.sql")), ids=lambda path: path.stem
-)
+@pytest.fixture(scope="module", params=DUMPS, ids=lambda path: path.stem)
 def migrated(request, django_db_blocker) -> Iterator[str]:
     with django_db_blocker.unblock():
         for name in database("CREATE DATABASE {}"):
             with connection.cursor() as cursor:
                 cursor.execute(request.param.read_text())
                 cursor.execute(f"SET search_path TO public; {NEW_SERVER}")
-            call_command("migrate", "durable", verbosity=0)
+            with patch.dict(declared):  # migrate deletes the schedules that the code no longer declares
+                report = declare()
+                call_command("migrate", "durable", verbosity=0)
+                workflows.remove(report.declaration)
             connection.close()
             yield name
 
 
 @pytest.fixture(autouse=True)
-def _opened(migrated, django_db_blocker) -> Iterator[None]:
+def _opened(migrated, django_db_blocker, settings, _only_the_declarations_of_the_project) -> Iterator[None]:
+    settings.TASKS = TASKS
+    declare()
     with django_db_blocker.unblock():
         for _ in database("CREATE DATABASE {} TEMPLATE {}", migrated):
             yield
@@ -131,3 +142,51 @@ def test_a_worker_goes_on_with_the_runs_and_repeats_no_recorded_step():
     assert found == {id: [*BEGUN, value, "last"] for id, (value, _) in WAITING.items()}
     assert retrieve("branches").result_now == [["a 1", 1, "a 2"], ["b 1", 2, "b 2"]]
     assert Counter(called) == Counter(["b 2", *(step for _, steps in WAITING.values() for step in steps)])
+
+
+@since_0_2
+def test_schedules_keep_their_times_arguments_and_pauses():
+    rows = {
+        row.name: (row.code_owned, row.paused_at is not None, row.jitter) for row in Schedule.objects.all()
+    }
+    assert rows == {
+        "yearly": (True, True, None),
+        "often": (False, False, None),
+        "paused": (False, True, timedelta(minutes=1)),
+    }
+    assert f"{schedules.next_times('paused', 1)[0]:%a %H:%M %z}" == "Mon 02:30 +0900"
+    assert schedules.resume("paused")
+    runs = [schedules.run_now(name) for name in ("yearly", "paused")]
+    shift(60), drain()
+    assert [run.result()[0] for run in runs] == ["declared", DAY]
+
+
+@since_0_2
+def test_a_worker_fires_a_stored_schedule_again_and_repeats_no_occurrence():
+    before = {row.id for row in control.list_workflows(schedule="often")}
+    last = max(retrieve(id).result()[1] for id in before)
+    assert schedules.backfill("often", last, last + timedelta(seconds=1)) == 0
+    began = datetime.now(UTC).replace(microsecond=0)
+    call_command("run_queues", "--burst", "-v0")
+    new = [row for row in control.list_workflows(schedule="often", status="SUCCESS") if row.id not in before]
+    results = [retrieve(row.id).result() for row in new]
+    assert {(row.priority, value) for row, (value, _) in zip(new, results, strict=True)} == {
+        (7, Decimal("1.10"))
+    }
+    assert min(occurrence for _, occurrence in results) >= began  # only the latest is made up for
+    assert control.list_workflows(schedule="paused") == control.list_workflows(schedule="yearly") == []
+
+
+@since_0_2
+def test_stored_tasks_have_their_results_or_go_on():
+    found = [confirm.get_result(row.id) for row in control.list_workflows(name=confirm.module_path)]
+    results = {result.args[0]: result for result in found}
+    statuses = {name: result.status for name, result in results.items()}
+    assert statuses == {"ended": "SUCCESSFUL", "waiting": "RUNNING", "ready": "READY"}
+    assert (results["ready"].task.priority, confirm.enqueue("ready").id) == (3, results["ready"].id)
+    asked.clear()
+    send(results["waiting"].id, "yes"), send(results["ready"].id, "yes"), drain()
+    for name, result in results.items():
+        result.refresh()
+        assert result.return_value == [name, "yes"]
+    assert asked == ["ready"]
