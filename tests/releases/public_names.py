@@ -6,15 +6,36 @@ In a worktree of the release, with this folder copied into its tests: python -m 
 from __future__ import annotations
 
 import inspect
-from argparse import ArgumentParser
+from argparse import ArgumentParser, _SubParsersAction
 from collections.abc import Iterable
 from dataclasses import is_dataclass
 from importlib import import_module
+from importlib.util import find_spec
 from typing import Any
 
+from django.core.management import get_commands
+
 MODULES = ("control", "exceptions", "signals", "testing")
-COMMANDS = ("durable_limits", "run_queues")
-INTERNAL = {"child", "here", "inherits_deadline", "keep", "running", "seen"}
+EXPORTING = ("schedules", "tasks", *(["agents"] if find_spec("pydantic_ai") else []))
+DOCUMENTED = {  # modules of which only these names are public
+    "health": ["problems"],
+    "run_progress": ["progress_of"],
+    "views": ["HealthView", "MetricsView", "RunView"],
+    "worker.in_web_server": ["BackgroundWorker", "with_worker"],
+}
+CLASSES = (  # their members are public too
+    "control.QueueAtWork",
+    "control.RecordedStep",
+    "run_progress.RunProgress",
+    "views.HealthView",
+    "views.MetricsView",
+    "views.RunView",
+    "worker.in_web_server.BackgroundWorker",
+)
+INTERNAL = {"child", "here", "inherits_deadline", "keep", "running", "seen", "**unknown"}
+INTERNAL |= {"as_json", "for_queue", "with_rate", "with_usage"}
+INTERNAL |= {"db", "do_not_call_in_templates", "get", "http_method_names"}  # Django asks for these
+INTERNAL |= {"views.HealthView.may_see", "views.MetricsView.may_see"}
 
 
 def public_names() -> dict[str, list[str]]:
@@ -35,12 +56,30 @@ def public_names() -> dict[str, list[str]]:
         "models.Limit.objects": models.Limit.objects.all(),
     }
     for path, example in examples.items():
-        classes = [base for base in type(example).__mro__ if _is_of(base, "django_durable")]
-        names |= _members(f"{path}.", type(example), [name for base in classes for name in vars(base)])
+        names |= _own_members(path, type(example))
     names |= {f"DURABLE.{key}": [] for key in import_module("django_durable.conf").KEYS}
-    for name in COMMANDS:
-        names |= _options(name)
-    return {path: names[path] for path in sorted(names) if path.rpartition(".")[2] not in INTERNAL}
+    names |= _of_other_modules() | _of_commands()
+    return {path: names[path] for path in sorted(names) if not {path, path.rpartition(".")[2]} & INTERNAL}
+
+
+def _of_other_modules() -> dict[str, list[str]]:
+    names: dict[str, list[str]] = {}
+    for name in (*EXPORTING, *DOCUMENTED):
+        module = import_module(f"django_durable.{name}")
+        for each in DOCUMENTED.get(name) or module.__all__:
+            value = getattr(module, each)
+            has_own_init = inspect.isclass(value) and _is_of(value.__init__, "django_durable")
+            names[f"{name}.{each}"] = _parameters(value.__init__ if has_own_init else value)
+    for path in CLASSES:
+        module_name, _, name = path.rpartition(".")
+        kind = getattr(import_module(f"django_durable.{module_name}"), name)
+        names |= _own_members(path, kind)
+    return names
+
+
+def _own_members(path: str, kind: type) -> dict[str, list[str]]:
+    classes = [base for base in kind.__mro__ if _is_of(base, "django_durable")]
+    return _members(f"{path}.", kind, [name for base in classes for name in vars(base)])
 
 
 def _is_of(value: Any, module: str) -> bool:
@@ -63,10 +102,25 @@ def _parameters(value: Any) -> list[str]:
     return [name for name in found if name not in {"self", *INTERNAL}]
 
 
-def _options(command: str) -> dict[str, list[str]]:
-    parser = ArgumentParser(add_help=False)
-    import_module(f"django_durable.management.commands.{command}").Command().add_arguments(parser)
-    return {f"{command}.{action.dest}": [*action.option_strings] for action in parser._actions}
+def _of_commands() -> dict[str, list[str]]:
+    names: dict[str, list[str]] = {}
+    for command in (name for name, app in get_commands().items() if app == "django_durable"):
+        parser = ArgumentParser(add_help=False)
+        import_module(f"django_durable.management.commands.{command}").Command().add_arguments(parser)
+        names |= _options(command, parser)
+    return names
+
+
+def _options(command: str, parser: ArgumentParser) -> dict[str, list[str]]:
+    """The options of a command, and its subcommands with theirs."""
+    names = {f"{command}.{action.dest}": [*action.option_strings] for action in parser._actions}
+    for verbs in (action for action in parser._actions if isinstance(action, _SubParsersAction)):
+        for verb, own in verbs.choices.items():
+            flags = [
+                flag for action in own._actions if action.dest != "help" for flag in action.option_strings
+            ]
+            names[f"{command}.{verb}"] = ["*", *flags]
+    return names
 
 
 if __name__ == "__main__":

@@ -5,11 +5,16 @@ from __future__ import annotations
 import ast
 from pathlib import Path
 
-from tests.releases.public_names import public_names
+import pytest
+
+from tests.releases.public_names import EXPORTING, public_names
 
 HERE = Path(__file__).parent
-LINES = (HERE / "names-0.1.0.txt").read_text().splitlines()
-RELEASED = {path: parameters for path, *parameters in map(str.split, LINES)}
+
+
+@pytest.fixture(params=sorted(HERE.glob("names-*.txt")), ids=lambda path: path.stem)
+def released(request) -> dict[str, list[str]]:
+    return {path: parameters for path, *parameters in map(str.split, request.param.read_text().splitlines())}
 
 
 def takes(now: list[str], before: list[str]) -> bool:
@@ -18,20 +23,28 @@ def takes(now: list[str], before: list[str]) -> bool:
     return now[: len(by_place)] == by_place and set(before) <= set(now)
 
 
-def test_each_name_is_there_and_takes_what_it_took():
+def name_to_use(path: str, parameters: list[str]) -> str:
+    """What a program writes for this path: for an argument of a command, the command."""
+    first, last = path.partition(".")[0], path.rpartition(".")[2]
+    is_argument = first.startswith(("durable_", "run_queues")) and parameters[:1] != ["*"]
+    return first if is_argument else last
+
+
+def test_each_name_is_there_and_takes_what_it_took(released):
     now = public_names()
-    assert [path for path in RELEASED if path not in now or not takes(now[path], RELEASED[path])] == []
+    installed = [path for path in released if "agents" in EXPORTING or not path.startswith("agents.")]
+    assert [path for path in installed if path not in now or not takes(now[path], released[path])] == []
 
 
-def test_the_program_uses_each_name_and_option():
+def test_the_program_uses_each_name_and_option(released):
     used = set()
     program = "\n".join(path.read_text() for path in HERE.glob("test_program*.py"))
     for node in ast.walk(ast.parse(program.replace("from __future__ import annotations", ""))):
         used |= {getattr(node, field, None) for field in ("id", "attr", "arg", "name")}
         if isinstance(node, ast.Constant) and isinstance(node.value, str):
             used |= set(node.value.split())
-    wanted = {path.rpartition(".")[2] for path in RELEASED if not path.startswith("run_queues.")}
-    for parameters in RELEASED.values():
+    wanted = {name_to_use(path, parameters) for path, parameters in released.items()}
+    for parameters in released.values():
         wanted |= set(parameters[parameters.index("*") + 1 :] if "*" in parameters else parameters[:0])
         wanted |= {name for name in parameters if name.startswith("--")}
     assert sorted(name for name in wanted - used if not name.startswith("**")) == []
