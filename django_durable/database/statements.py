@@ -178,6 +178,7 @@ UNSORTED = frozenset(
         "select_new_arrivals",
         "select_waiting_groups_and_priorities",
         "select_waiting_priorities",
+        "update_outcomes_without_waiting",
     }
 )
 _PARAMETER = re.compile(r"%\((?=\w+\)s)")

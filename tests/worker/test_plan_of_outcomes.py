@@ -9,6 +9,7 @@ from django.db import connection, transaction
 
 from django_durable import sql
 from django_durable.claimed_run import Completed, Fence
+from django_durable.database.statements import UNSORTED
 from django_durable.runs.save_results import settle_params
 from django_durable.runs.step_record import Ending
 from tests.testapp.workflows import echo
@@ -24,6 +25,8 @@ def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
         cursor.execute("VACUUM (FULL, ANALYZE) durable_workflow_status")
         with transaction.atomic():
             cursor.execute(sql.load("set_plans_general"))
+            if "update_outcomes_without_waiting" in UNSORTED:
+                cursor.execute(sql.load("set_sorts_forbidden"))
             cursor.execute(f"EXPLAIN {sql.load('update_outcomes_without_waiting')}", params)
             plan = "\n".join(line for (line,) in cursor.fetchall())
     assert "durable_workflow_status_pkey" in plan, plan

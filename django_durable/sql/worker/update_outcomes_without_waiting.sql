@@ -13,7 +13,7 @@ WITH ended AS MATERIALIZED (
     CROSS JOIN LATERAL (
         SELECT w.ctid AS address, w.awaited AND NOT %(wakes_waiters)s AS is_left
         FROM durable_workflow_status AS w
-        -- ANY and ORDER BY favour the primary key: in a small table, reading all of durable_newest seems as cheap
+        -- ANY and ORDER BY, with sorts off, force the primary key: in a small table, reading all of durable_newest seems as cheap
         WHERE w.id = ANY(ARRAY[given.id]) AND w.claim_token = given.token
         ORDER BY w.id
         FOR NO KEY UPDATE SKIP LOCKED
