@@ -136,7 +136,7 @@ def await_database(using: str) -> bool:
     pause = SHORTEST_PAUSE
     hang_up(using)
     try:
-        while not _reachable(using):
+        while not is_reachable(using):
             _waiting.add(threading.get_ident())
             time.sleep(pause)
             pause = min(pause * 2, LONGEST_PAUSE)
@@ -161,15 +161,8 @@ def wanting_connection() -> Iterator[None]:
         _waiting.discard(waiter)
 
 
-def lacks_database(error: BaseException, using: str) -> bool:
-    """Whether the error is an outage, and this thread never got a connection or can get none now."""
-    if not is_outage(error, using):
-        return False
-    hang_up(using)
-    return not (_opened(using).count and _reachable(using))
-
-
-def _reachable(using: str) -> bool:
+def is_reachable(using: str) -> bool:
+    """Whether this thread gets a connection that accepts writes."""
     try:
         ((refuses,),) = statements.fetch("select_is_read_only", {}, using)
     except Error as error:

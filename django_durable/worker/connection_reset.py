@@ -11,6 +11,7 @@ import threading
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
+from weakref import WeakSet
 
 from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
@@ -41,7 +42,7 @@ def adopt_thread() -> None:
     _mine.used = set()
     _mine.changed = set()
     _mine.brief = set()
-    _mine.iterated = set()  # aliases on which the run may still read a server-side cursor
+    _mine.cursors = WeakSet()  # those that have sent a statement to PostgreSQL
     connection_created.connect(_watch_new, dispatch_uid="django_durable.worker.connection_reset")
 
 
@@ -64,10 +65,17 @@ def lend() -> None:
     """Close the connections that a waiting run can spare, if they belong to a pool or others want one."""
     for connection in list(getattr(_mine, "opened", {}).values()):
         is_scarce = is_connection_wanted() or getattr(connection, "pool", None)
-        is_spare = connection.autocommit and connection.alias not in _mine.iterated
-        if is_scarce and is_spare and connection.connection is not None and not is_left_changed(connection):
+        if is_scarce and _is_spare(connection):
             connection.close()
             note_connection(connection.alias)  # its next one is no sign of an outage
+
+
+def _is_spare(connection: BaseDatabaseWrapper) -> bool:
+    """Whether the run has nothing open on this connection: no transaction, cursor or session change."""
+    raw = connection.connection
+    if raw is None or connection.vendor != "postgresql" or is_left_changed(connection):
+        return False
+    return connection.autocommit and all(each.closed or each.connection is not raw for each in _mine.cursors)
 
 
 def idle_timeout() -> float:
@@ -98,7 +106,7 @@ def _undo_changes() -> None:
         elif connection.alias in _mine.used:
             connection.close_if_unusable_or_obsolete()
     _mine.used.clear()
-    _mine.iterated.clear()
+    _mine.cursors.clear()
 
 
 def is_left_changed(connection: BaseDatabaseWrapper) -> bool:
@@ -140,7 +148,7 @@ def _watch_new(sender: object, connection: BaseDatabaseWrapper, **_: object) -> 
 
 
 class _Watch:
-    """Notes the alias on which a statement changed the session, or opened a server-side cursor."""
+    """Notes the cursor of each statement, and the alias on which one changed the session."""
 
     def __init__(self, alias: str) -> None:
         self.alias = alias
@@ -150,6 +158,6 @@ class _Watch:
         text = sql if isinstance(sql, str) else sql.as_string(None) if hasattr(sql, "as_string") else str(sql)
         if OWN not in text and CHANGES_SESSION.search(text):
             _mine.changed.add(self.alias)
-        if getattr(context["cursor"].cursor, "name", None):
-            _mine.iterated.add(self.alias)
+        if context["connection"].vendor == "postgresql":
+            _mine.cursors.add(context["cursor"].cursor)
         return execute(sql, params, many, context)

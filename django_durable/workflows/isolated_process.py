@@ -7,6 +7,7 @@ import pickle
 import signal
 import sys
 import threading
+import time
 from collections.abc import Callable
 from contextlib import suppress
 from importlib import import_module
@@ -29,6 +30,7 @@ class IsolatedCall(NamedTuple):
     function: str
     args: tuple[Any, ...]
     kwargs: dict[str, Any]
+    timeout: float | None
     max_memory: int | None
     step: StepContext
     run: Run | None
@@ -42,7 +44,8 @@ class IsolatedResult(NamedTuple):
     value: Any = None
     error: str | None = None
     is_out_of_memory: bool = False
-    lacks_database: bool = False
+    is_outage: bool = False
+    is_database_away: bool = False  # after the outage, the process could not connect either
 
 
 OUT_OF_MEMORY = pickle.dumps(IsolatedResult(is_out_of_memory=True))  # made while there still is memory
@@ -95,18 +98,26 @@ def _prepare(work: IsolatedCall) -> Callable[..., Any]:
 
 def _result(work: IsolatedCall, function: Callable[..., Any]) -> bytes:
     """Call the step, and pickle its value or its error. A value may fail to pickle."""
-    from django_durable.database.outages import lacks_database
-    from django_durable.payloads import serializer
-
     try:
         return pickle.dumps(IsolatedResult(_call(work, function)))
     except MemoryError:
         return OUT_OF_MEMORY
     except BaseException as error:
-        waits = work.run is not None and lacks_database(error, work.using)
-        return pickle.dumps(IsolatedResult(error=serializer.encode_error(error), lacks_database=waits))
+        return pickle.dumps(_failure(work, error))
     finally:
         connections.close_all()
+
+
+def _failure(work: IsolatedCall, error: BaseException) -> IsolatedResult:
+    from django_durable.database.error_codes import hang_up
+    from django_durable.database.outages import is_outage, is_reachable
+    from django_durable.payloads import serializer
+
+    result = IsolatedResult(error=serializer.encode_error(error))
+    if work.run is None or not is_outage(error, work.using):
+        return result
+    hang_up(work.using)
+    return result._replace(is_outage=True, is_database_away=not is_reachable(work.using))
 
 
 def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
@@ -115,7 +126,8 @@ def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
     from django_durable.runs.save_results import DirectRecorder
 
     run, using = work.run, work.using
-    with running_step(work.step):
+    due = None if work.timeout is None else time.monotonic() + work.timeout  # it may have waited for its turn
+    with running_step(work.step._replace(due=due)):
         if run is None:
             return function(*work.args, **work.kwargs)
         context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)

@@ -23,12 +23,11 @@ from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProces
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.context import enclosing_workflow
 from django_durable.workflows.isolated_process import IsolatedCall, IsolatedResult, main
+from django_durable.workflows.lost_connections import FIRST_PAUSE, LONGEST_PAUSE, MOST
 from django_durable.workflows.step_context import step_context
 
 ASYNC_PROCESSES = 8  # isolated steps at a time for all async runs of a worker; sync runs have one per slot
-SHORTEST_PAUSE = 0.2  # seconds until a step that got no connection is called again; doubled each time
-LONGEST_PAUSE = 5.0
-NO_CONNECTION = "%s got no connection to the database; it is called again in %.1f s"
+NO_CONNECTION = "%s got no connection to the database, or lost it; it is called again in %.1f s"
 
 logger = logging.getLogger("django_durable.outages")
 
@@ -39,23 +38,33 @@ _turns: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKe
 
 
 async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    """Call the step in a child process. As for any step of a run, an outage costs no attempt."""
-    # these need the driver, and steps can be declared without it
-    from django_durable.database.outages import wanting_connection
-    from django_durable.payloads import serializer
+    """Call the step in a child process, and return its value or raise its error."""
+    from django_durable.payloads import serializer  # needs the driver; steps can be declared without it
 
-    pickled, pause = _pickled(step, args, kwargs), SHORTEST_PAUSE
+    pickled = _pickled(step, args, kwargs)
     async with _turn():
-        while (result := await _call_in_process(step, pickled)).lacks_database:
-            logger.warning(NO_CONNECTION, step.title, pause)
-            with wanting_connection():
-                await asyncio.sleep(pause)
-            pause = min(2 * pause, LONGEST_PAUSE)
+        result = await _call_through_outages(step, pickled)
     if result.is_out_of_memory:
         raise StepOutOfMemory(step.name, step.max_memory or 0)
     if result.error is not None:
         raise serializer.decode_error(result.error)
     return result.value
+
+
+async def _call_through_outages(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
+    """Call the step again after an outage, which costs no attempt; a few times if the database is up."""
+    from django_durable.database.outages import wanting_connection
+
+    pause, lost = FIRST_PAUSE, 0
+    while True:
+        result = await _call_in_process(step, pickled)
+        lost += not result.is_database_away
+        if not result.is_outage or lost >= MOST:
+            return result
+        logger.warning(NO_CONNECTION, step.title, pause)
+        with wanting_connection():
+            await asyncio.sleep(pause)
+        pause = min(2 * pause, LONGEST_PAUSE)
 
 
 def _turn() -> AbstractAsyncContextManager[None]:
@@ -100,6 +109,7 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
         function.__qualname__,
         args,
         kwargs,
+        step.timeout,
         step.max_memory,
         step_context()._replace(limit=None),  # the timeout belongs to this process's event loop
         None if context is None else context.run,
@@ -115,9 +125,22 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
 
 async def _sent_or_ended(process: BaseProcess, results: Connection) -> None:
     """Wait for a message or the end of the process. Its own children may keep the pipe open after that."""
+    await _readable(results.fileno(), process.sentinel)
+    if not results.poll() and _exists(process):  # only the fork server has ended, as at a TERM to the group
+        await _readable(results.fileno())
+
+
+def _exists(process: BaseProcess) -> bool:
+    try:
+        os.kill(process.pid or 0, 0)
+    except ProcessLookupError:
+        return False
+    return True
+
+
+async def _readable(*files: int) -> None:
     loop = asyncio.get_running_loop()
     has_come = asyncio.Event()
-    files = (results.fileno(), process.sentinel)
     for file in files:
         loop.add_reader(file, has_come.set)
     try:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import textwrap
+
 import pytest
 from django.db import connections
 
+from django_durable import step, workflow
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.connection_budget import (
     LEAST,
@@ -49,3 +52,17 @@ def test_one_that_leaves_nothing_for_a_run_is_refused(pool):
     pool({"min_size": 1, "max_size": LEAST - 1})
     with pytest.raises(TooFewConnections, match=f"at least {LEAST} connections .* {LEAST - 1} are available"):
         within_budget(OPTIONS)
+
+
+def test_the_processes_of_isolated_steps_are_counted_once_such_a_step_is_declared(monkeypatch):
+    declared: set[str] = set()
+    for module in ("registry", "worker.connection_budget"):
+        monkeypatch.setattr(f"django_durable.{module}.isolated_steps", declared)
+
+    @workflow
+    async def awaits():
+        pass
+
+    assert connections_needed(OPTIONS) == 4 + 4 + 8
+    step(isolated=True)(textwrap.dedent)
+    assert connections_needed(OPTIONS) == 4 + 2 * (4 + 8)

@@ -210,7 +210,8 @@ def test_a_part_that_died_is_started_again(caplog):
         assert threads.finish(time.monotonic() + LONGEST)
 
 
-def test_it_says_what_it_starts_with_and_what_it_did(caplog):
+def test_it_says_what_it_starts_with_and_what_it_did(caplog, monkeypatch):
+    monkeypatch.setattr("django_durable.worker.connection_budget.isolated_steps", set())
     echo.enqueue(1)
     with caplog.at_level(logging.INFO, "django_durable"):
         burst("--queue=default")

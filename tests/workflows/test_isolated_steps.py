@@ -14,6 +14,7 @@ from datetime import date
 from pathlib import Path
 
 import pytest
+from django.db import OperationalError, connection
 
 from django_durable import (
     Status,
@@ -281,14 +282,14 @@ def test_a_blocking_step_beside_it_does_not_make_it_time_out(run, tmp_path):
     assert run(body).result() == [None, None]
 
 
-@step(isolated=True)
+@step(isolated=True, timeout=60)
 def interval():
-    began = time.time()
+    began, due = time.monotonic(), step_context().due
     time.sleep(0.1)
-    return [began, time.time()]
+    return [due - 60, began, time.monotonic()]
 
 
-def test_async_runs_share_a_bounded_number_of_processes(run, monkeypatch):
+def test_async_runs_share_a_bounded_number_of_processes_and_waiting_for_one_uses_no_timeout(run, monkeypatch):
     monkeypatch.setattr("django_durable.workflows.isolated_steps.ASYNC_PROCESSES", 1)
 
     @workflow
@@ -316,3 +317,37 @@ def test_it_ends_with_a_killed_worker_even_if_it_holds_the_gil(tmp_path):
         finally:
             worker.kill()
     until(lambda: not is_running(pid.read_text()))
+
+
+@step(isolated=True)
+def outlives_the_fork_server():
+    server = os.getppid()
+    os.kill(server, signal.SIGTERM)
+    until(lambda: not is_running(server))
+    time.sleep(0.1)
+    return "done"
+
+
+def test_it_goes_on_when_a_term_to_the_workers_group_ends_the_fork_server():
+    assert outlives_the_fork_server() == "done"
+    assert day_after(date(2026, 2, 28))[1] == date(2026, 3, 1)
+
+
+@step(isolated=True)
+def ends_its_connection(path):
+    with open(path, "a") as calls, connection.cursor() as cursor:
+        calls.write(".")
+        cursor.execute("SELECT pg_terminate_backend(pg_backend_pid())")
+
+
+@pytest.mark.django_db(transaction=True)
+def test_one_that_keeps_ending_its_own_connection_fails_after_a_few_tries(run, tmp_path, monkeypatch):
+    monkeypatch.setattr("django_durable.workflows.isolated_steps.FIRST_PAUSE", 0.0)
+
+    @workflow
+    def body():
+        ends_its_connection(str(tmp_path / "calls"))
+
+    with pytest.raises(OperationalError):
+        run(body).result()
+    assert (tmp_path / "calls").read_text() == "....."
