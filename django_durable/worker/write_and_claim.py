@@ -103,5 +103,6 @@ class WriteAndClaim(Job):
         stalled_at = max(self._throughput.last_end, self._ahead_since) + STALLED
         left = min(stalled_at, self._ahead_since + LONGEST_AHEAD) - time.monotonic()
         if left <= 0:
+            self._ahead_since = math.inf  # or the next claim's runs would be released before they can begin
             self.slots.release_unstarted()
         return max(left, 0.0)

@@ -13,6 +13,7 @@ from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.worker.write_and_claim import ENOUGH, GATHER, LONGEST_AHEAD, STALLED, WriteAndClaim
 from tests.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 SLOTS = 2 * ENOUGH
@@ -125,6 +126,17 @@ def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, given_back, clock
     full.tick()
     assert given_back == unstarted
     assert len(full.taken) == SLOTS
+
+
+def test_what_is_claimed_right_after_that_is_not_released_too(full, given_back, clock):
+    """Or the worker would claim and release for ever, each time before a slot could begin the run."""
+    clock.now += 2 * STALLED
+    full.tick()
+    given_back.clear()
+    ready(1)
+    full.pool.submit(*claim_ready(1))
+    full.tick()
+    assert (given_back, full.pool.unstarted) == ([], 1)
 
 
 def test_it_also_goes_back_if_runs_end_but_slowly(full, given_back, clock, monkeypatch):
