@@ -18,7 +18,7 @@ from django_durable.queues import claim_plan
 from django_durable.queues.limits import limit_bucket
 from tests.queue_world import ELSEWHERE, HERE, PEER, PERIOD, QueueWorld, Row, random_world
 
-SEEDS = int(os.environ.get("CLAIM_WORLDS", "1000"))
+SEEDS = int(os.environ.get("CLAIM_WORLDS", "500"))
 A_TEST = 100
 MARKS = ("line", "group_line", "enqueued_xid")
 

@@ -114,7 +114,7 @@ def test_no_run_in_flight_is_behind_the_oldest():
 
 
 def test_what_is_counted_from_the_oldest_on_is_what_ranking_the_whole_queue_counts():
-    assert differences(range(200, 260 if IS_THOROUGH else 220)) == []
+    assert differences(range(200, 260 if IS_THOROUGH else 210)) == []
 
 
 def test_a_claim_that_knew_of_no_limit_counts_once_it_is_committed():

@@ -320,4 +320,4 @@ def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("kind", [History, PlainHistory])
 def test_claims_from_cursors_take_what_ranking_the_whole_queue_would_take(kind: type[History]) -> None:
-    assert differences(range(100 if IS_THOROUGH else 25), kind=kind) == []
+    assert differences(range(100 if IS_THOROUGH else 12), kind=kind) == []

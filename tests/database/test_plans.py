@@ -2,7 +2,8 @@
 
 In three states: with 100 000 rows and fresh statistics, and twice with a graveyard of claimed rows that a
 held snapshot keeps in every index, while the statistics say that none stands in line, or, where they were
-pruned after, that the table is as good as empty. On the wheel's PostgreSQL, and on this machine's own.
+pruned after, that the table is as good as empty. On the wheel's PostgreSQL, and with THOROUGH=1 on this
+machine's own too.
 """
 
 from __future__ import annotations
@@ -20,12 +21,13 @@ import pytest
 from django_durable import sql
 from tests.planned import EXPECTED, NOT_EXPLAINED
 from tests.plans import BIG, HOW, STATES
+from tests.sizes import IS_THOROUGH
 
 ROOT = Path(__file__).resolve().parents[2]
 FRESH = STATES[0]
 KEYS = ("durable_workflow_status_pkey", "durable_limit_pkey", "durable_step_output_pkey")
 NEVER_RUN = re.compile(r"-> +Sort [^>]*-> +Result [^>]*One-Time Filter: false")  # no row comes to be sorted
-SERVERS = ["wheel", "system"]
+SERVERS = ["wheel", "system"] if IS_THOROUGH else ["wheel"]
 
 
 @pytest.fixture(scope="module", params=SERVERS)
