@@ -2,8 +2,8 @@
 
 While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
 front reads them all. Cursors skip them. With CURSORS "auto", a queue gets cursors after several reads in a
-row took more than a few milliseconds, and keeps them while its full passes are slow too. The setting can also
-force or forbid cursors.
+row took more than a few milliseconds, unless its full pass shows that they have nothing to skip. The setting
+can also force or forbid cursors.
 """
 
 from __future__ import annotations
@@ -27,6 +27,7 @@ MOST_CURSORS = 20_000  # cursors per queue; with more, one full pass takes a thi
 SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
 REFUSAL = 60.0  # seconds of back-off before cursors are tried again where they did not help
 UNNEEDED = 600.0  # seconds of back-off where reads were slow without dead rows, as on a distant server
+OVERHEAD = 0.03  # the most seconds of a poll and a claim that planning and the network explain
 CLEARLY = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
 POLL_MAX_AGE = 0.02  # seconds for which the first claim after a poll can reuse its result
 JITTER = 0.25  # keeps workers from reading in step; only shortens the interval, so that it stays a bound
@@ -231,9 +232,9 @@ class CursorChoice:
         The reads were slow for another reason then, such as planning or the network. Cursors would only add
         a round trip to each claim.
         """
-        if settings().cursors != "auto" or seconds > COSTLY:
-            return False
         front_seconds = self._front_seconds.get(queue, COSTLY)
+        if settings().cursors != "auto" or seconds > COSTLY or front_seconds > OVERHEAD:
+            return False
         self.refuse(queue, UNNEEDED)
         self._cursor_seconds[queue] = front_seconds
         return True

@@ -172,6 +172,7 @@ def refuse_undone(what: str, using: str) -> None:
 
 UNSORTED = frozenset(
     {
+        "update_claimed_from_front",
         "update_claimed_after_cursor",
         "select_waiting_after_cursor",
         "select_waiting_of_groups_after_cursor",

@@ -120,6 +120,14 @@ def test_a_quick_full_pass_ends_cursors_until_reads_become_clearly_slower(engage
     assert engaged.includes("q")
 
 
+def test_cursors_stay_where_reads_were_slower_than_planning_and_the_network_explain(settings, clock):
+    settings.DURABLE = {"CURSORS": "auto"}
+    choice = CursorChoice()
+    for _ in range(SLOW_READS):
+        choice.note_front_read("q", 2 * when_to_use_cursors.OVERHEAD)
+    assert not choice.note_full_pass("q", QUICK)
+
+
 def test_a_slow_full_pass_keeps_cursors(engaged):
     assert not engaged.note_full_pass("q", SLOW)
     assert engaged.includes("q")
@@ -130,6 +138,7 @@ def test_a_slow_full_pass_keeps_cursors(engaged):
     ("fair", "is_quick", "keeps"), [(False, True, False), (False, False, True), (True, True, True)]
 )
 def test_slow_reads_get_cursors_only_where_these_have_something_to_skip(monkeypatch, fair, is_quick, keeps):
+    monkeypatch.setattr(when_to_use_cursors, "OVERHEAD", 100.0)
     monkeypatch.setattr(when_to_use_cursors, "COSTLY", 60.0 if is_quick else 0.0)
     Queue.objects.set("default", fair=fair)
     run, claimer = echo.enqueue(1), Claimer(uuid4(), "default")

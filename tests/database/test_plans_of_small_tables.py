@@ -1,4 +1,4 @@
-"""A plan that was made for a nearly empty table is kept while a bulk enqueue fills it."""
+"""Statements keep to their indexes while the statistics show a nearly empty table, or are missing."""
 
 from __future__ import annotations
 
@@ -9,6 +9,8 @@ from django.db import connection, transaction
 
 from django_durable import sql
 from django_durable.claimed_run import Completed, Fence
+from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.database import statements
 from django_durable.database.statements import UNSORTED
 from django_durable.runs.save_results import settle_params
 from django_durable.runs.step_record import Ending
@@ -31,3 +33,17 @@ def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
             plan = "\n".join(line for (line,) in cursor.fetchall())
     assert "durable_workflow_status_pkey" in plan, plan
     assert "Tid Scan" in plan, plan
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_claim_reads_only_the_runs_that_it_takes_before_the_table_is_analyzed(execute):
+    execute("TRUNCATE durable_workflow_status")
+    echo.enqueue_many([((1,), {})] * 10_000)
+    claim = {"queue": "default", "slots": 5, **WorkerIdentity.of(uuid4(), "default").new_claim()}
+    read = "SELECT pg_stat_get_xact_tuples_returned('durable_line'::regclass)"
+    connection.close()  # and with it the plans of other tests
+    with transaction.atomic():
+        for _ in range(3):
+            assert len(statements.fetch("update_claimed_from_front", claim, "default")) == 5
+        [(entries,)] = execute(read)
+    assert entries < 100
