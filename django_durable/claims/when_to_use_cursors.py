@@ -131,9 +131,8 @@ class Cursors:
             self._choice.refuse(queue)
             self.forget(queue)
             return None
-        skips_only_dead_rows = not (
-            by_group and found
-        )  # cursors of groups also skip runs that limits hold back
+        # cursors of groups also skip the runs that limits hold back
+        skips_only_dead_rows = not (by_group and found)
         if skips_only_dead_rows and self._choice.note_full_pass(queue, seconds):
             self.forget(queue)
             return None
@@ -189,9 +188,9 @@ class CursorChoice:
         self._front_seconds: dict[str, float] = {}  # the sum of these times when cursors were turned on
         self._worse: dict[str, int] = {}
         self._refused_until: dict[str, float] = {}
-        self._cursor_seconds: dict[
-            str, float
-        ] = {}  # the time of a claim when cursors were given up as slower
+        # The time of a claim with cursors when they were given up as slower, or of the reads from the front
+        # when they had nothing to skip. Clearly slower reads end the back-off.
+        self._seconds_to_exceed: dict[str, float] = {}
 
     def includes(self, queue: str) -> bool:
         mode = settings().cursors
@@ -204,7 +203,7 @@ class CursorChoice:
         costly = COSTLY
         if time.monotonic() < self._refused_until.get(queue, 0.0):
             # dead rows pile up during the back-off, so cursors that were slower may soon be much faster
-            costly = CLEARLY * self._cursor_seconds.get(queue, math.inf)
+            costly = CLEARLY * self._seconds_to_exceed.get(queue, math.inf)
         if seconds <= costly:
             self._slow.pop((queue, what), None)
             return
@@ -223,7 +222,7 @@ class CursorChoice:
         if self._worse[queue] < SLOW_READS:
             return False
         self.refuse(queue)
-        self._cursor_seconds[queue] = seconds
+        self._seconds_to_exceed[queue] = seconds
         return True
 
     def note_full_pass(self, queue: str, seconds: float) -> bool:
@@ -236,11 +235,11 @@ class CursorChoice:
         if settings().cursors != "auto" or seconds > COSTLY or front_seconds > OVERHEAD:
             return False
         self.refuse(queue, UNNEEDED)
-        self._cursor_seconds[queue] = front_seconds
+        self._seconds_to_exceed[queue] = front_seconds
         return True
 
     def refuse(self, queue: str, seconds: float = REFUSAL) -> None:
         self._front_seconds.pop(queue, None)
-        self._cursor_seconds.pop(queue, None)
+        self._seconds_to_exceed.pop(queue, None)
         self._worse.pop(queue, None)
         self._refused_until[queue] = time.monotonic() + seconds

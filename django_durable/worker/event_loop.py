@@ -105,7 +105,7 @@ class EventLoop:
     def await_step(self, context: WorkflowContext, attempt: Awaitable[Any]) -> Any:
         """Run an async or isolated step of a sync body, and cancel it if the run is lost.
 
-        Meanwhile the slot lends its connections to the step, which may get no other.
+        Meanwhile the slot gives up its idle connections if they are scarce, as the step may need one.
         """
         connection_reset.lend()
         answer = self.submit(attempt)

@@ -67,6 +67,7 @@ class Releaser(Job):
             self.wake()
 
     def note_claimed(self, runs: Sequence[Run]) -> None:
+        """Note the places that this worker has filled itself."""
         if self._unfilled:
             self._unfilled.subtract(run.queue for run in runs)
 

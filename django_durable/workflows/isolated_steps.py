@@ -52,7 +52,10 @@ async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: di
 
 
 async def _call_through_outages(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
-    """Call the step again after an outage, which costs no attempt; a few times if the database is up."""
+    """Call the step again after an outage, which costs no attempt.
+
+    If the database answers meanwhile, the step may be the cause, so it gets at most MOST such calls.
+    """
     from django_durable.database.outages import wanting_connection
 
     pause, lost = FIRST_PAUSE, 0
