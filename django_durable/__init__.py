@@ -7,7 +7,7 @@ from django_durable.api import *  # noqa: F403 (what it lists)
 from django_durable.decorators import step, workflow
 from django_durable.exceptions import Cancel, Fail, Snooze
 from django_durable.options import Options
-from django_durable.payloads.held_objects import register_exception
+from django_durable.payloads.exception_state import register_exception
 from django_durable.schedules.declare import schedule
 from django_durable.statuses import Status
 

@@ -219,7 +219,7 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
     if not isinstance(options, Options | None):
         raise InvalidOption(
             f"the options of enqueue_by_name() must be an Options; it is {quoted(options)}. "
-            "What is meant for a parameter `options` of the workflow's has to be given by position"
+            "If the workflow has a parameter named `options`, pass it by position"
         )
     return children.enqueue(checked, options or Options(), (args, kwargs), title="enqueue_by_name()")
 

@@ -28,8 +28,8 @@ def _find_workflows() -> None:
                     import_module(f"{app.name}.{name}")
     except SystemExit as ended:
         raise ImproperlyConfigured(
-            f"a module of workflows raised SystemExit({ended.code!r}) as it was imported; see the traceback "
-            "for which, and let it raise nothing, or an error that says what is wrong"
+            f"a module of workflows raised SystemExit({ended.code!r}) when it was imported; the traceback "
+            "names the module. Remove the exit, or raise an ordinary error"
         ) from ended
 
 
@@ -53,16 +53,16 @@ class DurableConfig(AppConfig):
         from django_durable import checks, logs  # noqa: F401
         from django_durable.database import connections
         from django_durable.models import loaded_runs
-        from django_durable.models.queues_from_settings import keep_queues
+        from django_durable.models.queues_from_settings import sync_queues
         from django_durable.payloads import model_references
         from django_durable.registry import workflows
-        from django_durable.schedules.sync import keep_schedules
+        from django_durable.schedules.sync import sync_after_migrate
 
         model_references.register()
         connections.register()
         loaded_runs.register()
         logs.connect()
-        workflows.find = _find_task
+        workflows.register_finder(_find_task)
         _find_workflows()
-        post_migrate.connect(keep_queues, sender=self, dispatch_uid="django_durable.queues")
-        post_migrate.connect(keep_schedules, sender=self, dispatch_uid="django_durable.schedules")
+        post_migrate.connect(sync_queues, sender=self, dispatch_uid="django_durable.queues")
+        post_migrate.connect(sync_after_migrate, sender=self, dispatch_uid="django_durable.schedules")

@@ -12,7 +12,7 @@ from django.db import DEFAULT_DB_ALIAS, connections, router
 from django.utils.module_loading import import_string
 
 from django_durable.conf import Settings, settings
-from django_durable.database import routing, statements
+from django_durable.database import routing
 from django_durable.models import DEFAULT_QUEUE, Queue
 from django_durable.models.queues_from_settings import declared_queues, not_as_declared
 from django_durable.payloads import serializer
@@ -72,7 +72,7 @@ def check_queues(databases: Sequence[str] | None = None, **_: Any) -> list[Check
         for alias in routing.aliases()
         if alias in (databases or ()) and not any(_faults_of_alias(alias))
     ]
-    hint = "`manage.py migrate` writes the queues of DURABLE['QUEUES'], here too if no migration is due."
+    hint = "`manage.py migrate` writes the queues of DURABLE['QUEUES'], even if there is no new migration."
     return [
         Warning(each, hint=hint, id="durable.W003") for alias in checked for each in not_as_declared(alias)
     ]
@@ -111,7 +111,7 @@ def check_transactions(**_: Any) -> list[CheckMessage]:
             f"DURABLE['DATABASE'] is {alias!r}: enqueue() does not roll back with a transaction on "
             f"{DEFAULT_DB_ALIAS!r}, nor is the run committed with its rows",
             hint=f"Enqueue in transaction.on_commit(), or keep the app in {DEFAULT_DB_ALIAS!r}. "
-            "If you know and want this, put durable.W004 into SILENCED_SYSTEM_CHECKS.",
+            "If this is intended, put durable.W004 into SILENCED_SYSTEM_CHECKS.",
             id="durable.W004",
         )
     ]
@@ -121,7 +121,7 @@ def check_transactions(**_: Any) -> list[CheckMessage]:
 def check_listen_alias(**_: Any) -> list[CheckMessage]:
     """W005: the tests of the project would ask for a second test database."""
     alias = settings().listen_database if not _fault(settings) else None
-    own = statements.alias() if alias else None
+    own = routing.current() if alias else None
     if alias in (None, own) or any(_faults_of_alias(str(alias))):
         return []
     if (project.DATABASES[str(alias)].get("TEST") or {}).get("MIRROR"):
@@ -165,7 +165,7 @@ def _mismatches(given: Settings) -> Iterator[CheckMessage]:
     if given.poll_interval >= given.lease:
         yield Warning(
             f"DURABLE['POLL_INTERVAL'] ({given.poll_interval:g} s) is not below DURABLE['LEASE'] "
-            f"({given.lease:g} s): a run released or taken over waits longer than it took to notice",
+            f"({given.lease:g} s): recovered runs may wait longer than a lease for the next poll",
             hint="Poll every second, or raise the lease.",
             id="durable.W001",
         )
@@ -177,8 +177,8 @@ def _mismatches(given: Settings) -> Iterator[CheckMessage]:
         )
     if given.lease < 5:
         yield Warning(
-            f"DURABLE['LEASE'] is {given.lease:g} s: a worker that the system holds up for so long "
-            "is taken for lost, and what it runs is run again",
+            f"DURABLE['LEASE'] is {given.lease:g} s: a worker that stalls for that long counts as dead, and "
+            "its runs are executed again",
             hint="30 s is the default.",
             id="durable.W002",
         )
@@ -189,8 +189,8 @@ def _long_intervals(lease: float) -> Iterator[CheckMessage]:
         if queue.polling_interval is not None and queue.polling_interval >= lease:
             yield Warning(
                 f"DURABLE['QUEUES'][{queue.name!r}]['polling_interval'] ({queue.polling_interval:g} s) is "
-                f"not below DURABLE['LEASE'] ({lease:g} s): a run released or taken over waits longer than "
-                "it took to notice",
+                f"not below DURABLE['LEASE'] ({lease:g} s): recovered runs may wait longer than a lease for "
+                "the next poll",
                 hint="Poll more often, or raise the lease.",
                 id="durable.W001",
             )

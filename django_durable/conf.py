@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, fields
 from functools import lru_cache
+from itertools import chain
 from typing import Any
 
 from django.conf import settings as django_settings
@@ -19,7 +20,7 @@ CHOICES = {"cursors": ("auto", "always", "never"), "tail": ("snapshot", "sequenc
 HEARTBEATS_PER_LEASE = 3
 # escaping can turn one character into four, and PostgreSQL limits a statement to 1 GiB
 LARGEST_PAYLOAD = 128 * 1024 * 1024
-LONGEST = 100 * 365 * 86_400.0  # a century, which PostgreSQL can add to any instant
+LONGEST_SECONDS = 100 * 365 * 86_400.0  # a century, which PostgreSQL can add to any instant
 # copied from `statuses`, which is in a higher layer and cannot be imported here
 FINAL_STATUSES = ("SUCCESS", "ERROR", "CANCELLED", "MAX_RECOVERY_ATTEMPTS_EXCEEDED")
 
@@ -48,80 +49,67 @@ class Settings:
     redact: str | None = None
 
     def __post_init__(self) -> None:
-        for problem in self._problems():
+        for problem in chain(
+            self._bad_durations(), self._bad_choices(), self._bad_texts(), self._bad_retention()
+        ):
             raise ImproperlyConfigured(problem)
 
     @property
     def heartbeat_interval(self) -> float:
         return self.lease / HEARTBEATS_PER_LEASE
 
-    def _problems(self) -> list[str]:
-        return [
-            *self._bad_durations(),
-            *self._bad_choices(),
-            *self._bad_texts(),
-            *self._bad_retention(),
-        ]
-
-    def _bad_durations(self) -> list[str]:
+    def _bad_durations(self) -> Iterator[str]:
         lowest = {"lease": 1.0, "poll_interval": 0.01, "suspend_after": 0.0, "full_discovery_interval": 0.0}
-        return [
-            f"DURABLE['{name.upper()}'] must be a number of seconds, at least {least:g}; it is {value!r}"
-            for name, least in lowest.items()
-            if not _is_seconds(value := getattr(self, name), least)
-        ]
+        for name, least in lowest.items():
+            if not _is_seconds(value := getattr(self, name), least):
+                key = f"DURABLE['{name.upper()}']"
+                yield f"{key} must be a number of seconds, at least {least:g}; it is {value!r}"
 
-    def _bad_choices(self) -> list[str]:
-        problems = [
-            f"DURABLE['{name.upper()}'] must be one of {allowed}; it is {getattr(self, name)!r}"
-            for name, allowed in CHOICES.items()
-            if getattr(self, name) not in allowed
-        ]
+    def _bad_choices(self) -> Iterator[str]:
+        for name, allowed in CHOICES.items():
+            if getattr(self, name) not in allowed:
+                yield f"DURABLE['{name.upper()}'] must be one of {allowed}; it is {getattr(self, name)!r}"
         for name in ("max_payload", "max_recovery_attempts"):
             value = getattr(self, name)
             if not isinstance(value, int) or isinstance(value, bool) or value < 1:
-                problems.append(f"DURABLE['{name.upper()}'] must be a whole number above 0; it is {value!r}")
+                yield f"DURABLE['{name.upper()}'] must be a whole number above 0; it is {value!r}"
             elif name == "max_payload" and value > LARGEST_PAYLOAD:
-                problems.append(f"DURABLE['MAX_PAYLOAD'] must be at most {LARGEST_PAYLOAD}; it is {value!r}")
+                yield f"DURABLE['MAX_PAYLOAD'] must be at most {LARGEST_PAYLOAD}; it is {value!r}"
         if not isinstance(self.notify, bool):
-            problems.append(f"DURABLE['NOTIFY'] must be True or False; it is {self.notify!r}")
-        return problems
+            yield f"DURABLE['NOTIFY'] must be True or False; it is {self.notify!r}"
 
-    def _bad_texts(self) -> list[str]:
-        problems = []
+    def _bad_texts(self) -> Iterator[str]:
         for name in ("database", "listen_database", "redact"):
             value = getattr(self, name)
             if value is not None and not _is_text(value):
-                problems.append(f"DURABLE['{name.upper()}'] must be None or a text; it is {value!r}")
+                yield f"DURABLE['{name.upper()}'] must be None or a text; it is {value!r}"
         try:
             check_identifier("DURABLE['APP_VERSION']", self.app_version, optional=True)
         except InvalidIdentifier as fault:
-            problems.append(str(fault))
+            yield str(fault)
         if not _is_text(self.serializer):
-            problems.append(f"DURABLE['SERIALIZER'] must be a dotted path; it is {self.serializer!r}")
+            yield f"DURABLE['SERIALIZER'] must be a dotted path; it is {self.serializer!r}"
         if not isinstance(self.context, list | tuple) or not all(map(_is_text, self.context)):
-            problems.append(f"DURABLE['CONTEXT'] must be a list of dotted paths; it is {self.context!r}")
+            yield f"DURABLE['CONTEXT'] must be a list of dotted paths; it is {self.context!r}"
         extra = self.extra_databases
         if not isinstance(extra, list | tuple) or not all(map(_is_text, extra)):
-            problems.append(f"DURABLE['EXTRA_DATABASES'] must be a list of aliases; it is {extra!r}")
+            yield f"DURABLE['EXTRA_DATABASES'] must be a list of aliases; it is {extra!r}"
         if not isinstance(self.queues, Mapping):
-            problems.append(f"DURABLE['QUEUES'] must map queue names to their limits; it is {self.queues!r}")
-        return problems
+            yield f"DURABLE['QUEUES'] must map queue names to their limits; it is {self.queues!r}"
 
-    def _bad_retention(self) -> list[str]:
+    def _bad_retention(self) -> Iterator[str]:
         if not isinstance(self.retention, Mapping):
-            return [f"DURABLE['RETENTION'] must map final statuses to seconds; it is {self.retention!r}"]
-        problems = []
+            yield f"DURABLE['RETENTION'] must map final statuses to seconds; it is {self.retention!r}"
+            return
         for status, seconds in self.retention.items():
             if status not in FINAL_STATUSES:
                 allowed = ", ".join(FINAL_STATUSES)
-                problems.append(f"DURABLE['RETENTION'] knows {allowed}, and not {status!r}")
+                yield f"DURABLE['RETENTION'] knows {allowed}, and not {status!r}"
             elif seconds is not None and not _is_seconds(seconds, 0.0):
-                problems.append(
+                yield (
                     f"DURABLE['RETENTION'][{status!r}] must be None, to keep them forever, "
                     f"or a number of seconds; it is {seconds!r}"
                 )
-        return problems
 
 
 KEYS = {f.name.upper(): f.name for f in fields(Settings)}
@@ -135,16 +123,15 @@ def settings() -> Settings:
         raise ImproperlyConfigured(f"DURABLE must be a dict; it is {given!r}")
     for key in given:
         if key not in KEYS:
-            raise ImproperlyConfigured(f"DURABLE has no key {key!r}{_suggestion(key)}")
+            hint = suggestion(str(key).upper(), sorted(KEYS), "keys")
+            raise ImproperlyConfigured(f"DURABLE has no key {key!r}{hint}")
     return Settings(**{KEYS[key]: value for key, value in given.items()})
 
 
-def _suggestion(key: object) -> str:
-    return suggestion(str(key).upper(), sorted(KEYS), "keys")
-
-
 def _is_seconds(value: object, least: float) -> bool:
-    return isinstance(value, int | float) and not isinstance(value, bool) and least <= value <= LONGEST
+    return (
+        isinstance(value, int | float) and not isinstance(value, bool) and least <= value <= LONGEST_SECONDS
+    )
 
 
 def _is_text(value: object) -> bool:

@@ -12,12 +12,12 @@ from contextlib import AbstractContextManager
 from dataclasses import fields
 from datetime import datetime, timedelta
 from functools import partial
-from typing import Any
+from typing import Any, TypeVar
 
 from django_durable import find_runs
 from django_durable.claims import why_waiting as reasons
 from django_durable.claims.waiting_reasons import Cause, Reason
-from django_durable.database import routing, statements
+from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidOption
 from django_durable.find_queues import QueueAtWork, queues_at_work
@@ -43,6 +43,7 @@ from django_durable.workflows.sync_and_async import perform, twin
 __all__ = ["Cause", "Counts", "Filters", "QueueAtWork", "Reason", "RecordedStep"]
 
 FILTERS = tuple(each.name for each in fields(Filters))
+T = TypeVar("T")
 Runs = str | Handle | Iterable[str | Handle]
 
 
@@ -57,41 +58,35 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
     """Let cancelled, parked or queued runs go on, in another queue if `queue` is given."""
-    return _do(
-        "resume", ids, lambda given, using: resume_retry_rewind.resume(given, queue=queue, using=using)
-    )
+    return _do("resume", ids, partial(resume_retry_rewind.resume, queue=queue))
 
 
 def retry(ids: Runs) -> list[str]:
     """Let failed runs go on from the step that failed."""
-    return _do("retry", ids, lambda given, using: resume_retry_rewind.retry(given, using=using))
+    return _do("retry", ids, resume_retry_rewind.retry)
 
 
 def rewind(ids: Runs, *, to_step: int | None = None) -> list[str]:
-    """Let ended runs go on from step `to_step`; None keeps their whole record."""
-    return _do(
-        "rewind", ids, lambda given, using: resume_retry_rewind.rewind(given, to_step=to_step, using=using)
-    )
+    """Let ended runs go on from step `to_step`; None keeps their whole history."""
+    return _do("rewind", ids, partial(resume_retry_rewind.rewind, to_step=to_step))
 
 
 def fork(
     ids: Runs, *, from_step: int | None = 1, new_id: str | None = None, app_version: str | None = None
 ) -> list[str]:
-    """Start copies that go on from step `from_step`, and return their ids; None copies the whole record."""
+    """Start copies that go on from step `from_step`, and return their ids; None copies the whole history."""
     if new_id is not None and len(ids := each_of("workflow id", ids)) != 1:
         raise InvalidOption("new_id names one copy, so it needs one original")
     return _do(
         "fork",
         ids,
-        lambda given, using: fork_delete_edit.fork(
-            given, from_step=from_step, new_id=new_id, app_version=app_version, using=using
-        ),
+        partial(fork_delete_edit.fork, from_step=from_step, new_id=new_id, app_version=app_version),
     )
 
 
 def delete(ids: Runs) -> list[str]:
     """Delete runs that have ended, with all their records."""
-    return _do("delete", ids, lambda given, using: fork_delete_edit.delete(given, using=using))
+    return _do("delete", ids, fork_delete_edit.delete)
 
 
 def set_delay(
@@ -99,61 +94,46 @@ def set_delay(
 ) -> list[str]:
     """Let runs that have not started start after `delay`, or at `run_at`."""
     options = Options(delay=delay, run_at=run_at)
-    return _do(
-        "set_delay", ids, lambda given, using: fork_delete_edit.postpone(given, options=options, using=using)
-    )
+    return _do("set_delay", ids, partial(fork_delete_edit.postpone, options=options))
 
 
 def set_priority(ids: Runs, priority: int) -> list[str]:
-    """Change the priority of runs that have not ended; their place within it stays."""
+    """Change the priority of runs that have not ended; their position within it stays."""
     wanted = check_priority(priority)
-    return _do(
-        "set_priority",
-        ids,
-        lambda given, using: fork_delete_edit.edit(given, priority=wanted, attributes=None, using=using),
-    )
+    return _do("set_priority", ids, partial(fork_delete_edit.edit, priority=wanted, attributes=None))
 
 
 def set_attributes(ids: Runs, attributes: Mapping[str, Any]) -> list[str]:
     """Replace the attributes of runs."""
     text = attributes_text(Options(attributes=attributes))
-    return _do(
-        "set_attributes",
-        ids,
-        lambda given, using: fork_delete_edit.edit(given, priority=None, attributes=text, using=using),
-    )
+    return _do("set_attributes", ids, partial(fork_delete_edit.edit, priority=None, attributes=text))
 
 
 def list_workflows(filters: Filters | None = None, **given: Any) -> list[WorkflowStatus]:
     """Return the runs that fit all filters, the newest first; payloads are loaded on access."""
     wanted = _filters(filters, given)
-    found: list[WorkflowStatus] = _read("list_workflows()", partial(find_runs.find, wanted))
-    return found
+    return _read("list_workflows()", partial(find_runs.find, wanted))
 
 
 def counts(filters: Filters | None = None, *, by: str | Iterable[str] = ("status",), **given: Any) -> Counts:
     """Count the runs that fit all filters, grouped by one or more columns."""
     wanted, columns = _filters(filters, given), tuple(each_of("what to count by", by))
-    found: Counts = _read("counts()", partial(find_runs.count, wanted, columns))
-    return found
+    return _read("counts()", partial(find_runs.count, wanted, columns))
 
 
 def queues() -> list[QueueAtWork]:
     """Return for each queue how many runs wait and run, up to 100,000, and how long the oldest has waited."""
-    found: list[QueueAtWork] = _read("queues()", queues_at_work)
-    return found
+    return _read("queues()", queues_at_work)
 
 
 def steps(run: str | Handle) -> list[RecordedStep]:
     """Return the recorded steps of a run in order; empty if there is no such run."""
-    found: list[RecordedStep] = _read_run("steps()", recorded_steps.read, run)
-    return found
+    return _read_run("steps()", recorded_steps.read, run)
 
 
 def events(run: str | Handle) -> dict[str, Any]:
     """Return the events that a run has set, as a dict of values by key."""
-    found: dict[str, Any] = _read_run("events()", events_of, run)
-    return found
+    return _read_run("events()", events_of, run)
 
 
 def why_waiting(workflow_id: str | Handle) -> tuple[Reason, ...]:
@@ -161,16 +141,14 @@ def why_waiting(workflow_id: str | Handle) -> tuple[Reason, ...]:
 
     Reasons that need you to act come first. `str()` gives each as text. Raises WorkflowNotFound.
     """
-    found: tuple[Reason, ...] = _read_run("why_waiting()", reasons.why_waiting, workflow_id)
-    return found
+    return _read_run("why_waiting()", reasons.why_waiting, workflow_id)
 
 
 def why_queue_waits(queue: str) -> tuple[Reason, ...]:
     """Return the reasons why the first run of a queue does not start; empty if none is queued."""
     name = check_identifier("queue name", queue)
     using = Queue.objects.for_queue(name).db
-    found: tuple[Reason, ...] = _read("why_queue_waits()", partial(reasons.why_queue_waits, name), using)
-    return found
+    return _read("why_queue_waits()", partial(reasons.why_queue_waits, name), using)
 
 
 def pause(queues: str | Iterable[str]) -> int:
@@ -198,12 +176,12 @@ def unpause(queues: str | Iterable[str]) -> int:
 def set_latest_version(name: str) -> None:
     """Choose the registered version that runs without a version go to; raises AppVersion.DoesNotExist."""
     version = check_identifier("app version", name)
-    promoted: Any = calls_that_write.as_step("set_latest_version", lambda: _promote(version))
+    promoted: Any = calls_that_write.as_step("set_latest_version", lambda: _set_latest(version))
     return promoted  # None, or an awaitable for the async twin
 
 
 def replay(workflow_id: str | Handle) -> Replay:
-    """Run the current code against the record of a run, without writing anything."""
+    """Run the current code against the history of a run, without writing anything."""
     run = Handle(workflow_id)
     with routing.DatabaseScope(run.using):
         return replaying.replay(run.id, run.using)
@@ -222,19 +200,20 @@ def use_database(alias: str) -> AbstractContextManager[None]:
     return routing.DatabaseScope(alias, pinned=True)
 
 
-def _read_run(call: str, read: Callable[[str, str], Any], given: str | Handle) -> Any:
+def _read_run(call: str, read: Callable[[str, str], T], given: str | Handle) -> T:
     run = Handle(given)
     return _read(call, lambda _: read(run.id, run.using))
 
 
-def _read(call: str, read: Callable[[str], Any], alias: str | None = None) -> Any:
+def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
     """Call `read` with the database alias. Refused in a body, because a replay could read other data."""
     refuse_inside(f"control.{call}")
-    using = alias or statements.alias()
-    return perform(call, lambda: at_once(lambda: read(using)))
+    using = alias or routing.current()
+    found: T = perform(call, lambda: at_once(lambda: read(using)))
+    return found
 
 
-def _do(verb: str, ids: Runs, act: Callable[[list[str], str], list[str]]) -> list[str]:
+def _do(verb: str, ids: Runs, act: Callable[..., list[str]]) -> list[str]:
     runs = addresses_of(ids)
     changed: list[str] = calls_that_write.as_step(verb, lambda: calls_that_write.change_each(runs, act))
     return changed
@@ -268,8 +247,8 @@ def _existing(names: list[str]) -> list[QueueQuerySet]:
     return rows
 
 
-def _promote(name: str) -> None:
-    using = statements.alias()
+def _set_latest(name: str) -> None:
+    using = routing.current()
     version = AppVersion.objects.using(using).filter(pk=name)
     if not version.update(promoted_at=ClockTimestamp()):
         known = ", ".join(map(repr, AppVersion.objects.using(using).values_list("pk", flat=True)[:10]))

@@ -9,7 +9,7 @@ from fractions import Fraction
 from django_durable.exceptions import InvalidOption
 from django_durable.text import quoted
 
-LONGEST = timedelta(days=36_525)  # a century
+LONGEST_DURATION = timedelta(days=36_525)  # a century
 UNITS = {
     "ms": timedelta(milliseconds=1),
     "s": timedelta(seconds=1),
@@ -29,7 +29,7 @@ MOST_DIGITS = 20  # on each side of the decimal point; no valid duration needs t
 def read(text: str) -> timedelta:
     """Parse a duration to the microsecond; a bare number means seconds. Raises InvalidOption."""
     if not is_written_as_length(text):
-        raise InvalidOption(f"{quoted(text)} is no length of time; write 30s, 1m, 1h30m or 1d")
+        raise InvalidOption(f"{quoted(text)} is not a length of time; write 30s, 1m, 1h30m or 1d")
     microseconds = Fraction(0)
     for whole, fraction, unit in PART.findall(_said(text)):
         whole, fraction = whole.lstrip("0"), fraction.rstrip("0")
@@ -38,7 +38,7 @@ def read(text: str) -> timedelta:
         if len(fraction) > MOST_DIGITS:
             raise _too_fine(text)
         microseconds += Fraction(f"0{whole}.{fraction}0") * (UNITS[unit or "s"] // MICROSECOND)
-    if microseconds > LONGEST // MICROSECOND:
+    if microseconds > LONGEST_DURATION // MICROSECOND:
         raise _too_long(text)
     if microseconds.denominator != 1:
         raise _too_fine(text)
@@ -55,11 +55,13 @@ def _said(text: str) -> str:
 
 
 def _too_long(text: str) -> InvalidOption:
-    return InvalidOption(f"{quoted(text)} is too long; a length of time is {LONGEST.days} days at most")
+    return InvalidOption(
+        f"{quoted(text)} is too long; a length of time is {LONGEST_DURATION.days} days at most"
+    )
 
 
 def _too_fine(text: str) -> InvalidOption:
-    return InvalidOption(f"{quoted(text)} is no whole number of microseconds; nothing finer is counted")
+    return InvalidOption(f"{quoted(text)} is not a whole number of microseconds, which is the smallest unit")
 
 
 def in_words(length: timedelta) -> str:

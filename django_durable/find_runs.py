@@ -32,7 +32,7 @@ GROUPS = (
 )
 
 Counts = dict[Any, int]
-MOST = 10**18  # the largest offset or limit; well within PostgreSQL's range
+LARGEST_NUMBER = 10**18  # the largest offset or limit; well within PostgreSQL's range
 Texts = str | Collection[str] | None
 ChosenIds = str | Handle | Collection[str | Handle] | None
 
@@ -109,7 +109,7 @@ def _check_instant(name: str, value: object) -> None:
 
 
 def _check_count(name: str, value: object, *, optional: bool) -> None:
-    if not (optional and value is None) and (type(value) is not int or not 0 <= value <= MOST):
+    if not (optional and value is None) and (type(value) is not int or not 0 <= value <= LARGEST_NUMBER):
         raise InvalidOption(f"{name} must be a whole number from 0 to 10**18; it is {quoted(value)}")
 
 

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from string import Formatter
-from typing import Any
 
 from django_durable.exceptions import InvalidOption
 
@@ -19,15 +18,11 @@ def check_template(option: str, key: str, parameters: Collection[str], owner: st
     try:
         fields = [field for _, field, _, _ in Formatter().parse(key) if field is not None]
     except ValueError as fault:
-        raise InvalidOption(f"{option} {key!r} of {owner} is no format: {fault}") from None
+        raise InvalidOption(f"{option} {key!r} of {owner} is not a valid template: {fault}") from None
     for field in fields:
         argument = field.partition(".")[0].partition("[")[0]
         if argument not in parameters:
             raise InvalidOption(
-                f"{option} {key!r} names {argument!r}, which is no argument of {owner}; "
+                f"{option} {key!r} names {argument!r}, which is not an argument of {owner}; "
                 f"its arguments are {', '.join(parameters) or 'none'}"
             )
-
-
-def filled(key: str, arguments: Mapping[str, Any]) -> str:
-    return key.format_map(arguments)

@@ -208,12 +208,12 @@ def _unknown(span: Span) -> LogLine:
 
 def _recovery(span: Span) -> LogLine:
     lost, returned, parked = len(span.facts["executors"]), span.facts["returned"], span.facts["parked"]
-    message = f"workers lost: {lost}; their workflows: {returned} queued again, {parked} parked"
+    message = f"workers lost: {lost}; their runs: {returned} queued again, {parked} parked"
     return LogLine(logging.WARNING, message, _safe(span.facts))
 
 
 def _deadlines(span: Span) -> LogLine:
-    message = f"{span.facts['timed_out']} workflows passed their deadline, {span.facts['expired']} expired"
+    message = f"{span.facts['timed_out']} runs passed their deadline, {span.facts['expired']} expired"
     return LogLine(logging.INFO, message, _safe(span.facts))
 
 

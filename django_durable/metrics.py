@@ -58,7 +58,7 @@ class Fleet(Collector):
     def _of_database(self, using: str) -> Iterator[Metric]:
         waiting = _gauge("queue_waiting_runs", f"Queued runs, {MOST_COUNTED} at most.")
         running = _gauge("queue_running_runs", f"Runs that workers run, {MOST_COUNTED} at most.")
-        oldest = _gauge("queue_oldest_seconds", "How long the run waits that has waited longest.")
+        oldest = _gauge("queue_oldest_seconds", "How long the oldest queued run has waited.")
         paused = _gauge("queue_paused", "1 while the queue is paused.")
         limit = _gauge("queue_limit_runs", "How many may run at once, where the queue has a limit.")
         for queue in queues_at_work(using):

@@ -10,7 +10,7 @@ from datetime import UTC, datetime, timedelta
 from itertools import count
 from typing import Any, Literal
 
-from django_durable.durations import LONGEST
+from django_durable.durations import LONGEST_DURATION
 from django_durable.exceptions import InvalidOption
 from django_durable.ids_and_keys import check_identifier, check_priority
 from django_durable.option_names import suggestion
@@ -19,7 +19,7 @@ from django_durable.text import quoted
 MOST_LEVELS = 100  # the deepest nesting of attributes
 MOST_PARTS = 100_000  # values in all attributes; a list that appears ten times counts ten times
 NUL = re.compile(r"(?<!\\)(?:\\\\)*\\u0000")  # a NUL escaped as JSON, unless the backslash is itself escaped
-# A datetime in this range can be read back in any session time zone, and LONGEST can be added to it.
+# A datetime in this range can be read back in any session time zone, and LONGEST_DURATION can be added to it.
 EARLIEST, LATEST = datetime(1, 1, 3, tzinfo=UTC), datetime(9899, 12, 31, tzinfo=UTC)
 CHOICES = {"on_conflict": ("return_existing", "reject"), "on_duplicate": ("reject", "return_existing")}
 
@@ -78,7 +78,7 @@ class Options:
     def _check_pairs(self) -> None:
         for one, other in (("delay", "run_at"), ("expires_in", "expires_at")):
             if getattr(self, one) is not None and getattr(self, other) is not None:
-                raise InvalidOption(f"{one} and {other} say the same thing twice; give one of them")
+                raise InvalidOption(f"{one} and {other} exclude each other; give only one")
 
     def _check_choices(self) -> None:
         for name, allowed in CHOICES.items():
@@ -104,8 +104,10 @@ def duration(name: str, value: timedelta | float | None) -> timedelta | None:
         length = value if isinstance(value, timedelta) else timedelta(seconds=value)
     except (OverflowError, ValueError):
         raise InvalidOption(f"{name} must be a finite length of time; it is {quoted(value)}") from None
-    if not timedelta(0) <= length <= LONGEST:
-        raise InvalidOption(f"{name} must lie between 0 and {LONGEST.days} days; it is {quoted(value)}")
+    if not timedelta(0) <= length <= LONGEST_DURATION:
+        raise InvalidOption(
+            f"{name} must lie between 0 and {LONGEST_DURATION.days} days; it is {quoted(value)}"
+        )
     return length
 
 

@@ -16,7 +16,7 @@ from django_durable.exceptions.errors import (
     UnknownWorkflow,
 )
 from django_durable.ids_and_keys import check_identifier
-from django_durable.key_templates import check_template, filled, is_template
+from django_durable.key_templates import check_template, is_template
 from django_durable.options import NAMES, Options, duration
 from django_durable.retry_policy import RetryPolicy
 from django_durable.text import closest, quoted
@@ -77,7 +77,7 @@ def path_of_workflow(function: Callable[..., Any]) -> str:
     if is_in_class and next(iter(_signature(function).parameters), "") in ("self", "cls"):
         raise TypeError(
             f"@workflow takes a function, and {name} is a method, which no worker could call: move it out "
-            "of the class, and pass what it needs of the instance as arguments, its primary key for one"
+            "of the class, and pass what it needs of the instance as arguments, such as its primary key"
         )
     return path
 
@@ -94,7 +94,7 @@ def _check_name(kind: str, name: str) -> None:
     if name.startswith(OURS):
         raise InvalidIdentifier(
             kind,
-            f"must not begin with {OURS!r}, as what the package itself records does; it is {quoted(name)}",
+            f"must not begin with {OURS!r}, which the package uses for its own steps; it is {quoted(name)}",
         )
 
 
@@ -209,7 +209,7 @@ class WorkflowDeclaration:
         if not ours:
             return options
         arguments = self.arguments(args, kwargs)
-        return options.changed(**{name: filled(key, arguments) for name, key in ours.items()})
+        return options.changed(**{name: key.format_map(arguments) for name, key in ours.items()})
 
     @property
     def parameters(self) -> tuple[str, ...]:
@@ -225,7 +225,10 @@ class WorkflowDeclaration:
     def check_call(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> None:
         """Raise TypeError for wrong arguments now, in the caller, rather than later in a worker."""
         if misfit := _misfit(self.function, len(args), tuple(kwargs)):
-            raise TypeError(f"workflow {self.name!r} cannot be called so: {misfit}{self._misplaced(kwargs)}")
+            raise TypeError(
+                f"workflow {self.name!r} cannot be called with these arguments: "
+                f"{misfit}{self._misplaced(kwargs)}"
+            )
 
     def _misplaced(self, kwargs: Mapping[str, Any]) -> str:
         """Return a hint about `using()` if the call passes options as arguments."""
@@ -243,7 +246,11 @@ class Registry:
 
     def __init__(self) -> None:
         self._declared: dict[str, WorkflowDeclaration] = {}
-        self.find: Callable[[str], WorkflowDeclaration | None] = lambda name: None  # finds tasks
+        self._find: Callable[[str], WorkflowDeclaration | None] = lambda name: None
+
+    def register_finder(self, find: Callable[[str], WorkflowDeclaration | None]) -> None:
+        """Ask `find` for unknown names. Tasks are found this way, as they are imported by their path."""
+        self._find = find
 
     def add(self, declaration: WorkflowDeclaration) -> None:
         names = (declaration.name, *declaration.aliases)
@@ -254,7 +261,7 @@ class Registry:
 
     def knows(self, name: str) -> bool:
         """Whether a workflow has this name; unlike `in`, this also finds and registers tasks."""
-        if name not in self._declared and (found := self.find(name)) is not None:
+        if name not in self._declared and (found := self._find(name)) is not None:
             self.add(found)
         return name in self._declared
 

@@ -16,7 +16,7 @@ Predicate = Callable[[BaseException], object]
 RetryOn = type[BaseException] | tuple[type[BaseException], ...] | Predicate
 
 MOST_ATTEMPTS = 1_000_000
-LONGEST = 365 * 24 * 3600.0  # small enough to add to any time of a run and store the sum
+LONGEST_INTERVAL = 365 * 24 * 3600.0  # small enough to add to any time of a run and store the sum
 FACTOR = 2.0
 
 
@@ -112,9 +112,9 @@ def _check_attempts(value: object) -> None:
 
 def _checked_interval(name: str, value: object) -> float:
     seconds = _seconds(value)
-    if seconds is None or seconds > LONGEST:
+    if seconds is None or seconds > LONGEST_INTERVAL:
         raise InvalidOption(
-            f"{name} must be a timedelta or seconds, from 0 to {LONGEST:.0f}; it is {_shown(value)}"
+            f"{name} must be a timedelta or seconds, from 0 to {LONGEST_INTERVAL:.0f}; it is {_shown(value)}"
         )
     return float(seconds)
 

@@ -38,7 +38,7 @@ def progress_of(run: str | Handle | WorkflowStatus) -> RunProgress | None:
     row = run if isinstance(run, WorkflowStatus) else _row(Handle(run))
     if row is None:
         return None
-    using = row._state.db if row._state.db in routing.aliases() else statements.alias()  # never a replica
+    using = row._state.db if row._state.db in routing.aliases() else routing.current()  # never a replica
     event = Event.objects.using(using).filter(workflow_id=row.pk, key=PROGRESS).first()
     reported = None if event is None else serializer.decode(event.value, event.serialization)
     return RunProgress(

@@ -19,7 +19,7 @@ from zoneinfo import ZoneInfo
 
 from cronsim import CronSim, CronSimError
 
-from django_durable.durations import LONGEST, in_words
+from django_durable.durations import LONGEST_DURATION, in_words
 from django_durable.exceptions import InvalidOption
 from django_durable.text import quoted
 
@@ -132,9 +132,9 @@ class Every:
     length: timedelta
 
     def __post_init__(self) -> None:
-        if not isinstance(self.length, timedelta) or not SECOND <= self.length <= LONGEST:
+        if not isinstance(self.length, timedelta) or not SECOND <= self.length <= LONGEST_DURATION:
             raise InvalidOption(
-                f"every must be a timedelta from one second to {LONGEST.days} days; "
+                f"every must be a timedelta from one second to {LONGEST_DURATION.days} days; "
                 f"it is {quoted(self.length)}"
             )
 

@@ -121,7 +121,7 @@ class MetricsView(GuardedView):
 
     def get(self, request: HttpRequest) -> HttpResponse:
         if not self.may_see(request):
-            raise PermissionDenied("the figures are for users who may view queues, and for the token")
+            raise PermissionDenied("metrics need the token, or the permission to view queues")
         from prometheus_client import CollectorRegistry
         from prometheus_client.exposition import CONTENT_TYPE_LATEST, generate_latest
 

@@ -96,7 +96,7 @@ def test_a_view_calls_the_twins(other):
     assert AppVersion.objects.get().promoted_at > LONG_AGO
 
 
-def test_an_async_body_turns_queues_and_versions_in_recorded_steps(drain):
+def test_an_async_body_pauses_queues_and_promotes_versions_in_recorded_steps(drain):
     AppVersion.objects.create(name="v1", registered_at=LONG_AGO, promoted_at=LONG_AGO)
     Queue.objects.create(name="mail")
 
@@ -113,7 +113,7 @@ def test_an_async_body_turns_queues_and_versions_in_recorded_steps(drain):
 
 
 @pytest.mark.parametrize("door", [control.alist_workflows, control.acounts])
-def test_an_async_body_may_not_list_what_a_replay_would_see_otherwise(drain, door):
+def test_an_async_body_may_not_list_or_count_runs_outside_a_step(drain, door):
     @workflow(name="lists")
     async def lists():
         try:
@@ -126,7 +126,7 @@ def test_an_async_body_may_not_list_what_a_replay_would_see_otherwise(drain, doo
     assert "call it in a step" in run.result()
 
 
-def test_what_an_async_body_is_told_to_await_exists(drain, other):
+def test_a_blocking_call_in_an_async_body_raises_an_error_that_names_its_async_twin(drain, other):
     @step(name="billing/charge")
     def charge():
         return 1

@@ -64,12 +64,12 @@ def lacking(place):
 
 
 @pytest.mark.parametrize("place", PLACES, ids=lambda place: place.__name__)
-def test_every_blocking_door_has_its_async_twin(place):
+def test_every_blocking_function_has_an_async_twin(place):
     assert lacking(place) == set()
 
 
 @pytest.mark.parametrize("place", PLACES, ids=lambda place: place.__name__)
-def test_no_exception_outlives_its_door(place):
+def test_every_function_that_is_exempt_from_having_a_twin_still_exists(place):
     assert READS_NOTHING[place] | WITHOUT_A_TWIN.get(place, set()) <= doors(place) | {"step", "workflow"}
 
 
@@ -79,7 +79,7 @@ def test_a_missing_twin_is_reported(monkeypatch):
     assert (lacking(control), lacking(Handle)) == ({"pause"}, {"status"})
 
 
-def test_a_twin_bears_the_name_under_which_it_is_found():
+def test_the_name_of_a_twin_matches_the_attribute_that_holds_it():
     for place in PLACES:
         for name in doors(place):
             if twin_of(name) in doors(place):

@@ -14,7 +14,7 @@ from django.test import override_settings
 from django_durable import checks, workflow
 from django_durable.conf import LARGEST_PAYLOAD
 from django_durable.models import Queue
-from django_durable.models.queues_from_settings import keep_queues
+from django_durable.models.queues_from_settings import sync_queues
 
 
 def told():
@@ -25,7 +25,7 @@ def ids():
     return [message.id for message in told()]
 
 
-def test_a_sound_project_is_told_nothing():
+def test_a_valid_project_gets_no_messages():
     assert told() == []
 
 
@@ -103,7 +103,7 @@ def test_a_database_that_does_not_exist_is_named_with_those_that_do(settings, ke
     assert "default" in message.msg
 
 
-def test_psycopg_2_or_none_is_an_error(monkeypatch):
+def test_a_missing_psycopg_3_is_an_error(monkeypatch):
     monkeypatch.setitem(sys.modules, "psycopg", None)
     (message,) = told()
     assert message.id == "durable.E002"
@@ -138,16 +138,16 @@ def test_values_that_do_not_fit_together_are_warned_of(settings, durable, warned
 
 @pytest.mark.django_db
 class TestTheServer:
-    def test_one_that_is_new_enough_is_told_nothing(self):
+    def test_a_supported_server_version_gets_no_message(self):
         assert self.told(["default"]) == []
 
-    def test_one_that_is_too_old_is_an_error(self, monkeypatch):
+    def test_a_server_that_is_too_old_is_an_error(self, monkeypatch):
         monkeypatch.setattr(connections["default"], "pg_version", 130_012)
         (message,) = self.told(["default"])
         assert message.id == "durable.E005"
         assert "version 13" in message.msg
 
-    def test_none_is_asked_that_was_not_named(self, monkeypatch):
+    def test_the_server_is_not_checked_unless_its_database_is_named(self, monkeypatch):
         monkeypatch.setattr(connections["default"], "pg_version", 130_012)
         assert self.told([]) == []
 
@@ -157,7 +157,7 @@ class TestTheServer:
 
 
 @pytest.mark.parametrize("path", ["json.dumps", "os", "no.where"])
-def test_a_serializer_that_is_none_is_named_by_its_key(path):
+def test_an_invalid_serializer_is_reported_with_its_settings_key(path):
     with override_settings(DURABLE={"SERIALIZER": path}):
         (found,) = [message for message in run_checks() if message.id == "durable.E003"]
     assert "DURABLE['SERIALIZER']" in found.msg
@@ -175,7 +175,7 @@ def test_queues_that_are_not_as_the_settings_say_are_warned_of_until_migrate_ran
     assert "queue 'mail' is not as DURABLE['QUEUES'] says: it has concurrency=4, not 5" in found
     assert "queue 'post' of DURABLE['QUEUES'] is not in the database 'default'" in found
     assert any("workflow 'checks.lonely' is for the queue 'nowhere'" in text for text in found)
-    keep_queues(using="default")
+    sync_queues(using="default")
     left = [message.msg for message in checks.check_queues(databases=["default"])]
     assert [text for text in left if "'mail'" in text or "'post'" in text] == []
 

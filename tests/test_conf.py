@@ -12,7 +12,7 @@ from django_durable.conf import settings as durable
 from django_durable.statuses import FINAL
 
 
-def test_it_is_read_once_until_it_changes(settings):
+def test_the_setting_is_cached_until_it_changes(settings):
     settings.DURABLE = {"LEASE": 60}
     assert durable().lease == 60
     assert durable() is durable()
@@ -20,12 +20,12 @@ def test_it_is_read_once_until_it_changes(settings):
     assert durable().lease == 90
 
 
-def test_a_project_need_not_have_it(settings):
+def test_a_project_without_the_setting_gets_the_defaults(settings):
     del settings.DURABLE
     assert durable() == Settings()
 
 
-def test_it_cannot_be_changed_in_passing(settings):
+def test_the_settings_object_is_immutable(settings):
     with pytest.raises(FrozenInstanceError):
         durable().lease = 1  # type: ignore[misc]
 
@@ -58,7 +58,7 @@ def test_a_retention_is_seconds_or_for_ever(retention):
     assert Settings(retention=retention).retention == retention
 
 
-def test_several_faults_are_told_one_at_a_time_and_none_is_let_through():
+def test_several_invalid_values_are_reported_one_at_a_time():
     with pytest.raises(ImproperlyConfigured, match="LEASE"):
         Settings(lease=0, cursors="sometimes")
     with pytest.raises(ImproperlyConfigured, match="CURSORS"):

@@ -23,7 +23,7 @@ async def loaded(number):
     return await sync_to_async(load)(number)
 
 
-def test_an_async_step_is_a_coroutine_function_and_another_is_none():
+def test_an_async_step_is_a_coroutine_function_and_a_sync_step_is_not():
     assert [iscoroutinefunction(each) for each in (fetch, load, load.acall, fetch.acall)] == [
         True,
         False,

@@ -41,12 +41,12 @@ def takes(order: int, /, gift: bool = False, *lines: Any, note: str, **more: Any
         ((1, True), {"note": "a", "gift": True}, False),
     ],
 )
-def test_a_call_is_held_to_the_signature(args, kwargs, fits):
+def test_a_call_is_checked_against_the_signature(args, kwargs, fits):
     declared = workflow(takes)
     if fits:
         declared.check_call(args, kwargs)
     else:
-        with pytest.raises(TypeError, match="workflow 'w' cannot be called so: "):
+        with pytest.raises(TypeError, match="workflow 'w' cannot be called with these arguments: "):
             declared.check_call(args, kwargs)
 
 
@@ -91,12 +91,12 @@ def test_a_timeout_that_makes_no_sense_is_refused_with_the_steps_name(timeout):
         step(takes, timeout=timeout)
 
 
-def test_former_names_are_held_to_the_rule_of_names():
+def test_an_empty_alias_is_refused():
     with pytest.raises(InvalidIdentifier):
         workflow(takes, aliases=("",))
 
 
-def test_one_text_is_not_several_former_names():
+def test_aliases_given_as_a_single_string_are_refused():
     with pytest.raises(InvalidOption, match="aliases must be several texts"):
         durable_workflow(name="w", aliases="old.path")(takes)
 
@@ -107,7 +107,7 @@ class Callable:
 
 
 @pytest.mark.parametrize("given", ["name", partial(takes, 1), Callable(), Callable, 5])
-def test_what_is_no_function_is_refused_with_the_way_to_give_options(given):
+def test_a_decorator_refuses_anything_but_a_function_and_shows_how_to_pass_options(given):
     for declare in (durable_workflow, durable_workflow(name="named"), durable_step):
         with pytest.raises(TypeError, match=r"@(workflow|step) takes a function, .*name="):
             declare(given)
@@ -141,7 +141,7 @@ def test_names_of_the_packages_own_records_are_refused(decorator):
     assert workflow(takes, aliases=("durable.formerly",)).aliases == ("durable.formerly",)
 
 
-def test_whether_a_function_is_async_is_seen_and_an_async_step_cannot_be_atomic():
+def test_async_functions_are_detected_and_an_async_step_cannot_be_atomic():
     async def wait():
         pass
 

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from django_durable.durations import UNITS, in_words, read
 from django_durable.exceptions import InvalidOption
-from django_durable.options import LONGEST
+from django_durable.options import LONGEST_DURATION
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ from django_durable.options import LONGEST
         ("0.0010005ms 0.0009995ms", timedelta(microseconds=2)),
         ("1ms2m3min4d", timedelta(days=4, minutes=5, milliseconds=1)),
         ("0" * 5000 + "1." + "0" * 5000 + "h", timedelta(hours=1)),
-        ("36525d", LONGEST),
+        ("36525d", LONGEST_DURATION),
     ],
 )
 def test_a_length_is_read_as_it_is_written(text, length):
@@ -63,8 +63,8 @@ def test_a_length_is_read_as_it_is_written(text, length):
         ".5s",
     ],
 )
-def test_what_is_no_length_is_refused_with_examples(text):
-    with pytest.raises(InvalidOption, match="is no length of time; write 30s, 1m, 1h30m or 1d") as refused:
+def test_an_invalid_duration_is_refused_with_examples(text):
+    with pytest.raises(InvalidOption, match="is not a length of time; write 30s, 1m, 1h30m or 1d") as refused:
         read(text)
     assert len(str(refused.value)) < 200
 
@@ -72,7 +72,7 @@ def test_what_is_no_length_is_refused_with_examples(text):
 @pytest.mark.parametrize(
     "text", ["36525d 1ms", "99999999d" * 30, "9" * 5000, "9" * 5000 + "ms", "101" * 9 + "d"]
 )
-def test_what_is_too_long_is_refused_with_the_longest(text):
+def test_a_duration_that_is_too_long_is_refused_with_the_maximum(text):
     with pytest.raises(InvalidOption, match="is too long; a length of time is 36525 days at most") as refused:
         read(text)
     assert len(str(refused.value)) < 200
@@ -81,8 +81,8 @@ def test_what_is_too_long_is_refused_with_the_longest(text):
 @pytest.mark.parametrize(
     "text", ["0.0000001s", "1.1234567s", "0.0005ms", "0.3333333333333h", "1." + "1" * 5000]
 )
-def test_what_is_finer_than_a_microsecond_is_refused(text):
-    with pytest.raises(InvalidOption, match="is no whole number of microseconds") as refused:
+def test_a_duration_finer_than_a_microsecond_is_refused(text):
+    with pytest.raises(InvalidOption, match="is not a whole number of microseconds") as refused:
         read(text)
     assert len(str(refused.value)) < 200
 
@@ -100,12 +100,12 @@ def test_what_is_finer_than_a_microsecond_is_refused(text):
         (timedelta(seconds=-1), "-1 d 23 h 59 min 59 s"),
     ],
 )
-def test_a_length_is_told_whole(length, words):
+def test_a_duration_is_formatted_without_rounding(length, words):
     assert in_words(length) == words
 
 
-@given(st.timedeltas(min_value=timedelta(0), max_value=LONGEST))
-def test_what_is_told_can_be_read_again(length):
+@given(st.timedeltas(min_value=timedelta(0), max_value=LONGEST_DURATION))
+def test_a_formatted_duration_is_read_back_unchanged(length):
     assert read(in_words(length)) == length
 
 
@@ -114,13 +114,13 @@ def test_what_is_told_can_be_read_again(length):
         st.tuples(st.integers(0, 10**12), st.integers(0, 999), st.sampled_from(sorted(UNITS))), min_size=1
     )
 )
-def test_every_part_is_read_whole(parts):
+def test_the_parts_of_a_duration_are_added_without_rounding(parts):
     text = " ".join(f"{whole}.{thousandths:03}{unit}" for whole, thousandths, unit in parts)
     microseconds = sum(
         (whole * 1000 + thousandths) * (UNITS[unit] // timedelta(milliseconds=1))
         for whole, thousandths, unit in parts
     )
-    if microseconds > LONGEST // timedelta(microseconds=1):
+    if microseconds > LONGEST_DURATION // timedelta(microseconds=1):
         with pytest.raises(InvalidOption, match="too long"):
             read(text)
     else:

@@ -57,7 +57,7 @@ def test_a_wait_inside_a_step_says_where_it_belongs():
 @pytest.mark.parametrize(
     ("call", "instead"), [("delay", r"enqueue\(\)"), ("apply_async", r"using\(…\)\.enqueue\(\)")]
 )
-def test_names_of_other_job_queues_lead_to_those_of_this_one(call, instead):
+def test_delay_and_apply_async_raise_errors_that_suggest_enqueue(call, instead):
     with pytest.raises(AttributeError, match=f"{call}.*{instead}"):
         getattr(pack, call)
     with pytest.raises(AttributeError, match="@workflow"):
@@ -66,7 +66,7 @@ def test_names_of_other_job_queues_lead_to_those_of_this_one(call, instead):
     assert not hasattr(label, "nothing")
 
 
-def test_an_option_among_the_arguments_is_sent_to_using():
+def test_the_error_for_an_option_among_the_arguments_suggests_using():
     with pytest.raises(TypeError, match=r"\.using\(priority=…\)\.enqueue"):
         workflow(name="messages.one")(lambda item: None).enqueue(1, priority=3)
 
@@ -143,7 +143,7 @@ def test_a_blocking_call_in_async_code_names_its_twin():
         asyncio.run(view())
 
 
-def test_missing_and_changed_code_say_how_runs_are_saved():
+def test_errors_for_missing_and_changed_code_say_how_to_rescue_the_runs():
     assert "restart the process" in str(UnknownWorkflow("shop.old"))
     assert "aliases=['shop.old']" in str(UnknownWorkflow("shop.old"))
     assert "put the old code back, retry the run" in str(UnexpectedStep("shop.old", 1, "a", "b"))
@@ -165,7 +165,7 @@ def test_a_result_that_no_worker_will_bring_says_so(caplog, monkeypatch):
 
 
 @pytest.mark.django_db
-def test_what_is_dropped_or_never_received_is_said_to_who_sent_it(caplog):
+def test_a_message_to_an_ended_run_logs_a_warning_and_an_identical_enqueue_does_not(caplog):
     run = pack.using(id="messages-1").enqueue(1)
     pack.using(id="messages-1").enqueue(1)
     assert caplog.messages == []
@@ -202,17 +202,20 @@ def test_shared_attributes_are_refused_at_once():
         pack.using(attributes={"a": value})
 
 
-def test_a_filter_that_is_a_text_is_not_taken_for_yes():
+def test_a_boolean_filter_refuses_a_string():
     with pytest.raises(InvalidOption, match="has_parent must be True or False; it is 'false'"):
         control.list_workflows(has_parent="false")
 
 
 @pytest.mark.django_db(transaction=True)
-def test_an_enqueue_beside_the_transaction_of_the_caller_is_warned_of(caplog, monkeypatch):
+@pytest.mark.parametrize(
+    "enqueue", [lambda: pack.enqueue(1), lambda: pack.enqueue_many([((1,), {})])], ids=["one", "many"]
+)
+def test_an_enqueue_inside_a_transaction_of_another_database_logs_a_warning(caplog, monkeypatch, enqueue):
     monkeypatch.setitem(connections.settings, "apart", dict(connections["default"].settings_dict))
     connections["apart"].in_atomic_block = True  # pytest-django lets nobody open it
     try:
-        pack.enqueue(1)
+        enqueue()
     finally:
         del connections["apart"]
     (warning,) = caplog.messages

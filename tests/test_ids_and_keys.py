@@ -59,7 +59,7 @@ def test_names_that_look_alike_stay_two_names():
 @pytest.mark.parametrize(
     "value", [0, 1, False, 1.5, b"a", ["a"], object(), Quiet()], ids=lambda value: type(value).__name__
 )
-def test_what_is_no_text_is_refused(value):
+def test_a_name_that_is_not_a_string_is_refused(value):
     assert f"of type {type(value).__name__}" in refusal(value)
 
 
@@ -157,7 +157,7 @@ def test_the_limit_counts_bytes():
     assert "takes 5 bytes in UTF-8, and 4 is the limit" in refusal("abcde", max_bytes=4)
 
 
-def test_a_long_name_is_not_repeated_in_whole():
+def test_an_error_does_not_repeat_a_long_name_in_full():
     assert len(refusal("\x00" * 10**6)) < 300
 
 

@@ -41,7 +41,7 @@ def charge():
     return charge
 
 
-def test_the_fleet_s_figures_come_from_the_database(registry, charge):
+def test_the_fleet_metrics_come_from_the_database(registry, charge):
     registry.register(metrics.Fleet())
     ExecutorFactory()
     charge.enqueue_many([((True,), {})] * 3)

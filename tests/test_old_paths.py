@@ -26,7 +26,7 @@ FORMER = [
 
 
 @pytest.mark.parametrize(("module", "name"), FORMER)
-def test_a_former_module_is_the_one_of_today(module, name):
+def test_an_old_module_path_gives_the_same_objects_as_the_current_one(module, name):
     assert getattr(import_module(module), name) is getattr(import_module(old_paths.MODULES[module]), name)
 
 

@@ -54,7 +54,7 @@ def test_a_name_that_nobody_declared_says_where_declarations_are_looked_for(regi
         registry.get("nothing")
 
 
-def test_what_is_removed_is_gone_under_all_its_names(registry):
+def test_a_removed_function_is_gone_under_all_its_names(registry):
     fulfil = Declared("fulfil", ("ship",))
     registry.add(fulfil)
     registry.remove(fulfil)

@@ -72,11 +72,11 @@ class Huge:
     ],
     ids=lambda value: type(value).__name__,
 )
-def test_a_callable_says_the_delay_itself(asked, delay):
+def test_a_backoff_callable_returns_the_delay_which_is_capped_at_the_maximum(asked, delay):
     assert RetryPolicy(backoff=lambda attempt, error: asked).delay(1, ValueError()) == delay
 
 
-def test_a_callable_is_reported_attempt_and_error():
+def test_a_backoff_callable_receives_the_attempt_and_the_error():
     told = []
     error = ValueError()
 
@@ -203,7 +203,7 @@ def test_an_option_that_makes_no_sense_is_refused_in_words(option, value, words)
     assert words in str(caught.value)
 
 
-def test_an_interval_above_the_longest_tells_to_raise_that_too():
+def test_an_interval_above_max_interval_is_refused():
     with pytest.raises(InvalidOption, match=r"interval \(7200 s\) is longer than max_interval \(3600 s\)"):
         RetryPolicy(interval=7200)
 

@@ -22,16 +22,16 @@ def test_every_status_is_active_or_final_and_has_a_word_of_its_own():
     assert len(set(LABELS.values())) == len(Status)
 
 
-def test_what_ended_comes_back_only_by_an_order_from_outside():
+def test_only_cancel_resume_retry_and_rewind_change_an_ended_run():
     orders = {"cancel", "resume", "retry", "rewind"}
     assert {verb for verb, (origins, _) in TRANSITIONS.items() if origins & FINAL} == orders
 
 
-def test_a_success_is_never_taken_back_but_by_a_rewind():
+def test_only_a_rewind_changes_a_successful_run():
     assert [verb for verb in TRANSITIONS if Status.SUCCESS in sources(verb)] == ["rewind"]
 
 
-def test_what_an_execution_writes_starts_from_running():
+def test_the_verbs_of_an_execution_apply_only_to_running_runs():
     for verb in ("release", "defer", "suspend", "complete", "fail", "park"):
         assert TRANSITIONS[verb][0] == {Status.PENDING}
 
@@ -42,11 +42,11 @@ def test_allows_and_sources_agree(verb, status):
     assert (status in sources(verb)) == (status in TRANSITIONS[verb][0])
 
 
-def test_sources_are_the_same_parameter_each_time():
+def test_sources_returns_a_sorted_list():
     assert sources("cancel") == sorted(ACTIVE | {PARKED})
 
 
-def test_no_status_is_allowed_that_is_none():
+def test_sources_contains_no_unknown_status():
     assert "NONSENSE" not in sources("cancel")
     assert "" not in sources("cancel")
 

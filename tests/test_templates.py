@@ -42,7 +42,7 @@ def test_a_template_shows_the_result_if_it_is_there():
     assert render("{{ run.status }} {{ run.result_now }}", run=run) == "SUCCESS 4"
 
 
-def test_a_template_calls_no_function_and_turns_no_queue():
+def test_a_template_calls_no_function_and_pauses_no_queue():
     text = "{{ double }}{{ double.enqueue }}{{ double.start }}{{ double.call }}{{ note }}{{ queues.pause }}"
     render(text, double=double, note=note, queues=Queue.objects.all())
     assert control.counts() == {}

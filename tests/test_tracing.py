@@ -113,7 +113,7 @@ def test_a_run_that_waited_has_a_span_for_each_execution_and_none_for_recorded_s
 
 
 @pytest.mark.parametrize("redact", [None, "tests.test_tracing.hide"])
-def test_a_failure_is_an_error_of_its_spans_told_as_far_as_the_project_lets_it(settings, redact):
+def test_a_failure_marks_its_spans_as_errors_and_respects_the_redact_setting(settings, redact):
     @step
     def charge():
         raise LookupError("card 4242")

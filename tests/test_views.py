@@ -41,7 +41,7 @@ def anyone(request, run_id):
     return True
 
 
-def test_a_run_is_json_without_what_it_was_given_or_gave(load):
+def test_the_run_view_returns_json_without_arguments_or_result(load):
     run = load.enqueue(0.25)
     drain()
     answer = RunView.as_view(may_see=anyone)(RequestFactory().get("/"), run_id=run.id)
@@ -58,7 +58,7 @@ def test_a_run_is_json_without_what_it_was_given_or_gave(load):
     assert answer["Cache-Control"] == "no-store"
 
 
-def test_a_run_is_there_for_those_alone_who_may_see_it(load):
+def test_the_run_view_returns_404_without_the_permission_or_for_an_unknown_id(load):
     run, view, request = load.enqueue(0), RunView.as_view(), RequestFactory().get("/")
     request.user = User.objects.create_user("ada")
     with pytest.raises(Http404):
@@ -71,7 +71,7 @@ def test_a_run_is_there_for_those_alone_who_may_see_it(load):
             view(request, run_id=unknown)
 
 
-def test_a_browser_behind_wsgi_is_told_to_ask_again(load):
+def test_under_wsgi_the_event_stream_has_one_event_and_a_retry_interval(load):
     run = load.enqueue("reading the file")
     drain()
     answer = RunView.as_view(may_see=anyone)(RequestFactory().get("/", **ACCEPTS_EVENTS), run_id=run.id)
@@ -119,7 +119,7 @@ def test_the_tags_say_so_when_a_run_is_gone():
     assert "data-run" not in page
 
 
-def test_health_says_what_is_wrong_to_those_who_may_know(load):
+def test_the_health_view_lists_problems_only_for_a_request_with_the_token(load):
     view = HealthView.as_view(token="secret", max_age=timedelta(minutes=5))
     request = RequestFactory().get("/")
     bearer = RequestFactory().get("/", headers={"Authorization": "Bearer secret"})
@@ -152,7 +152,7 @@ def test_a_deploy_can_wait_until_all_workers_have_its_version():
     assert problems() == []
 
 
-def test_figures_are_for_the_token_and_for_those_who_may_view_queues():
+def test_the_metrics_view_accepts_the_token_and_refuses_an_anonymous_user():
     pytest.importorskip("prometheus_client")
     view, request = MetricsView.as_view(token="secret"), RequestFactory().get("/")
     request.user = AnonymousUser()

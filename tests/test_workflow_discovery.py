@@ -47,7 +47,7 @@ def test_a_module_that_ends_the_process_is_an_error_that_shows_where(module: Pat
         ("call = lambda: call()\ncall()", RecursionError),
     ],
 )
-def test_what_else_a_module_raises_is_raised_as_it_is(
+def test_other_errors_of_a_module_are_raised_unchanged(
     module: Path, text: str, error: type[Exception]
 ) -> None:
     module.write_text(text)

@@ -47,7 +47,7 @@ OTHERS = {
 }
 
 
-def test_attributes_stay_but_for_those_that_it_has_itself(declare):
+def test_a_decorator_keeps_the_attributes_of_a_function_unless_they_clash_with_its_own(declare):
     @tagged(**OTHERS)
     def pack(item: str) -> str:
         """Pack it."""
@@ -77,7 +77,7 @@ def test_a_wrapped_step_is_a_function_like_any_other(declare):
 
 
 @pytest.mark.parametrize("outer", [step, step(max_attempts=5), workflow, workflow(queue="mail")])
-def test_what_is_declared_already_is_refused(declare, outer):
+def test_a_function_that_is_already_a_step_or_workflow_cannot_be_declared_again(declare, outer):
     for inner in (step(lambda: 1), declare(lambda: 1)):
         with pytest.raises(TypeError, match="declared already"):
             outer(inner)

@@ -8,8 +8,8 @@ from uuid import UUID
 from django_durable.claimed_run import Run
 from django_durable.claims.claim_runs import Claimer
 from django_durable.maintenance.crashed_workers import Recovery
-from django_durable.maintenance.deadlines import Deadlines
-from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
+from django_durable.maintenance.deadlines import cancel_overdue
+from django_durable.maintenance.due_runs import enqueue_delayed, enqueue_woken
 from django_durable.schedules.firing import Scheduler
 from tests.factories import LEASE, ExecutorFactory
 
@@ -21,17 +21,17 @@ def claim_ready(slots: int, queue: str = "default", *, executor: UUID | None = N
 
 def enforce_deadlines() -> tuple[str, ...]:
     """Cancel the runs whose time is over; the ids of those that passed a deadline."""
-    return Deadlines("default").run_once().timed_out
+    return cancel_overdue("default").timed_out
 
 
 def queue_delayed() -> Counter[str]:
     """Put the delayed runs that are due in line; how many, by queue."""
-    return DelayedRuns("default").run_once().queues
+    return enqueue_delayed("default")
 
 
 def queue_woken() -> Counter[str]:
     """Put the woken runs that gave up their slot in line; how many, by queue."""
-    return WokenRuns("default").run_once().queues
+    return enqueue_woken("default")
 
 
 def recover_lost() -> int:

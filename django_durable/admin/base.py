@@ -16,7 +16,8 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext
 
 from django_durable.admin.databases import in_requested_database
-from django_durable.database import statements
+from django_durable.admin.display import LengthField
+from django_durable.database import routing, statements
 
 if TYPE_CHECKING:
     Admin = admin.ModelAdmin[Any]
@@ -27,12 +28,15 @@ else:
 class DurableAdmin(Admin):
     """The base ModelAdmin: it shows text fields as one-line inputs and skips the full row count."""
 
-    formfield_overrides = {models.TextField: {"widget": AdminTextInputWidget}}
+    formfield_overrides = {
+        models.TextField: {"widget": AdminTextInputWidget},
+        models.DurationField: {"form_class": LengthField},
+    }
     show_full_result_count = False
 
     @property
     def using(self) -> str:
-        return statements.alias()
+        return routing.current()
 
     @property
     def urls(self) -> list[Any]:

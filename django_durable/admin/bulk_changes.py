@@ -25,7 +25,7 @@ from django_durable.admin.commands import (
     failures_in_words,
 )
 from django_durable.claims.able_workers import AbleWorkers
-from django_durable.database import routing, statements
+from django_durable.database import routing
 from django_durable.ids_and_keys import PRIORITIES
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.step import StepOutput
@@ -66,7 +66,7 @@ class BulkProgress:
 
 def start(command: str, chosen: ChosenRuns, order: CommandInput, count: int) -> Handle:
     """Enqueue the change on a queue where a worker takes it."""
-    using = statements.alias()
+    using = routing.current()
     change = f"{COMMANDS[command].label}: {chosen.in_words(using)}"
     words = {"change": change, "count": count, "by": order.by}
     line = change_runs.using(queue=_queue(using), priority=PRIORITIES[-1], attributes=words)
@@ -90,10 +90,10 @@ def change_runs(command: str, filters: dict[str, str], at: datetime, by: str, fr
 def change_batch(command: str, selection: list[Any], so_far: dict[str, Any]) -> dict[str, Any]:
     """Change the next batch, oldest first; return the totals and the position to continue from."""
     filters, at, by, from_step = selection
-    rows = ordered(ChosenRuns(filters, at).rows(statements.alias()), so_far["after"])
+    rows = ordered(ChosenRuns(filters, at).rows(routing.current()), so_far["after"])
     found = list(rows.values_list("pk", "created_at")[:BATCH])
     order = CommandInput(by=by, from_step=from_step)
-    changed = carry_out(COMMANDS[command], [pk for pk, _created in found], order, statements.alias())
+    changed = carry_out(COMMANDS[command], [pk for pk, _created in found], order, routing.current())
     return {
         "changed": so_far["changed"] + len(changed.ids),
         "left": dict(Counter(so_far["left"]) + changed.left),

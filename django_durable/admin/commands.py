@@ -88,7 +88,7 @@ COMMANDS = {
             label=gettext_lazy("Resume"),
             done=gettext_lazy("resumed"),
             does=gettext_lazy("Each goes to the end of its queue, and continues where it was."),
-            sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},  # a queued run would lose its place
+            sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},  # a queued run would lose its position
             act=lambda ids, order: control.resume(ids),
         ),
         RunCommand(
@@ -96,7 +96,7 @@ COMMANDS = {
             permission="resume_workflow",
             label=gettext_lazy("Start now"),
             done=gettext_lazy("started now"),
-            does=gettext_lazy("Each is queued at once, whatever it was to wait for."),
+            does=gettext_lazy("Each is queued at once, without waiting for its start time."),
             sources=frozenset({Status.DELAYED}),
             act=lambda ids, order: control.set_delay(ids, delay=0),
         ),

@@ -20,7 +20,7 @@ from django_durable.admin.chosen_runs import ChosenRuns, instant
 from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, result_messages
 from django_durable.admin.links import Links
 from django_durable.admin.rights import require
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.models import WorkflowStatus
 
 AT_ONCE = 100  # the most runs changed within the request; more are changed in the background
@@ -42,7 +42,7 @@ class ConfirmPage:
         self.command: RunCommand = COMMANDS[name]
         require(request, "view_workflowstatus", self.command.permission)
         self.admin, self.request = admin, request
-        self.using = statements.alias()
+        self.using = routing.current()
         self.links = Links(admin.admin_site.name)
         at = instant(request.GET.get("at", "")) or _now(self.using)
         self.chosen = ChosenRuns.of(request.GET, at, self.using)
@@ -51,7 +51,7 @@ class ConfirmPage:
     def answer(self) -> HttpResponse:
         """Show the confirmation page, or apply the command after a valid POST."""
         if not self.chosen.filters:
-            text = _("Filter the list first: no command is for all runs there are.")
+            text = _("Filter the list first: a command cannot be applied to all runs.")
             messages.error(self.request, text)
             return redirect(self.links.runs())
         if self.request.method != "POST" or (self.form is not None and not self.form.is_valid()):

@@ -5,14 +5,13 @@ from __future__ import annotations
 from typing import Any, cast
 
 from django.contrib import admin
-from django.db import models
 from django.db.models import QuerySet
 from django.http import HttpRequest
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import DurableAdmin
-from django_durable.admin.display import NOTHING, LengthField, chip
+from django_durable.admin.display import NOTHING, chip
 from django_durable.durations import in_words
 from django_durable.models import Limit
 from django_durable.models.limit import LimitQuerySet
@@ -22,10 +21,6 @@ from django_durable.models.limit import LimitQuerySet
 class LimitAdmin(DurableAdmin):
     list_display = ["key", "running", "starts"]
     search_fields = ["key"]
-    formfield_overrides = {
-        **DurableAdmin.formfield_overrides,
-        models.DurationField: {"form_class": LengthField},
-    }
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         return cast("LimitQuerySet", super().get_queryset(request)).with_usage()

@@ -25,7 +25,7 @@ from django_durable.statuses import Status
 from django_durable.text import legible
 
 READ = 4000  # characters read from a recorded error
-LONGEST = 120  # characters shown of its message
+MESSAGE_CHARACTERS = 120  # characters shown of its message
 OFFERED = ("retry", "resume", "start_now", "cancel")  # a row offers the first that its status allows
 
 
@@ -104,4 +104,4 @@ def _error_summary(kind: str, message: str | None) -> SafeString:
         text = json.loads(f'"{message}"')
     except ValueError:  # the text was cut inside an escape sequence
         text = message
-    return format_html("<strong>{}</strong> {}", name, legible(text[:LONGEST]))
+    return format_html("<strong>{}</strong> {}", name, legible(text[:MESSAGE_CHARACTERS]))

@@ -19,7 +19,7 @@ from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.chosen_runs import APPROVAL, BY_END, IN_FLIGHT, SPANS, ChosenRuns, instant
 from django_durable.admin.display import WORDS
-from django_durable.database import statements
+from django_durable.database import routing
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.registry import workflows
 
@@ -137,7 +137,7 @@ def _spans() -> Iterable[tuple[str, Any]]:
 
 
 def _queues() -> Iterable[tuple[str, Any]]:
-    names = Queue.objects.using(statements.alias()).values_list("name", flat=True)
+    names = Queue.objects.using(routing.current()).values_list("name", flat=True)
     return ((name, name) for name in names[:MOST_CHOICES])
 
 

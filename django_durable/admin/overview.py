@@ -24,9 +24,8 @@ from django_durable.admin.links import Links
 from django_durable.admin.rights import may
 from django_durable.claims.able_workers import AbleWorkers
 from django_durable.claims.waiting_reasons import Cause, Reason
-from django_durable.claims.why_waiting import WhyWaiting, why_queue_waits
-from django_durable.database import statements
-from django_durable.database.statements import ClockTimestamp
+from django_durable.claims.why_waiting import reasons_in_brief, why_queue_waits
+from django_durable.database import routing, statements
 from django_durable.find_failures import AlikeFailures, FailureSummary, recent_failures
 from django_durable.find_queues import QueueAtWork, queues_at_work
 from django_durable.models import WorkflowStatus
@@ -36,7 +35,7 @@ MOST_QUEUES = 100
 MOST_COUNTED = 10_000  # larger counts are shown as "10,000+"
 MOST_EXPLAINED = 25  # queues for which the page explains why the first run waits
 HOUR = 3600
-PARTS = 30  # bars per hour in the charts
+BARS_PER_HOUR = 30  # bars per hour in the charts
 MOST_GROUPS = 12  # groups of failures shown
 REFRESH = (0, 5, 15, 60)  # seconds to choose from
 
@@ -108,7 +107,7 @@ def overview(request: HttpRequest) -> dict[str, Any]:
     shown: dict[str, Any] = {"refresh": _refresh(request), "choices": REFRESH, "links": links}
     if not may(request, "view_workflowstatus"):
         return shown
-    page = Overview(links, statements.alias())
+    page = Overview(links, routing.current())
     wanted = request.GET.get("failures", "")
     span = wanted if wanted in SPANS else "hour"
     shown |= {"failures": page.failures(span), "span": span, "spans": SPANS.items()}
@@ -154,7 +153,8 @@ class Overview:
     def queues(self) -> list[QueueRow]:
         found = queues_at_work(self.using, MOST_COUNTED + 1, queues=MOST_QUEUES)
         ends = self._ends()
-        reasons = self._reasons([queue.first for queue in found if queue.first is not None][:MOST_EXPLAINED])
+        firsts = [queue.first for queue in found if queue.first is not None]
+        reasons = reasons_in_brief(firsts[:MOST_EXPLAINED], self.using)
         return [self._row(queue, ends[queue.name], reasons.get(queue.first or "", ())) for queue in found]
 
     def needing(self, queues: Sequence[QueueRow]) -> list[tuple[Backlog, Reason]]:
@@ -228,18 +228,12 @@ class Overview:
         )
 
     def _ends(self) -> dict[str, list[HistogramBar]]:
-        params = {"whole": HOUR, "seconds": HOUR / PARTS, "most": MOST_COUNTED}
-        ends: dict[str, list[HistogramBar]] = defaultdict(lambda: [HistogramBar(0, 0)] * PARTS)
+        params = {"whole": HOUR, "seconds": HOUR / BARS_PER_HOUR, "most": MOST_COUNTED}
+        ends: dict[str, list[HistogramBar]] = defaultdict(lambda: [HistogramBar(0, 0)] * BARS_PER_HOUR)
         found = statements.fetch("select_recent_ends", params, self.using)
         self.is_cut = sum(ended for _queue, _part, ended, _failed in found) >= MOST_COUNTED
         for queue, part, ended, failed in found:
-            ends[queue][PARTS - 1 - min(max(part, 0), PARTS - 1)] = HistogramBar(ended, failed)
+            ends[queue][BARS_PER_HOUR - 1 - min(max(part, 0), BARS_PER_HOUR - 1)] = HistogramBar(
+                ended, failed
+            )
         return ends
-
-    def _reasons(self, heads: Sequence[str]) -> dict[str, tuple[Reason, ...]]:
-        if not heads:
-            return {}
-        runs = WorkflowStatus.objects.using(self.using).defer("input", "output", "error", "headers")
-        waiting = list(runs.filter(pk__in=heads).annotate(clock=ClockTimestamp()))
-        why = WhyWaiting(waiting, self.using, in_brief=True)
-        return {run.pk: why.of(run) for run in waiting}

@@ -13,7 +13,7 @@ from django_durable.payloads.recorded_exceptions import Failure
 from django_durable.payloads.redaction import redacted, redacted_failure, redacts
 from django_durable.text import excerpt, legible
 
-LONGEST = 20_000  # characters of a payload on a page
+PAYLOAD_CHARACTERS = 20_000  # characters of a payload on a page
 LONGEST_INDENTED = 60_000
 LONGEST_RECORD = 1_000_000  # characters of an error's record that are read
 LONGEST_TRACEBACK = 70_000
@@ -30,7 +30,7 @@ class Payload(NamedTuple):
     size: int
 
     @classmethod
-    def columns(cls, name: str, longest: int = LONGEST) -> dict[str, Any]:
+    def columns(cls, name: str, longest: int = PAYLOAD_CHARACTERS) -> dict[str, Any]:
         """Annotations that read no more of the column than is shown."""
         return {f"{name}_beginning": Left(F(name), longest), f"{name}_size": Length(F(name))}
 
@@ -51,12 +51,12 @@ class Payload(NamedTuple):
         if not redacts():
             return legible(_indented(value) or self.beginning)
         shown = redacted(self.beginning if value is UNREADABLE else value, workflow, what, step)
-        return legible(excerpt(_indented(shown) or f"{shown}", LONGEST))
+        return legible(excerpt(_indented(shown) or f"{shown}", PAYLOAD_CHARACTERS))
 
     def _beginning(self) -> str:
         if redacts():
             return TOO_LONG.format(self.size)
-        shown = self.beginning[:LONGEST]
+        shown = self.beginning[:PAYLOAD_CHARACTERS]
         return f"{legible(shown)}\n… {self.size - len(shown)} more characters"
 
     def failure(self, workflow: str, step: str | None = None) -> Failure:
@@ -68,7 +68,7 @@ class Payload(NamedTuple):
         )
         return Failure(
             legible(kind),
-            legible(excerpt(message, LONGEST)),
+            legible(excerpt(message, PAYLOAD_CHARACTERS)),
             legible(excerpt(traceback, LONGEST_TRACEBACK)),
         )
 

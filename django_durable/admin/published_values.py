@@ -19,9 +19,9 @@ from django_durable.workflows.events import SET_EVENT
 from django_durable.workflows.messages import RECV
 from django_durable.workflows.streams import WRITE
 
-MOST = 20  # events, streams and messages shown
+MOST_SHOWN = 20  # events, streams and messages shown
 MOST_OF_STREAM = 5
-LONGEST = 2_000
+VALUE_CHARACTERS = 2_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +53,7 @@ class PublishedValues:
     def _ends_of_streams(self) -> Iterator[Any]:
         """Jump from stream to stream in the primary key: a window function would read all their entries."""
         wanted: dict[str, Any] = {"closes": False}
-        for _stream in range(MOST):
+        for _stream in range(MOST_SHOWN):
             rows = list(self._rows(StreamEntry, "value", "-key", "-position", **wanted)[:MOST_OF_STREAM])
             if not rows:
                 return
@@ -69,7 +69,7 @@ class PublishedValues:
 
     def _rows(self, model: Any, column: str, *order: str, **wanted: Any) -> Any:
         rows = model.objects.using(self.using).filter(workflow_id=self.run.pk, **wanted).order_by(*order)
-        return rows.defer(column).annotate(**Payload.columns(column, LONGEST))[:MOST]
+        return rows.defer(column).annotate(**Payload.columns(column, VALUE_CHARACTERS))[:MOST_SHOWN]
 
     def _value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
         """Build one value, redacted as the output of `step`, or as the run's input if `step` is None."""

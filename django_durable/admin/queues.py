@@ -7,7 +7,6 @@ from typing import Any
 from django import forms
 from django.contrib import admin, messages
 from django.contrib.admin.utils import unquote
-from django.db import models
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
@@ -19,7 +18,7 @@ from django.views.decorators.http import require_POST
 
 from django_durable import control
 from django_durable.admin.base import DurableAdmin, log
-from django_durable.admin.display import LengthField, chip
+from django_durable.admin.display import chip
 from django_durable.admin.links import Links, back
 from django_durable.admin.reasons import ReasonsOnPage
 from django_durable.admin.rights import may, require
@@ -72,10 +71,6 @@ class QueueAdmin(DurableAdmin):
     form = QueueForm
     list_display = ["name", "state", "limits", "partition_limits", "order", "owner"]
     search_fields = ["name"]
-    formfield_overrides = {
-        **DurableAdmin.formfield_overrides,
-        models.DurationField: {"form_class": LengthField},
-    }
     actions = [_action(name) for name in SWITCHES]
 
     def get_urls(self) -> list[Any]:

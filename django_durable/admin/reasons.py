@@ -11,13 +11,10 @@ from django.utils.translation import gettext as _
 from django_durable.admin.display import short
 from django_durable.admin.links import Links
 from django_durable.claims.waiting_reasons import Cause, Reason, in_full
-from django_durable.claims.why_waiting import WhyWaiting
-from django_durable.database.statements import ClockTimestamp
-from django_durable.models import WorkflowStatus
+from django_durable.claims.why_waiting import reasons_in_brief
 from django_durable.statuses import FINAL
 
 LIMITS = frozenset({Cause.LIMIT_FULL, Cause.LIMIT_IS_ZERO, Cause.LIMIT_BLOCKS_ITSELF, Cause.RATE_FULL})
-READ_BY_FEW = ("input", "output", "attributes", "headers")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -79,12 +76,6 @@ class ReasonsOnPage:
 
 def explain(runs: Sequence[Any], using: str) -> None:
     """Set `reasons` on each run of a list, and load the data that they share only once."""
-    waiting = [run.pk for run in runs if run.status not in FINAL]
-    found: dict[str, tuple[Reason, ...]] = {}
-    if waiting:
-        rows = WorkflowStatus.objects.using(using).filter(pk__in=waiting).defer(*READ_BY_FEW)
-        again = list(rows.annotate(clock=ClockTimestamp()))
-        why = WhyWaiting(again, using, in_brief=True)
-        found = {run.pk: why.of(run) for run in again}
+    found = reasons_in_brief([run.pk for run in runs if run.status not in FINAL], using)
     for run in runs:
         run.reasons = found.get(run.pk, ())

@@ -68,7 +68,7 @@ class RunCommands:
 
     def __init__(self, admin: Any, request: HttpRequest, key: str) -> None:
         self.admin, self.request = admin, request
-        self.using = statements.alias()
+        self.using = routing.current()
         self.links = Links(admin.admin_site.name)
         require(request, "view_workflowstatus")
         pk = unquote(key)

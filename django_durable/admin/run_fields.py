@@ -48,13 +48,10 @@ class RunPageFields:
     @admin.display(description=gettext_lazy("took"))
     def duration(self, run: Any) -> str:
         """Show the time from the first start to the end or now, and the part not spent waiting."""
-        time = time_of(run, run._state.db)
-        if time.whole is None or time.at_work is None or time.at_work == time.whole:
-            return length(time.whole)
-        return _("%(time)s, %(work)s of it at work") % {
-            "time": length(time.whole),
-            "work": length(time.at_work),
-        }
+        whole, at_work = time_of(run, run._state.db) or (None, None)
+        if at_work == whole:
+            return length(whole)
+        return _("%(time)s, %(work)s of it at work") % {"time": length(whole), "work": length(at_work)}
 
     @admin.display(description=gettext_lazy("worker"))
     def executor_id(self, run: WorkflowStatus) -> SafeString:

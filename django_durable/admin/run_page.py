@@ -28,7 +28,7 @@ from django_durable.statuses import FINAL
 
 REFRESH = 5  # seconds between reloads while a bulk change runs
 MOST_ENTRIES = 5
-LONGEST = 300  # characters of an error's message on top
+MESSAGE_CHARACTERS = 300  # characters of an error's message on top
 BUTTONS = ("retry", "resume", "start_now", "cancel")
 
 
@@ -116,5 +116,5 @@ def error_of(run: Any, *, may_see: bool) -> SafeString | str:
         return ""
     kind, message, _traceback = error.failure(run.name)
     return format_html(
-        "<strong>{}</strong> {}", kind.rpartition(":")[2], message[:LONGEST] if may_see else ""
+        "<strong>{}</strong> {}", kind.rpartition(":")[2], message[:MESSAGE_CHARACTERS] if may_see else ""
     )

@@ -34,7 +34,7 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 
 HEAVY = ("input", "output", "error", "attributes", "headers")
-ALWAYS = ("workflow_id", "function", "queue")
+ALWAYS_SHOWN = ("workflow_id", "function", "queue")
 WHERE_FILLED = (
     "priority",
     "claims",
@@ -146,7 +146,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
     def get_fieldsets(self, request: HttpRequest, obj: Any = None) -> Any:
         attempts = ["attempts"] if obj.attempt else []
         times = [*map(exactly, filled(obj, INSTANTS)), "duration"]
-        details = [*ALWAYS, *attempts, *filled(obj, WHERE_FILLED), *times]
+        details = [*ALWAYS_SHOWN, *attempts, *filled(obj, WHERE_FILLED), *times]
         data = [field for field, column in PAYLOADS.items() if Payload.of(obj, column)]
         data += ["notes"] if obj.attributes else []
         return [

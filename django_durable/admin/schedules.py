@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from django import forms
 from django.contrib import admin, messages
 from django.core.exceptions import ValidationError
-from django.db import models, transaction
+from django.db import transaction
 from django.db.models import QuerySet
 from django.http import HttpRequest
 from django.utils.html import format_html, format_html_join
@@ -20,10 +20,10 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from django_durable import schedules
 from django_durable.admin.base import DurableAdmin, log
-from django_durable.admin.display import LengthField, chip, exact, moment
+from django_durable.admin.display import chip, exact, moment
 from django_durable.admin.links import Links
 from django_durable.admin.rights import may
-from django_durable.database import statements
+from django_durable.database import routing
 from django_durable.exceptions import DurableError
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
@@ -37,7 +37,7 @@ else:
 
 EDITED = ["workflow", "arguments", ("cron", "interval"), "zone", "catch_up", "jitter"]
 FOUND = ["state", "when", "coming", "last_fired_at", "runs"]
-DECLARED = gettext_lazy("The code declares this schedule by @schedule: change it there.")
+DECLARED = gettext_lazy("The code declares this schedule with @schedule: change it there.")
 
 
 class ScheduleForm(Form):
@@ -45,7 +45,7 @@ class ScheduleForm(Form):
 
     workflow = forms.ChoiceField(
         label=gettext_lazy("Workflow"),
-        help_text=gettext_lazy("The code opens them for schedules by schedulable=True."),
+        help_text=gettext_lazy("Only workflows and tasks with schedulable=True are listed."),
     )
     arguments = forms.JSONField(
         label=gettext_lazy("Arguments by name, as JSON"), initial=dict, required=False
@@ -55,9 +55,9 @@ class ScheduleForm(Form):
         model = Schedule
         fields = ["name", "workflow", "cron", "interval", "zone", "catch_up", "jitter"]
         help_texts = {
-            "cron": gettext_lazy("As 0 3 * * * for each night at three; or give an interval."),
+            "cron": gettext_lazy("For example, 0 3 * * * is every night at three. Or give an interval."),
             "interval": gettext_lazy("As 90s, 15m or 1h30m."),
-            "jitter": gettext_lazy("Starts each run up to so much later."),
+            "jitter": gettext_lazy("Delays each run by a random time up to this length."),
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -75,9 +75,9 @@ class ScheduleForm(Form):
         super()._post_clean()  # type: ignore[misc]
         if not self.errors:
             try:
-                with transaction.atomic(using=statements.alias()):
+                with transaction.atomic(using=routing.current()):
                     self.set()
-                    transaction.set_rollback(True, using=statements.alias())
+                    transaction.set_rollback(True, using=routing.current())
             except (DurableError, TypeError) as refusal:
                 self.add_error(None, ValidationError(str(refusal)))
 
@@ -132,10 +132,6 @@ class ScheduleAdmin(DurableAdmin):
     form = ScheduleForm
     list_display = ["name", "state", "when", "next_run", "workflow", "runs"]
     search_fields = ["name", "workflow"]
-    formfield_overrides = {
-        **DurableAdmin.formfield_overrides,
-        models.DurationField: {"form_class": LengthField},
-    }
     actions = [pause, resume, run_now]
 
     def has_change_any_permission(self, request: HttpRequest) -> bool:

@@ -9,7 +9,9 @@ from typing import Any, NamedTuple
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
+from django_durable.exceptions import InvalidOption
 from django_durable.models import Queue, WorkflowStatus
+from django_durable.options import Options
 
 LAST_LETTER = "\u9fa5"  # sorts behind whatever may follow in an id, in every usual collation
 MOST_QUEUES = 1000  # queues in which a deduplication id is searched
@@ -77,9 +79,12 @@ def _attribute(path: str, value: str) -> SearchResult:
     values = [value]
     with contextlib.suppress(ValueError, RecursionError):
         values.append(json.loads(value))
-    wanted = Q()
+    wanted = Q(pk__in=[])
     for each in values:
-        wanted |= Q(attributes__contains=_nested(path.split("."), each))
+        with contextlib.suppress(
+            InvalidOption
+        ):  # no run has what `using()` refuses, such as NaN
+            wanted |= Q(attributes__contains=Options(attributes=_nested(path.split("."), each)).attributes)
     return SearchResult(f"{path} = {value}", wanted & ~Q(attributes={}))
 
 

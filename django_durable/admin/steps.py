@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Any, NamedTuple
+from typing import Any
 
 from django.db.models import F, Q, QuerySet, Sum
 from django.utils.safestring import SafeString
@@ -21,7 +21,7 @@ from django_durable.models.step import StepOutput
 from django_durable.payloads.recorded_exceptions import Failure
 from django_durable.statuses import Status
 
-MOST = 50  # rows on a page
+STEPS_PER_PAGE = 50  # rows on a page
 LONGEST_RESULT = 2_000
 LONGEST_ERROR = 100_000
 WAITS = frozenset(
@@ -80,9 +80,9 @@ class Steps:
         failed = recorded.filter(error__isnull=False)
         columns = {**Payload.columns("output", LONGEST_RESULT), **Payload.columns("error", LONGEST_ERROR)}
         wanted = (failed if only_failed else recorded).order_by("step").defer("output", "error")
-        start = (number - 1) * MOST
-        found: list[Any] = list(wanted.annotate(**columns)[start : start + MOST + 1])
-        steps, has_more = found[:MOST], len(found) > MOST
+        start = (number - 1) * STEPS_PER_PAGE
+        found: list[Any] = list(wanted.annotate(**columns)[start : start + STEPS_PER_PAGE + 1])
+        steps, has_more = found[:STEPS_PER_PAGE], len(found) > STEPS_PER_PAGE
         whole = self._whole(steps, is_last=not has_more)
         children = self._children(steps)
         at_work = [TimeRange(step.started_at, step.completed_at) for step in steps if not _waits(step)]
@@ -168,18 +168,14 @@ def _waits(step: Any) -> bool:
     return step.name in WAITS or bool(step.child)
 
 
-class RunDuration(NamedTuple):
-    """How long a run took from its first start, and how much of that it did not wait."""
+def time_of(run: Any, using: str) -> tuple[timedelta, timedelta] | None:
+    """Return how long a run took from its first start, and how much of that it did not wait.
 
-    whole: timedelta | None
-    at_work: timedelta | None
-
-
-def time_of(run: Any, using: str) -> RunDuration:
-    """Compute a run's duration with the help of its steps, because its row has only the last claim."""
+    This needs its steps, because its row has only the last claim. None if it has not started.
+    """
     began = first_starts([run], using).get(run.pk)
     if began is None:
-        return RunDuration(None, None)
+        return None
     whole = (run.completed_at or run.clock) - began
     waits = (
         StepOutput.objects.using(using)
@@ -187,7 +183,7 @@ def time_of(run: Any, using: str) -> RunDuration:
         .filter(Q(name__in=WAITS) | Q(child__isnull=False))
     )
     waited = waits.aggregate(sum=Sum(F("completed_at") - F("started_at")))["sum"] or timedelta()
-    return RunDuration(whole, max(whole - waited, timedelta()))
+    return whole, max(whole - waited, timedelta())
 
 
 def first_starts(runs: Sequence[Any], using: str) -> dict[str, datetime]:

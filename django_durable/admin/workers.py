@@ -16,7 +16,7 @@ from django_durable.admin.base import ReadOnlyAdmin
 from django_durable.admin.display import chip, length, moment
 from django_durable.admin.links import Links
 from django_durable.admin.lists import MOST_CHOICES
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.models.base import counted
@@ -36,7 +36,7 @@ class ServesFilter(admin.SimpleListFilter):
     parameter_name = "serves"
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        names = Queue.objects.using(statements.alias()).values_list("name", flat=True)[:MOST_CHOICES]
+        names = Queue.objects.using(routing.current()).values_list("name", flat=True)[:MOST_CHOICES]
         return [(name, name) for name in names]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:

@@ -37,9 +37,9 @@ class WaitingRequests:
 def _take_start(provider: str) -> float | None:
     # needs the models, which may not be loaded when this module is
     from django_durable.claims.rate_limits import take_start
-    from django_durable.database import statements
+    from django_durable.database import routing
 
-    return take_start(provider, statements.alias())
+    return take_start(provider, routing.current())
 
 
 _waiting: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, WaitingRequests]] = WeakKeyDictionary()

@@ -2,7 +2,7 @@
 
 Concurrent claims plan the same rows, so all but one waste their work: four in five, with ten workers on
 limited keys. After such contention, the next claims wait for their peers in order of arrival, before they
-read or lock anything (see `meeting_peers`). No limit or row depends on this wait, and a claim whose wait
+read or lock anything (see `contention`). No limit or row depends on this wait, and a claim whose wait
 times out continues without it.
 """
 
@@ -17,10 +17,10 @@ from psycopg.errors import LockNotAvailable
 from django_durable.claims import queues_with_work
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.claim_transaction import ClaimTransaction
+from django_durable.claims.contention import PEER_TIMEOUT, Contention
 from django_durable.claims.count_from_oldest import ClaimNumbers, OldestInFlight
 from django_durable.claims.limited_queue import ClaimResult
 from django_durable.claims.long_locks import LongLocks
-from django_durable.claims.meeting_peers import PEER_TIMEOUT, Contention
 from django_durable.claims.queues_with_work import QueueHints
 from django_durable.claims.rate_limits import seconds_to_next_start
 from django_durable.claims.read_from_cursor import CursorReader
@@ -37,7 +37,9 @@ from django_durable.instrumentation import instrument
 from django_durable.queues.limits import QueueLimits
 from django_durable.queues.limits_reached import StoppedBy
 
-FEW = 20  # runs; a larger claim's time is scaled down to this many, so it does not count as a slow read
+USUAL_CLAIM_SIZE = (
+    20  # runs; a larger claim's time is scaled down to this many, so it does not count as a slow read
+)
 
 
 __all__ = ["ClaimResult", "Claimer"]
@@ -147,7 +149,7 @@ class Claimer:
         claims = attempt.take(slots)
         if attempt.peer_timeout is None:  # otherwise the time includes the wait for peers
             note = self.cursors.note_front_read if cursor_reader is None else self.cursors.note_cursor_read
-            note(queue, stopwatch.seconds / max(1.0, len(claims.runs) / FEW))
+            note(queue, stopwatch.seconds / max(1.0, len(claims.runs) / USUAL_CLAIM_SIZE))
         if cursor_reader is not None:
             cursor_reader.advance(run.id for run in claims.runs)
         if self.hints.is_paused(queue):

@@ -31,7 +31,7 @@ from django.db import connections
 
 from django_durable.database import statements
 
-EVERY = 1.0  # seconds between polls; a count reads only the dead rows that accumulate in this time
+POLL_INTERVAL = 1.0  # seconds between polls; a count reads only the dead rows that accumulate in this time
 
 
 class ClaimNumbers:
@@ -52,7 +52,7 @@ class ClaimNumbers:
             return OldestInFlight()
         self._forget_other_connection()
         if time.monotonic() >= self._due:
-            self._due = time.monotonic() + EVERY
+            self._due = time.monotonic() + POLL_INTERVAL
             self._poll()
         return self._oldest
 

@@ -11,7 +11,7 @@ from typing import Any
 from uuid import UUID
 
 from django_durable.claims.count_from_oldest import OldestInFlight
-from django_durable.claims.urgent_elsewhere import UrgentElsewhere
+from django_durable.claims.reserve_for_other_queues import UrgentElsewhere
 from django_durable.database import statements
 from django_durable.queues.free_capacity import FreeCapacity
 from django_durable.queues.limits import (
@@ -19,8 +19,8 @@ from django_durable.queues.limits import (
     USED_UP,
     KeyCapacity,
     QueueLimits,
+    ScopeUsage,
     Usage,
-    Use,
     free_capacity,
     limit_bucket,
     limited_keys,
@@ -29,7 +29,7 @@ from django_durable.queues.limits import (
     queue_bucket,
 )
 
-MANY = 20  # after this many full keys or partitions, there are likely more
+MANY_FULL = 20  # after this many full keys or partitions, there are likely more
 MOST_LIMITS = 2000  # the most limits that are checked; each takes about a microsecond
 
 
@@ -100,7 +100,7 @@ class UsageCounter:
         self._met: set[str] = set()
         self._knows_full_keys = False
         self._knows_full_partitions = False
-        self._by_partition: dict[str | None, Use] | None = None  # all partitions; only for fair queues
+        self._by_partition: dict[str | None, ScopeUsage] | None = None  # all partitions; only for fair queues
         self._count_queue(in_flight)
 
     @property
@@ -152,7 +152,7 @@ class UsageCounter:
 
     @property
     def _met_many_full_keys(self) -> bool:
-        return sum(self._is_full(key) for key in self._met) >= MANY
+        return sum(self._is_full(key) for key in self._met) >= MANY_FULL
 
     def recount_groups(self) -> None:
         """Recount the runs in flight after peers claimed rows, which adds to the load of groups."""
@@ -177,7 +177,7 @@ class UsageCounter:
             self.oldest.note(queue_bucket(self.queue), first)
         if self.limits.rate_limit is not None:
             starts = sum(self._starts([queue_bucket(self.queue)], self.limits.rate_period).values())
-        self.usage.queue = Use(fleet, here, starts)
+        self.usage.queue = ScopeUsage(fleet, here, starts)
 
     def _count_groups(self, in_flight: Sequence[tuple[Any, ...]]) -> tuple[int, int]:
         """Record the counts by group and partition; return the totals of all workers and this one."""
@@ -185,8 +185,8 @@ class UsageCounter:
         busy = self.usage.busy
         for partition, group, fleet, here, _ in in_flight:
             busy[group] = busy.get(group, 0) + fleet
-            before = self._by_partition.get(partition, Use())
-            self._by_partition[partition] = Use(before.fleet + fleet, before.here + here)
+            before = self._by_partition.get(partition, ScopeUsage())
+            self._by_partition[partition] = ScopeUsage(before.fleet + fleet, before.here + here)
         first = min((row[-1] for row in in_flight), default=None)
         self.oldest.note(queue_bucket(self.queue), first)
         uses = self._by_partition.values()
@@ -247,8 +247,8 @@ class UsageCounter:
         in_flight = self._in_flight_of(new)
         starts = self._starts_of(new)
         for partition in new:
-            fleet, here, _ = in_flight.get(partition, Use())
-            self.usage.partitions[partition] = Use(fleet, here, starts.get(partition, 0))
+            fleet, here, _ = in_flight.get(partition, ScopeUsage())
+            self.usage.partitions[partition] = ScopeUsage(fleet, here, starts.get(partition, 0))
         return True
 
     def _learn_full_partitions(self) -> bool:
@@ -256,7 +256,7 @@ class UsageCounter:
         if self._knows_full_partitions or self._by_partition is not None or not self.limits.counts_in_flight:
             return False
         met = self.usage.partitions.values()
-        if sum(partition_capacity(self.limits, use).is_full for use in met) < MANY:
+        if sum(partition_capacity(self.limits, use).is_full for use in met) < MANY_FULL:
             return False
         self._knows_full_partitions = True
         names = full_partitions(self.limits, self._counted, self.using)
@@ -268,13 +268,13 @@ class UsageCounter:
         limits = self.limits.of_partition
         return (limits.concurrency or limits.worker_concurrency) == 1
 
-    def _in_flight_of(self, partitions: set[str | None]) -> dict[str | None, Use]:
+    def _in_flight_of(self, partitions: set[str | None]) -> dict[str | None, ScopeUsage]:
         if self._by_partition is not None or not self.limits.counts_in_flight:
             return self._by_partition or {}
         if self._knows_full_partitions and self._has_one_place_each:
             return {}  # every partition with a run in flight is already known to be full
         counted = self._fetch("select_running_by_partition", partitions=[name or "" for name in partitions])
-        return {partition: Use(fleet, here) for partition, fleet, here in counted}
+        return {partition: ScopeUsage(fleet, here) for partition, fleet, here in counted}
 
     def _starts_of(self, partitions: set[str | None]) -> dict[str | None, int]:
         rate = self.limits.of_partition.rate

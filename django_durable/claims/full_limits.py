@@ -17,14 +17,14 @@ from django_durable.claims.rate_limits import seconds_to_next_start
 from django_durable.claims.waiting_reasons import Cause, Reason
 from django_durable.durations import in_words
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
-from django_durable.queues.limits import ScopeLimits, Use
+from django_durable.queues.limits import ScopeLimits, ScopeUsage
 from django_durable.queues.limits_reached import StoppedBy
 from django_durable.statuses import Status
 
 MOST_HOLDERS = 5  # the most runs that a reason names as holding a limit
 MOST_EXAMINED = 200  # a limit with more holders is not checked for whether they block each other
 MANY_SLOTS = 100
-NOBODY = UUID(int=0)
+NO_EXECUTOR = UUID(int=0)
 NOTHING_STOPPED = StoppedBy(queue_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
 
 
@@ -46,7 +46,7 @@ class FullLimits:
         self.using = using
         self.limits = queue.as_limits
         self.counter = UsageCounter(
-            queue.name, self.limits, MANY_SLOTS, executor=NOBODY, using=using, oldest=OldestInFlight()
+            queue.name, self.limits, MANY_SLOTS, executor=NO_EXECUTOR, using=using, oldest=OldestInFlight()
         )
         self.counter.read({run.limit_key for run in runs}, {run.partition_key for run in runs})
         self.capacity = self.counter.capacity
@@ -84,7 +84,7 @@ class FullLimits:
         ]
         if len(full) < len(workers):
             return None
-        text = _("Each worker of queue '%(queue)s' has as many of its runs as one worker may.")
+        text = _("Every worker of queue '%(queue)s' has reached its limit for this queue.")
         return Reason(
             cause=Cause.WORKERS_FULL,
             text=text % {"queue": self.queue.name},
@@ -111,10 +111,10 @@ class FullLimits:
             return
         runs = WorkflowStatus.objects.using(self.using).filter(limit_key=key)
         scope = Scope(_("limit key '%(key)s'") % {"key": key}, limit.as_limits, runs, {"limit_key": key})
-        use = Use(limit.running, starts=limit.starts)
+        use = ScopeUsage(limit.running, starts=limit.starts)
         yield from self._of_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), now)
 
-    def _of_scope(self, scope: Scope, use: Use, stopped: StoppedBy, now: datetime) -> Iterator[Reason]:
+    def _of_scope(self, scope: Scope, use: ScopeUsage, stopped: StoppedBy, now: datetime) -> Iterator[Reason]:
         limits = scope.limits
         if limits.concurrency is not None and use.fleet >= limits.concurrency:
             yield self._full(scope, use.fleet, limits.concurrency)

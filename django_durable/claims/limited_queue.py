@@ -140,7 +140,7 @@ class LimitedClaim:
     def preview(self) -> Planner:
         """Compute the final plan without locking or claiming its runs."""
         if self._has_capacity:
-            self._settle()
+            self._read_until_final()
         return self.planner
 
     def take(self) -> ClaimResult:
@@ -163,7 +163,7 @@ class LimitedClaim:
 
     def _mark_plan(self) -> list[Run]:
         """Claim all planned runs or none in one statement; plan again if some are unavailable."""
-        self._settle()
+        self._read_until_final()
         while ids := [row.id for row in self.planner.plan]:
             if self._lock_limits():
                 marked = {run.id: run for run in self.runs.mark_claimed({**self.mine, "ids": ids})}
@@ -172,11 +172,11 @@ class LimitedClaim:
                 self._lock_rows()
             elif self.yields and not self.keys_held:
                 return []
-            self._settle()
+            self._read_until_final()
         return []
 
-    def _settle(self) -> None:
-        while not self.planner.settled:
+    def _read_until_final(self) -> None:
+        while not self.planner.is_final:
             if self.counter.learn_full():
                 self.planner.recount(self.counter.capacity)
             elif self.planner.next_groups:

@@ -43,7 +43,7 @@ class LongLocks:
     def _warn(self, held: Held) -> None:
         kind, name = held
         logger.warning(
-            "%s %r has been locked for %.0f s by a transaction%s; workflows under it start when that ends",
+            "%s %r has been locked for %.0f s by a transaction%s; its runs start when that transaction ends",
             kind,
             name,
             LONG,

@@ -1,4 +1,4 @@
-"""Finds the runs that joined a queue since the last poll (the *tail*).
+"""Finds the runs that joined a queue since the last poll.
 
 The query compares the transaction that enqueued a row with the snapshot of the last poll. So the next poll
 finds a row of any priority, even if it was committed late. One query serves all queues of a process.
@@ -13,9 +13,11 @@ from django_durable.database import statements
 from django_durable.queues.cursor_positions import Arrival
 
 ResultSets = Sequence[list[tuple[Any, ...]]]
-FEW = 1000  # arrivals that a poll expects; so few are read in index order whatever the statistics say
-EVERY = 2**31 - 1
-NOBODY = (0,)  # a dummy id: with an empty list, PostgreSQL could choose any partial index
+EXPECTED_ARRIVALS = (
+    1000  # arrivals that a poll expects; so few are read in index order whatever the statistics say
+)
+NO_LIMIT = 2**31 - 1
+DUMMY_IDS = (0,)  # a dummy id: with an empty list, PostgreSQL could choose any partial index
 
 
 class Snapshot(NamedTuple):
@@ -54,7 +56,7 @@ class NewArrivals:
 
     def queries(self) -> list[statements.Statement]:
         """Return the statement that finds the rows which became visible since the last poll."""
-        return self._queries(FEW)
+        return self._queries(EXPECTED_ARRIVALS)
 
     def take(self, answers: ResultSets) -> list[Arrival] | None:
         """Return at least all new rows, given the results of `queries`, and advance the snapshot.
@@ -63,8 +65,8 @@ class NewArrivals:
         committed claims, which puts their rows back in the queue.
         """
         rows = answers[0]
-        if sum(row[6] or 0 for row in rows) >= FEW:
-            rows = statements.fetch_all(self._queries(EVERY), self.using)[0]
+        if sum(row[6] or 0 for row in rows) >= EXPECTED_ARRIVALS:
+            rows = statements.fetch_all(self._queries(NO_LIMIT), self.using)[0]
         text, since = rows[0][:2]
         if since != self._since:
             return None
@@ -73,7 +75,7 @@ class NewArrivals:
 
     def _queries(self, most: int) -> list[statements.Statement]:
         if self._seen is None:
-            raise RuntimeError("a tail is read from a moment that start() remembers")
-        running = [str(xid) for xid in self._seen.running or NOBODY]
+            raise RuntimeError("call start() before reading new arrivals")
+        running = [str(xid) for xid in self._seen.running or DUMMY_IDS]
         params = {"xmax": str(self._seen.xmax), "running": running, "most": most}
         return [("select_new_arrivals", params)]

@@ -26,7 +26,7 @@ def why_delayed(run: Any) -> Reason:
         todo = _("start a worker that has the code, or cancel the run.")
         return Reason(cause=Cause.NO_CODE, text=text, todo=todo, until=run.delay_until)
     if run.delay_until <= run.clock:
-        text = _("Its time has come: a worker queues it.")
+        text = _("It is due: a worker will queue it.")
         return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
     if run.attempt:
         text = _("It failed %(attempt)s of %(most)s times, and is tried again.")
@@ -38,7 +38,7 @@ def why_delayed(run: Any) -> Reason:
 def why_suspended(run: Any, using: str) -> Reason:
     """Explain what a suspended run waits for."""
     if run.wake_at is not None and run.wake_at <= run.clock:
-        text = _("What it waited for is there: it goes on when a worker has a free slot.")
+        text = _("Its wait is over: it continues when a worker has a free slot.")
         return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
     if not run.wait_topic:
         return Reason(cause=Cause.SLEEPING, text=_("It sleeps."), until=run.wake_at)
@@ -66,7 +66,7 @@ def silent_worker(run: Any, workers: AbleWorkers) -> Reason | None:
         since = worker.heartbeat_at
         until = worker.lease_expires_at if worker in workers.with_lease else None
     others = [other for other in workers.alive if other is not worker]
-    todo = "" if others else _("start a worker: it takes over what the lost one ran.")
+    todo = "" if others else _("start a worker: it recovers the runs of the lost one.")
     if others:
         text = " ".join([text, _("Another one takes over.")])
     return Reason(cause=Cause.WORKER_SILENT, text=text, todo=todo, since=since, until=until)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from django_durable.claims.reserve_for_other_queues import UrgentElsewhere
 from django_durable.claims.stopwatch import Stopwatch
-from django_durable.claims.urgent_elsewhere import UrgentElsewhere
 from django_durable.claims.when_to_use_cursors import Cursors
 from django_durable.database import statements
 from django_durable.queues.limits import QueueLimits

@@ -13,7 +13,9 @@ from django_durable.models import Limit
 from django_durable.queues.limits import SEPARATOR, QueueLimits, limit_bucket, rates_by_bucket
 from django_durable.queues.limits_reached import StoppedBy
 
-MOST = 100  # partitions and keys checked, in queue order; the rest are retried after the queue's interval
+MOST_CHECKED = (
+    100  # partitions and keys checked, in queue order; the rest are retried after the queue's interval
+)
 
 
 def seconds_to_next_start(
@@ -23,8 +25,8 @@ def seconds_to_next_start(
 
     The claim began `ago` seconds ago. The result is 0 or less if capacity has become free since then.
     """
-    rates = rates_by_bucket(queue, limits, stopped.partitions[:MOST], of_queue=stopped.queue)
-    keys = stopped.limit_keys[:MOST]
+    rates = rates_by_bucket(queue, limits, stopped.partitions[:MOST_CHECKED], of_queue=stopped.queue)
+    keys = stopped.limit_keys[:MOST_CHECKED]
     if not (rates or keys):
         return None
     params = {

@@ -22,7 +22,7 @@ from django_durable.queues.waiting_run import END, HEAD, Candidate, Position, li
 FEW_POSITIONS = 1200  # comparing this many cursors takes about a millisecond
 GROWTH = 4  # each window reads from this many times more cursors
 DEPTH = 16  # a window that has grown this much reads more rows per group, since peers hold so many
-HELD = 2  # rows read per slot, because peers may have locked half of them
+ROWS_PER_SLOT = 2  # rows read per slot, because peers may have locked half of them
 POSITIONS_A_CURSOR = 2  # comparing this many cursors takes as long as reading the rows after one
 
 _position = attrgetter("rank", "line")
@@ -71,11 +71,11 @@ class CursorReader:
         """
         if self.queue_cursors.by_group:
             return None
-        cursors = self.queue_cursors.cursors_of(WHOLE_QUEUE, HEAD, slots * HELD)
+        cursors = self.queue_cursors.cursors_of(WHOLE_QUEUE, HEAD, slots * ROWS_PER_SLOT)
         return cursors[0] if len(cursors) == 1 else None
 
     def saw(self, cursor: Cursor, rows: list[Candidate]) -> None:
-        """Record for `rise` the rows that other code read after a cursor, or the first unclaimed one."""
+        """Record for `advance` the rows that other code read after a cursor, or the first unclaimed one."""
         self._seen[cursor] = rows
 
     def next_window(self, planner: Planner) -> Window:
@@ -143,7 +143,7 @@ class CursorReader:
     def _take(
         self, cursors: Sequence[Cursor], keys: list[str], fetched: Rows
     ) -> dict[Cursor, list[Candidate]]:
-        """Sort the fetched rows by cursor, keeping queue order, and record them for `rise`."""
+        """Sort the fetched rows by cursor, keeping queue order, and record them for `advance`."""
         self._cursors_read += len(cursors)
         rows: dict[Cursor, list[Candidate]] = {cursor: [] for cursor in cursors}
         for index, *row in fetched:

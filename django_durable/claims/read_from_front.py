@@ -102,7 +102,7 @@ class FrontReader:
         return [(seek, found.get(seek.group, [])) for seek in seeks]
 
     def walk(self, planner: Planner, busy: int) -> GroupHeads | None:
-        """List more groups after windows did not settle the plan, and return all found so far.
+        """List more groups after windows did not make the plan final, and return all found so far.
 
         Groups without any capacity are skipped. `busy` is the number of groups with runs in flight; about as
         many are likely to have queued runs.

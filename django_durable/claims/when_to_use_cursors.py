@@ -22,13 +22,15 @@ from django_durable.instrumentation import instrument
 from django_durable.queues.cursor_positions import WHOLE_QUEUE, Arrival, QueueCursors
 from django_durable.queues.limits import QueueLimits
 
-COSTLY = 0.003  # seconds; cursors are worth their upkeep when a read takes longer
+SLOW_READ = 0.003  # seconds; cursors are worth their upkeep when a read takes longer
 MOST_CURSORS = 20_000  # cursors per queue; with more, one full pass takes a third of a second
 SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
-REFUSAL = 60.0  # seconds of back-off before cursors are tried again where they did not help
-UNNEEDED = 600.0  # seconds of back-off where reads were slow without dead rows, as on a distant server
+BACKOFF_IF_NO_GAIN = 60.0  # seconds of back-off before cursors are tried again where they did not help
+BACKOFF_IF_NO_DEAD_ROWS = (
+    600.0  # seconds of back-off where reads were slow without dead rows, as on a distant server
+)
 OVERHEAD = 0.03  # the most seconds of a poll and a claim that planning and the network explain
-CLEARLY = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
+CLEARLY_SLOWER = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
 POLL_MAX_AGE = 0.02  # seconds for which the first claim after a poll can reuse its result
 JITTER = 0.25  # keeps workers from reading in step; only shortens the interval, so that it stays a bound
 FULL_PASS_FACTOR = 30  # multiplies the interval of full passes: polls find all rows but those edited by hand
@@ -200,10 +202,10 @@ class CursorChoice:
 
     def note_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
         self._last.setdefault(queue, {})[what] = seconds
-        costly = COSTLY
+        costly = SLOW_READ
         if time.monotonic() < self._refused_until.get(queue, 0.0):
             # dead rows pile up during the back-off, so cursors that were slower may soon be much faster
-            costly = CLEARLY * self._seconds_to_exceed.get(queue, math.inf)
+            costly = CLEARLY_SLOWER * self._seconds_to_exceed.get(queue, math.inf)
         if seconds <= costly:
             self._slow.pop((queue, what), None)
             return
@@ -231,14 +233,14 @@ class CursorChoice:
         The reads were slow for another reason then, such as planning or the network. Cursors would only add
         a round trip to each claim.
         """
-        front_seconds = self._front_seconds.get(queue, COSTLY)
-        if settings().cursors != "auto" or seconds > COSTLY or front_seconds > OVERHEAD:
+        front_seconds = self._front_seconds.get(queue, SLOW_READ)
+        if settings().cursors != "auto" or seconds > SLOW_READ or front_seconds > OVERHEAD:
             return False
-        self.refuse(queue, UNNEEDED)
+        self.refuse(queue, BACKOFF_IF_NO_DEAD_ROWS)
         self._seconds_to_exceed[queue] = front_seconds
         return True
 
-    def refuse(self, queue: str, seconds: float = REFUSAL) -> None:
+    def refuse(self, queue: str, seconds: float = BACKOFF_IF_NO_GAIN) -> None:
         self._front_seconds.pop(queue, None)
         self._seconds_to_exceed.pop(queue, None)
         self._worse.pop(queue, None)

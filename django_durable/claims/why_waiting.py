@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import cached_property
-from typing import Any, NamedTuple
+from typing import Any
 from uuid import UUID
 
 from django.db.models import QuerySet
@@ -26,22 +26,14 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.queues.limits import QueueLimits
-from django_durable.queues.limits_reached import StoppedBy
 from django_durable.statuses import FINAL, Status
 
-NOBODY = WorkerIdentity(UUID(int=0))  # an imaginary idle worker that may start any version
+IDLE_WORKER = WorkerIdentity(UUID(int=0))  # an imaginary idle worker that may start any version
 SLOTS = 100
 MOST_AHEAD = 10_000  # the most runs that are counted ahead of a run
 MOST_LEFT = 10_000  # the most rows that `left_behind` reads
 DEEPEST = 5  # how far to follow a chain of runs that wait for other runs
 NOT_READ = ("input", "output", "attributes", "headers")
-
-
-class Preview(NamedTuple):
-    """What a worker with many free slots would start now, and what would stop it."""
-
-    starts: tuple[str, ...]
-    stopped_by: StoppedBy
 
 
 def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
@@ -59,16 +51,23 @@ def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
     return () if first is None else WhyWaiting([first], using).of(first)
 
 
-def preview(queue: str, using: str) -> Preview | None:
-    """Plan a claim without taking any run; return None if the queue is empty, paused or missing."""
-    found = statements.fetch("select_queues_with_work", {"queues": [queue], **NOBODY.ready}, using)
+def reasons_in_brief(ids: Sequence[str], using: str) -> dict[str, tuple[Reason, ...]]:
+    """Return why each of these runs is waiting, for lists: without positions in the queue."""
+    runs = list(_readable(WorkflowStatus.objects.using(using).filter(pk__in=ids)))
+    why = WhyWaiting(runs, using, in_brief=True)
+    return {run.pk: why.of(run) for run in runs}
+
+
+def _next_to_start(queue: str, using: str) -> list[str]:
+    """Return the ids that a worker with many free slots would claim now, without taking any."""
+    found = statements.fetch("select_queues_with_work", {"queues": [queue], **IDLE_WORKER.ready}, using)
     if not found or (limits := QueueLimits(*found[0][1:])).paused:
-        return None
+        return []
     counter = UsageCounter(
-        queue, limits, SLOTS, executor=NOBODY.executor, using=using, oldest=OldestInFlight()
+        queue, limits, SLOTS, executor=IDLE_WORKER.executor, using=using, oldest=OldestInFlight()
     )
-    planner = LimitedClaim(FrontReader(queue, NOBODY.ready, using), counter, NOBODY).preview()
-    return Preview(tuple(row.id for row in planner.plan), planner.stopped_by._replace(slots=False))
+    planner = LimitedClaim(FrontReader(queue, IDLE_WORKER.ready, using), counter, IDLE_WORKER).preview()
+    return [row.id for row in planner.plan]
 
 
 class WhyWaiting:
@@ -130,7 +129,7 @@ class WhyWaiting:
 
     def _in_line(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
         if run.expires_at is not None and run.expires_at <= run.clock:
-            text = _("It had to start by now, and is cancelled.")
+            text = _("It has expired, and will be cancelled.")
             yield Reason(cause=Cause.EXPIRED, text=text, since=run.expires_at)
             return
         full = self._full_limits(run) if run.queue in self.queues else []
@@ -149,8 +148,7 @@ class WhyWaiting:
 
     def _position(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
         """Yield how many runs are ahead of this one, or that the next claim would take it."""
-        planned = None if is_held else preview(run.queue, self.using)
-        if planned is not None and run.pk in planned.starts:
+        if not is_held and run.pk in _next_to_start(run.queue, self.using):
             yield self._next(run)
             return
         line = WorkflowStatus.objects.using(self.using).filter(queue=run.queue, line__isnull=False)

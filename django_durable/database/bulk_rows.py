@@ -25,11 +25,6 @@ def uuid_array(values: Iterable[UUID]) -> str:
 
 def plain_array(values: Iterable[object]) -> str:
     """The literal of an array of numbers, which need no quotes."""
-    return "{" + ",".join(map(str, values)) + "}"
-
-
-def nullable_array(values: Iterable[object | None]) -> str:
-    """The literal of an array of numbers that may contain NULL."""
     return "{" + ",".join([_NULL if value is None else str(value) for value in values]) + "}"
 
 

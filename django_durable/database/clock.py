@@ -11,7 +11,7 @@ from typing import NamedTuple
 from django_durable.database import statements
 from django_durable.database.outages import through_outages
 
-HOLDS = 1.0  # seconds until the database's clock is read again
+CACHE_SECONDS = 1.0  # seconds until the database's clock is read again
 
 
 class ClockReading(NamedTuple):
@@ -20,7 +20,7 @@ class ClockReading(NamedTuple):
 
     @property
     def is_old(self) -> bool:
-        return time.monotonic() - self.taken_at > HOLDS
+        return time.monotonic() - self.taken_at > CACHE_SECONDS
 
 
 NEVER = ClockReading(0.0, -math.inf)

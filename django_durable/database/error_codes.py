@@ -13,7 +13,7 @@ from enum import Enum
 from django.db import Error, connections
 
 
-class Meaning(Enum):
+class ErrorKind(Enum):
     """What to do after an error. The first two are outages: the same work succeeds later, unchanged."""
 
     CONNECTION_LOST = "the server ended or refused the connection"
@@ -26,63 +26,63 @@ class Meaning(Enum):
 
 
 OLD_TABLES = ("42P01", "42703")  # a table or a column is missing
-OUTAGES = frozenset({Meaning.CONNECTION_LOST, Meaning.SERVER_FULL})
+OUTAGES = frozenset({ErrorKind.CONNECTION_LOST, ErrorKind.SERVER_FULL})
 
 MEANINGS = {
-    "02": Meaning.BAD_STATEMENT,  # no data
-    "03": Meaning.BAD_STATEMENT,  # statement not yet complete
-    "08": Meaning.CONNECTION_LOST,
-    "09": Meaning.BAD_VALUE,  # a trigger failed
-    "0A": Meaning.BAD_VALUE,  # not supported
-    "0B": Meaning.BAD_STATEMENT,  # a transaction begun in the wrong place
-    "0F": Meaning.BAD_STATEMENT,  # locators
-    "0L": Meaning.BAD_STATEMENT,  # grantors
-    "0P": Meaning.BAD_STATEMENT,  # roles
-    "0Z": Meaning.BAD_STATEMENT,  # diagnostics in PL/pgSQL
-    "10": Meaning.BAD_VALUE,  # XQuery
-    "20": Meaning.BAD_VALUE,  # no case of a CASE matched, in PL/pgSQL
-    "21": Meaning.BAD_VALUE,  # more rows than one
-    "22": Meaning.BAD_VALUE,  # data
-    "23": Meaning.BAD_VALUE,  # constraints
-    "24": Meaning.BAD_STATEMENT,  # cursors
-    "25": Meaning.BAD_STATEMENT,  # the state of the transaction
-    "25006": Meaning.READ_ONLY,
-    "25P03": Meaning.CONNECTION_LOST,  # idle_in_transaction_session_timeout
-    "25P04": Meaning.CONNECTION_LOST,  # transaction_timeout
-    "26": Meaning.BAD_STATEMENT,  # prepared statements
-    "27": Meaning.BAD_VALUE,  # a trigger changed the same row
-    "28": Meaning.BAD_STATEMENT,  # passwords
-    "2B": Meaning.BAD_STATEMENT,  # other objects depend on it
-    "2D": Meaning.BAD_STATEMENT,  # a transaction ended in the wrong place
-    "2F": Meaning.BAD_VALUE,  # SQL functions
-    "34": Meaning.BAD_STATEMENT,  # names of cursors
-    "38": Meaning.BAD_VALUE,  # external functions
-    "39": Meaning.BAD_VALUE,  # triggers in other languages
-    "3B": Meaning.BAD_STATEMENT,  # savepoints
-    "3D": Meaning.BAD_STATEMENT,  # no such database
-    "3F": Meaning.BAD_STATEMENT,  # no such schema
-    "40": Meaning.CONFLICT,
-    "40002": Meaning.BAD_VALUE,  # a constraint, checked at the commit
-    "40003": Meaning.CONNECTION_LOST,  # nobody knows whether it was done
-    "42": Meaning.BAD_STATEMENT,  # syntax, missing tables and columns, missing rights
-    "44": Meaning.BAD_VALUE,  # WITH CHECK OPTION
-    "53": Meaning.SERVER_FULL,
-    "53300": Meaning.CONNECTION_LOST,  # too many connections
-    "53400": Meaning.BAD_STATEMENT,  # a configured limit, such as temp_file_limit
-    "54": Meaning.BAD_VALUE,  # too large or too complex
-    "55": Meaning.BAD_STATEMENT,  # an object in use, or not in the right state
-    "55P03": Meaning.TIME_LIMIT,  # lock_timeout, or NOWAIT
-    "57": Meaning.CONNECTION_LOST,  # the server stops, starts or crashed; idle_session_timeout
-    "57014": Meaning.TIME_LIMIT,  # statement_timeout, or pg_cancel_backend()
-    "58": Meaning.SERVER_FULL,  # the disk or the system failed
-    "58P01": Meaning.BAD_STATEMENT,  # a file that the statement names is missing
-    "58P02": Meaning.BAD_STATEMENT,  # or exists already
-    "58P03": Meaning.BAD_STATEMENT,  # or has too long a name
-    "72": Meaning.CONFLICT,  # the snapshot is too old
-    "F0": Meaning.BAD_STATEMENT,  # configuration files
-    "HV": Meaning.BAD_VALUE,  # foreign tables
-    "P0": Meaning.BAD_VALUE,  # raised by PL/pgSQL
-    "XX": Meaning.BAD_VALUE,  # internal errors, corrupted rows and indexes
+    "02": ErrorKind.BAD_STATEMENT,  # no data
+    "03": ErrorKind.BAD_STATEMENT,  # statement not yet complete
+    "08": ErrorKind.CONNECTION_LOST,
+    "09": ErrorKind.BAD_VALUE,  # a trigger failed
+    "0A": ErrorKind.BAD_VALUE,  # not supported
+    "0B": ErrorKind.BAD_STATEMENT,  # a transaction begun in the wrong place
+    "0F": ErrorKind.BAD_STATEMENT,  # locators
+    "0L": ErrorKind.BAD_STATEMENT,  # grantors
+    "0P": ErrorKind.BAD_STATEMENT,  # roles
+    "0Z": ErrorKind.BAD_STATEMENT,  # diagnostics in PL/pgSQL
+    "10": ErrorKind.BAD_VALUE,  # XQuery
+    "20": ErrorKind.BAD_VALUE,  # no case of a CASE matched, in PL/pgSQL
+    "21": ErrorKind.BAD_VALUE,  # more rows than one
+    "22": ErrorKind.BAD_VALUE,  # data
+    "23": ErrorKind.BAD_VALUE,  # constraints
+    "24": ErrorKind.BAD_STATEMENT,  # cursors
+    "25": ErrorKind.BAD_STATEMENT,  # the state of the transaction
+    "25006": ErrorKind.READ_ONLY,
+    "25P03": ErrorKind.CONNECTION_LOST,  # idle_in_transaction_session_timeout
+    "25P04": ErrorKind.CONNECTION_LOST,  # transaction_timeout
+    "26": ErrorKind.BAD_STATEMENT,  # prepared statements
+    "27": ErrorKind.BAD_VALUE,  # a trigger changed the same row
+    "28": ErrorKind.BAD_STATEMENT,  # passwords
+    "2B": ErrorKind.BAD_STATEMENT,  # other objects depend on it
+    "2D": ErrorKind.BAD_STATEMENT,  # a transaction ended in the wrong place
+    "2F": ErrorKind.BAD_VALUE,  # SQL functions
+    "34": ErrorKind.BAD_STATEMENT,  # names of cursors
+    "38": ErrorKind.BAD_VALUE,  # external functions
+    "39": ErrorKind.BAD_VALUE,  # triggers in other languages
+    "3B": ErrorKind.BAD_STATEMENT,  # savepoints
+    "3D": ErrorKind.BAD_STATEMENT,  # no such database
+    "3F": ErrorKind.BAD_STATEMENT,  # no such schema
+    "40": ErrorKind.CONFLICT,
+    "40002": ErrorKind.BAD_VALUE,  # a constraint, checked at the commit
+    "40003": ErrorKind.CONNECTION_LOST,  # nobody knows whether it was done
+    "42": ErrorKind.BAD_STATEMENT,  # syntax, missing tables and columns, missing rights
+    "44": ErrorKind.BAD_VALUE,  # WITH CHECK OPTION
+    "53": ErrorKind.SERVER_FULL,
+    "53300": ErrorKind.CONNECTION_LOST,  # too many connections
+    "53400": ErrorKind.BAD_STATEMENT,  # a configured limit, such as temp_file_limit
+    "54": ErrorKind.BAD_VALUE,  # too large or too complex
+    "55": ErrorKind.BAD_STATEMENT,  # an object in use, or not in the right state
+    "55P03": ErrorKind.TIME_LIMIT,  # lock_timeout, or NOWAIT
+    "57": ErrorKind.CONNECTION_LOST,  # the server stops, starts or crashed; idle_session_timeout
+    "57014": ErrorKind.TIME_LIMIT,  # statement_timeout, or pg_cancel_backend()
+    "58": ErrorKind.SERVER_FULL,  # the disk or the system failed
+    "58P01": ErrorKind.BAD_STATEMENT,  # a file that the statement names is missing
+    "58P02": ErrorKind.BAD_STATEMENT,  # or exists already
+    "58P03": ErrorKind.BAD_STATEMENT,  # or has too long a name
+    "72": ErrorKind.CONFLICT,  # the snapshot is too old
+    "F0": ErrorKind.BAD_STATEMENT,  # configuration files
+    "HV": ErrorKind.BAD_VALUE,  # foreign tables
+    "P0": ErrorKind.BAD_VALUE,  # raised by PL/pgSQL
+    "XX": ErrorKind.BAD_VALUE,  # internal errors, corrupted rows and indexes
 }
 
 
@@ -92,7 +92,7 @@ def code_of(error: BaseException) -> str | None:
     return code
 
 
-def meaning_of(error: BaseException) -> Meaning | None:
+def kind_of(error: BaseException) -> ErrorKind | None:
     """Classify a database error. Returns None if it did not come from a Django connection."""
     import psycopg  # here, so that its absence can be reported
 
@@ -101,25 +101,25 @@ def meaning_of(error: BaseException) -> Meaning | None:
         return None
     code = raised.sqlstate
     if code is not None:
-        return MEANINGS.get(code) or MEANINGS.get(code[:2], Meaning.BAD_STATEMENT)
+        return MEANINGS.get(code) or MEANINGS.get(code[:2], ErrorKind.BAD_STATEMENT)
     # the driver itself noticed it: there is no connection, or a value that it cannot send
     is_lost = isinstance(raised, psycopg.OperationalError | psycopg.InterfaceError)
-    return Meaning.CONNECTION_LOST if is_lost else Meaning.BAD_VALUE
+    return ErrorKind.CONNECTION_LOST if is_lost else ErrorKind.BAD_VALUE
 
 
 def is_connection_lost(error: BaseException) -> bool:
     """Whether the error says that a connection, to our database or to another one, is lost or was refused."""
-    return meaning_of(error) is Meaning.CONNECTION_LOST
+    return kind_of(error) is ErrorKind.CONNECTION_LOST
 
 
 def is_read_only(error: BaseException) -> bool:
     """Whether a write failed because the transaction, session or server is read-only."""
-    return meaning_of(error) is Meaning.READ_ONLY
+    return kind_of(error) is ErrorKind.READ_ONLY
 
 
 def succeeds_later(error: BaseException) -> bool:
     """Whether the database is down, full or read-only. Meant for threads that run no user queries."""
-    return meaning_of(error) in {*OUTAGES, Meaning.READ_ONLY}
+    return kind_of(error) in {*OUTAGES, ErrorKind.READ_ONLY}
 
 
 def hang_up(using: str) -> None:
@@ -148,4 +148,4 @@ def took_too_long(error: BaseException) -> bool:
 
     A timeout in a user's statement is an ordinary error.
     """
-    return "is_of_durable" in error.__dict__ and meaning_of(error) is Meaning.TIME_LIMIT
+    return "is_of_durable" in error.__dict__ and kind_of(error) is ErrorKind.TIME_LIMIT

@@ -17,10 +17,10 @@ from psycopg.pq import TransactionStatus
 
 from django_durable.database import statements
 from django_durable.database.error_codes import (
-    Meaning,
+    ErrorKind,
     hang_up,
     is_connection_lost,
-    meaning_of,
+    kind_of,
     succeeds_later,
 )
 from django_durable.database.transactions import Conflicts
@@ -60,12 +60,12 @@ def is_outage(error: BaseException, using: str) -> bool:
     noted = _noted.get(error) if isinstance(error, Error) else None  # built-ins allow no weak reference
     if noted is not None:
         return noted
-    match meaning_of(error):
-        case Meaning.SERVER_FULL:
+    match kind_of(error):
+        case ErrorKind.SERVER_FULL:
             return True
-        case Meaning.READ_ONLY:
+        case ErrorKind.READ_ONLY:
             return _refuses_writes(using)
-        case Meaning.CONNECTION_LOST:
+        case ErrorKind.CONNECTION_LOST:
             return _lost_its_connection(error, using)
     return False
 
@@ -135,15 +135,14 @@ def await_database(using: str) -> bool:
     """Reconnect until the database accepts writes. Returns whether it had to wait."""
     pause = SHORTEST_PAUSE
     hang_up(using)
-    try:
-        while not is_reachable(using):
-            _waiting.add(threading.get_ident())
+    was_away = not is_reachable(using)
+    if was_away:
+        with wanting_connection():
             time.sleep(pause)
-            pause = min(pause * 2, LONGEST_PAUSE)
-    finally:
-        _waiting.discard(threading.get_ident())
+            while not is_reachable(using):
+                time.sleep(pause := min(pause * 2, LONGEST_PAUSE))
     note_connection(using)
-    return pause > SHORTEST_PAUSE
+    return was_away
 
 
 def is_connection_wanted() -> bool:

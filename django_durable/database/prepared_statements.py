@@ -66,7 +66,7 @@ def unplanned(names: tuple[str, ...]) -> StatementTexts:
     return StatementTexts(tuple(map(sql.load, names)), tuple(map(sql.load, SETTINGS)), uses_plans=False)
 
 
-class Plans:
+class PreparedStatements:
     """Tracks the prepared statements of one connection."""
 
     def __init__(self, raw: Connection[Any], *, may_keep: bool = True) -> None:
@@ -146,15 +146,15 @@ class Plans:
         return row is not None and bool(row[0] == self._raw.info.backend_pid)
 
 
-_of: WeakKeyDictionary[Connection[Any], Plans] = WeakKeyDictionary()
+_of: WeakKeyDictionary[Connection[Any], PreparedStatements] = WeakKeyDictionary()
 
 
-def plans(connection: BaseDatabaseWrapper) -> Plans:
+def plans(connection: BaseDatabaseWrapper) -> PreparedStatements:
     """Return the plans of this connection's current session. The connection must be open."""
     raw = connection.connection
     found = _of.get(raw)
     if found is None:
-        found = _of[raw] = Plans(raw, may_keep=not _resets_sessions(connection))
+        found = _of[raw] = PreparedStatements(raw, may_keep=not _resets_sessions(connection))
     return found
 
 

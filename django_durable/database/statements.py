@@ -18,7 +18,6 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.transaction import TransactionManagementError
 
 from django_durable import sql
-from django_durable.database import routing
 from django_durable.database.error_codes import marks_own_errors
 from django_durable.database.prepared_statements import StatementTexts, plans, says_lost, unplanned
 
@@ -39,11 +38,6 @@ class Seconds(models.Func):
     template = "make_interval(secs => extract(epoch FROM %(expressions)s)::float8)"
     arity = 1
     output_field = models.DurationField()
-
-
-def alias() -> str:
-    """The database of the executing run, or the one that the caller chose, or else the main one."""
-    return routing.current()
 
 
 def is_storable(text: str) -> bool:

@@ -13,7 +13,7 @@ from django.db import Error, connections, transaction
 from psycopg import IsolationLevel
 
 from django_durable.database import statements
-from django_durable.database.error_codes import Meaning, code_of, meaning_of, took_too_long
+from django_durable.database.error_codes import ErrorKind, code_of, kind_of, took_too_long
 
 
 class read_committed:
@@ -37,10 +37,10 @@ class read_committed:
 
 R = TypeVar("R")
 
-MOST = 30
+MOST_CONFLICTS = 30
 WARN_AFTER = 5  # conflicts until a warning is logged, after about 0.1 s
-SHORTEST = 0.002  # seconds
-LONGEST = 0.5
+SHORTEST_PAUSE = 0.002  # seconds
+LONGEST_PAUSE = 0.5
 
 logger = logging.getLogger("django_durable.outages")
 
@@ -56,16 +56,16 @@ class Conflicts:
         if took_too_long(error):  # it waited for a lock, which will be released eventually
             extra = {"event": "time_limit", "sqlstate": code_of(error)}
             logger.warning("a statement took too long and is tried again: %s", error, extra=extra)
-            return SHORTEST
+            return SHORTEST_PAUSE
         if not is_conflict(error):
             return None
         self.count += 1
         if self.count == WARN_AFTER:
             self._warn(error)
-        if self.count > MOST:
+        if self.count > MOST_CONFLICTS:
             logger.error("a transaction conflicted %d times and is given up: %s", self.count, error)
             return None
-        longest: float = min(SHORTEST * 2**self.count, LONGEST)
+        longest: float = min(SHORTEST_PAUSE * 2**self.count, LONGEST_PAUSE)
         return longest * random()
 
     def _warn(self, error: BaseException) -> None:
@@ -73,7 +73,7 @@ class Conflicts:
         logger.warning(
             "PostgreSQL asked %d times for a transaction to be tried again; it is, up to %d times: %s",
             self.count,
-            MOST,
+            MOST_CONFLICTS,
             error,
             extra=extra,
         )
@@ -81,12 +81,12 @@ class Conflicts:
 
 def is_conflict(error: BaseException) -> bool:
     """Whether PostgreSQL asks for the transaction to be tried again."""
-    return meaning_of(error) is Meaning.CONFLICT
+    return kind_of(error) is ErrorKind.CONFLICT
 
 
 def is_locked(error: BaseException) -> bool:
     """Whether a time limit ended the wait for a lock that another transaction holds."""
-    return meaning_of(error) is Meaning.TIME_LIMIT
+    return kind_of(error) is ErrorKind.TIME_LIMIT
 
 
 def through_conflicts(transact: Callable[[], R], using: str, *, waits_for_locks: bool = False) -> R:

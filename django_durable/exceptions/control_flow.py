@@ -53,7 +53,8 @@ class UnknownPatch(ControlFlow):
         name = mark.partition(":")[2]
         super().__init__(
             f"workflow {workflow!r} was marked by patch({name!r}) as its call {number}, and the code here "
-            f"{called}; it is left to workers with newer code. Are there none? Put patch({name!r}) back, or "
+            f"{called}; it is left to workers with newer code. If there are none, put patch({name!r}) back, "
+            "or "
             f"deprecate_patch({name!r}) in its place"
         )
 

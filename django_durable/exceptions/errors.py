@@ -83,7 +83,7 @@ class UnknownSerialization(DurableError, LookupError):
     def __init__(self, tag: str, known: Sequence[str]) -> None:
         super().__init__(
             f"a payload was written by the serializer {tag!r}, and this process reads {', '.join(known)}; "
-            "set DURABLE['SERIALIZER'] as its writer had it"
+            "set DURABLE['SERIALIZER'] to the one that wrote it"
         )
         self.tag = tag
         self.known = tuple(known)

@@ -34,10 +34,10 @@ class AsyncBodyNeeded(DurableError, RuntimeError):
 
     def __init__(
         self,
-        why: str = "a call that was awaited has to wait for longer than a worker stays with it",
+        why: str = "an awaited call has to suspend the run",
         instead: str = "make the call in its blocking form, or the body async",
     ) -> None:
-        super().__init__(f"{why}, and the body around it is no async def: {instead}")
+        super().__init__(f"{why}, and the body around it is not an async def: {instead}")
 
 
 class AnotherThread(DurableError, RuntimeError):
@@ -45,8 +45,9 @@ class AnotherThread(DurableError, RuntimeError):
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"a durable call of workflow {workflow_id!r} came from another thread than its body's; calls of "
-            "several threads are numbered as they happen to come, and a replay would mix them up. Use them "
+            f"a durable call of workflow {workflow_id!r} came from another thread than its body's; calls "
+            "from several threads are numbered in the order of their arrival, and a replay would mix them "
+            "up. Use them "
             "inside a step, or make the body an async def and use asyncio.gather; async code that a plain "
             "body needs is run by asgiref's async_to_sync"
         )
@@ -70,10 +71,11 @@ class UncountedTask(DurableError, RuntimeError):
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"a task of workflow {workflow_id!r} makes durable calls that nobody counts: another task "
-            "factory made it, or asyncio.Task itself, and a replay could not tell its calls from those of "
+            f"a task of workflow {workflow_id!r} makes durable calls that cannot be numbered: it was "
+            "created by another task factory or by asyncio.Task, so a replay could not tell its calls from "
+            "those of "
             "others; start it with asyncio.create_task, gather or a TaskGroup, and let a factory that the "
-            "body sets call the one that was there"
+            "body sets call the previous one"
         )
         self.workflow_id = workflow_id
 
@@ -83,8 +85,9 @@ class TooManyBranches(DurableError, RuntimeError):
 
     def __init__(self, workflow_id: str, number: int) -> None:
         super().__init__(
-            f"two calls of workflow {workflow_id!r} fell on the number {number}: its body makes too many "
-            "calls in tasks within tasks; make child workflows of some"
+            f"two calls of workflow {workflow_id!r} got the same step number {number}: its body makes too "
+            "many "
+            "calls in tasks within tasks; move some of them into child workflows"
         )
         self.workflow_id = workflow_id
         self.number = number
@@ -93,7 +96,7 @@ class TooManyBranches(DurableError, RuntimeError):
 class InsideTransaction(DurableError, RuntimeError):
     """A call that needs its own transaction was made inside atomic()."""
 
-    def __init__(self, call: str, why: str = "its locks and counts would rest on an old snapshot") -> None:
+    def __init__(self, call: str, why: str = "its locks and counts would use an old snapshot") -> None:
         super().__init__(f"{call} needs a transaction of its own, so it cannot run inside atomic(): {why}")
 
 
@@ -103,7 +106,7 @@ class WaitInTransaction(InsideTransaction):
     def __init__(self, call: str) -> None:
         super().__init__(
             call,
-            "a run that this transaction enqueued is seen by no worker before the commit. In a test, call "
+            "a run that this transaction enqueued is invisible to workers until the commit. In a test, call "
             "django_durable.testing.drain() first; in a view under ATOMIC_REQUESTS, give the id to the page "
             "and ask for the result in a later request",
         )

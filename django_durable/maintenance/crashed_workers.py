@@ -29,7 +29,7 @@ from django_durable.signals import executor_lost
 from django_durable.statuses import PARKED
 
 BATCH = 200
-LONGEST = 1.0  # seconds that one pass may take
+LONGEST_PASS = 1.0  # seconds that one pass may take
 LONGEST_GAP = 0.5  # fraction of a lease; a longer gap between passes may be an outage that hit others too
 
 
@@ -90,7 +90,7 @@ class Recovery:
 
     def _recover(self, lost: list[tuple[UUID, bool]]) -> Recovered:
         done = Recovered()
-        until = time.monotonic() + LONGEST
+        until = time.monotonic() + LONGEST_PASS
         orphans = self._expired_orphans([executor for executor, is_registered in lost if not is_registered])
         has_crashed = any(is_registered for _, is_registered in lost)
         while has_crashed and self._recover_one(done):

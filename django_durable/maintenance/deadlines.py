@@ -11,7 +11,6 @@ from django_durable.payloads import recorded_exceptions
 from django_durable.runs.suspend_and_wake import wake_waiters
 
 BATCH = 500
-STATEMENTS = {"time_out": "update_past_deadline", "expire": "update_expired"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,25 +25,20 @@ class OverdueRuns:
         return len(self.timed_out) + len(self.expired)
 
 
-class Deadlines:
-    """Cancels overdue runs; a running workflow notices this at its next durable call."""
+def cancel_overdue(using: str, batch: int = BATCH) -> OverdueRuns:
+    """Cancel one batch of timed-out runs and one of expired runs, the longest overdue first."""
+    timed_out = _cancel("time_out", "update_past_deadline", "deadline", using, batch)
+    return OverdueRuns(timed_out, _cancel("expire", "update_expired", "expired", using, batch))
 
-    def __init__(self, using: str, batch: int = BATCH) -> None:
-        self.using = using
-        self.batch = batch
 
-    def run_once(self) -> OverdueRuns:
-        """Cancel one batch of timed-out runs and one of expired runs, the longest overdue first."""
-        return OverdueRuns(self._cancel("time_out", "deadline"), self._cancel("expire", "expired"))
+def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> tuple[str, ...]:
+    params = {"batch": batch, "error": recorded_exceptions.describe(WorkflowCancelled("", reason))}
 
-    def _cancel(self, verb: str, reason: str) -> tuple[str, ...]:
-        params = {"batch": self.batch, "error": recorded_exceptions.describe(WorkflowCancelled("", reason))}
+    def cancel(refused: list[str]) -> tuple[str, ...]:
+        rows = statements.fetch(statement, params | {"refused": refused}, using)
+        cancelled = tuple(workflow_id for (workflow_id,) in rows)
+        wake_waiters(cancelled, using)
+        announce(verb, cancelled, using)
+        return cancelled
 
-        def cancel(refused: list[str]) -> tuple[str, ...]:
-            rows = statements.fetch(STATEMENTS[verb], params | {"refused": refused}, self.using)
-            cancelled = tuple(workflow_id for (workflow_id,) in rows)
-            wake_waiters(cancelled, self.using)
-            announce(verb, cancelled, self.using)
-            return cancelled
-
-        return skipping_refused_runs(cancel, self.using)
+    return skipping_refused_runs(cancel, using)

@@ -1,4 +1,4 @@
-"""Returns runs that a worker will not finish to their place in the queue, as if never claimed."""
+"""Returns runs that a worker will not finish to their position in the queue, as if never claimed."""
 
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import CommandError
 from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connections
 
-from django_durable.database import routing, statements
+from django_durable.database import routing
 from django_durable.database.error_codes import OLD_TABLES, code_of
 from django_durable.text import first_line
 
@@ -33,15 +33,15 @@ def add_database_option(*parsers: ArgumentParser, default: str = "the main one")
 def chosen(given: str | None) -> Iterator[str]:
     """Yield the alias to work on, and turn database errors in the block into a one-line CommandError."""
     try:
-        alias = given or statements.alias()
+        alias = given or routing.current()
         require_postgres(alias)
         with routing.DatabaseScope(alias, pinned=True) if given else nullcontext():
             yield alias
     except ImproperlyConfigured as error:
         raise CommandError(str(error)) from None
     except (DatabaseError, InterfaceError) as error:
-        hint = _migrate(given or statements.alias()) if code_of(error) in OLD_TABLES else ""
-        raise CommandError(f"the database did not do it: {first_line(error)}{hint}") from None
+        hint = _migrate(given or routing.current()) if code_of(error) in OLD_TABLES else ""
+        raise CommandError(f"database error: {first_line(error)}{hint}") from None
 
 
 def _migrate(alias: str) -> str:

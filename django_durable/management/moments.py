@@ -35,7 +35,9 @@ def instant(text: str) -> datetime:
     except ValueError:
         found = None
     if found is None:
-        raise ArgumentTypeError(f"{quoted(text)} is no time; write 7d (ago), 2027-03-01 or 2027-03-01T09:30")
+        raise ArgumentTypeError(
+            f"{quoted(text)} is not a time; write 7d (ago), 2027-03-01 or 2027-03-01T09:30"
+        )
     return aware(found)
 
 

@@ -17,7 +17,7 @@ from django_durable.payloads.recorded_exceptions import restore, summary
 from django_durable.payloads.redaction import redacted, redacted_failure
 from django_durable.statuses import LABELS, Status
 
-LONGEST = 300  # characters shown of the input and the output
+PAYLOAD_CHARACTERS = 300  # characters shown of the input and the output
 MOST_STEPS = 50
 MILLISECOND = timedelta(milliseconds=1)
 MOMENTS = {"enqueued": "created_at", "started": "started_at", "ended": "completed_at"}
@@ -86,5 +86,7 @@ def _payload(run: WorkflowStatus, what: str) -> str:
     except ValueError:
         text = f"{redacted(text, run.name, what)}"
     return printable(
-        text if len(text) <= LONGEST else f"{text[:LONGEST]}… {len(text) - LONGEST} more characters"
+        text
+        if len(text) <= PAYLOAD_CHARACTERS
+        else f"{text[:PAYLOAD_CHARACTERS]}… {len(text) - PAYLOAD_CHARACTERS} more characters"
     )

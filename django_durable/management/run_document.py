@@ -67,11 +67,11 @@ def read_document(path: str) -> dict[str, Any]:
     except UnicodeDecodeError:
         raise CommandError(f"{path} is neither in UTF-8 nor in UTF-16 or UTF-32: save it as UTF-8") from None
     except ValueError as error:
-        raise CommandError(f"{path} is no JSON document: {error}") from None
+        raise CommandError(f"{path} is not a JSON document: {error}") from None
     if not isinstance(document, dict) or "django_durable_run" not in document:
-        raise CommandError(f"{path} is no exported run")
+        raise CommandError(f"{path} is not an exported run")
     if document["django_durable_run"] != VERSION:
-        raise CommandError(f"{path} is of a later release, which this one cannot read")
+        raise CommandError(f"{path} comes from a newer version, which this one cannot read")
     return document
 
 
@@ -86,7 +86,7 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
             _row(model, row, workflow_id=run.pk) for name, model in PARTS.items() for row in document[name]
         ]
     except KeyError as error:
-        raise CommandError(f"the document is not whole: it lacks {error}") from None
+        raise CommandError(f"the document is incomplete: it lacks {error}") from None
     except (TypeError, AttributeError, ValidationError) as error:
         raise CommandError(f"the document cannot be read: {error!r}") from None
     with transaction.atomic(using=using):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Mapping
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, Self, TypeVar
 
 from django.core.exceptions import ValidationError
 from django.core.validators import MaxValueValidator, MinValueValidator
@@ -15,16 +15,13 @@ from django.db.models.functions import Coalesce
 
 from django_durable.conf import settings
 from django_durable.database import routing, statements
-from django_durable.durations import LONGEST
+from django_durable.durations import LONGEST_DURATION
 from django_durable.exceptions import InvalidLimit, InvalidOption
 from django_durable.option_names import suggestion
 from django_durable.options import duration
 from django_durable.text import quoted
 
-if TYPE_CHECKING:
-    from typing import Self
-
-MOST = 2**31 - 1  # the largest value of an integer column
+LARGEST_INTEGER = 2**31 - 1  # the largest value of an integer column
 
 
 class Settable(models.Model):
@@ -37,11 +34,11 @@ class Settable(models.Model):
         abstract = True
 
     def save(self, *, using: str | None = None, **options: Any) -> None:
-        super().save(using=using or self._state.db or statements.alias(), **options)
+        super().save(using=using or self._state.db or routing.current(), **options)
         _notify_workers(self._state.db)
 
     def delete(self, using: str | None = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
-        using = using or self._state.db or statements.alias()
+        using = using or self._state.db or routing.current()
         deleted = super().delete(using, keep_parents)
         _notify_workers(using)
         return deleted
@@ -71,7 +68,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
     @property
     def here(self) -> Self:
         """This queryset on the package's current database, unless `using()` chose another."""
-        return self if self._db else self.using(statements.alias())  # type: ignore[attr-defined]
+        return self if self._db else self.using(routing.current())  # type: ignore[attr-defined]
 
     def keep(self, key: str, given: Mapping[str, Any]) -> M:
         """Create or update the row with this key, and write only the given columns."""
@@ -125,7 +122,7 @@ def at_least_one(table: str, *columns: str) -> list[models.CheckConstraint]:
 def valid_period(table: str, column: str) -> models.CheckConstraint:
     """Build a constraint that keeps a window positive and short enough to subtract from a timestamp."""
     return models.CheckConstraint(
-        condition=Q(**{f"{column}__gt": timedelta(0), f"{column}__lte": LONGEST}),
+        condition=Q(**{f"{column}__gt": timedelta(0), f"{column}__lte": LONGEST_DURATION}),
         name=f"{table}_{column}_ends",
     )
 
@@ -160,7 +157,10 @@ def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
         fits = type(value) in (int, float) and least <= value <= most
         words = f"a number of seconds from {least:g} to {most:g}"
     else:
-        fits, words = type(value) is int and 1 <= value <= MOST, f"a whole number from 1 to {MOST}"
+        fits, words = (
+            type(value) is int and 1 <= value <= LARGEST_INTEGER,
+            f"a whole number from 1 to {LARGEST_INTEGER}",
+        )
     if not fits:
         raise InvalidOption(f"{name} must be {words}; it is {quoted(value)}")
     return value

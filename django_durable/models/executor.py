@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import TYPE_CHECKING
+from typing import Self
 from uuid import UUID
 
 from django.db import models
@@ -11,9 +11,6 @@ from django.utils.translation import gettext_lazy as _
 
 from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.models.only_postgresql import OnPostgreSQL
-
-if TYPE_CHECKING:
-    from typing import Self
 
 
 class ExecutorQuerySet(models.QuerySet["Executor"]):

@@ -54,7 +54,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         """
         check_identifier("limit key", key)
         if "per" in limits and "window" in limits:
-            raise InvalidLimit(f"limit {key!r}", "per and window say the same thing twice; give one of them")
+            raise InvalidLimit(f"limit {key!r}", "per and window exclude each other; give only one")
         if "per" in limits:
             limits["window"] = limits.pop("per")
         return self.keep(key, limits)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any, Self
 
 from asgiref.sync import sync_to_async
 from django.core.exceptions import ValidationError
@@ -19,9 +19,6 @@ from django_durable.models.fields import KeyField
 from django_durable.models.only_postgresql import OnPostgreSQL
 from django_durable.queues.limits import COUNTS, LIMITS, PERIODS, QueueLimits, faults_of_queue
 from django_durable.template_safety import refuse_in_templates
-
-if TYPE_CHECKING:
-    from typing import Self
 
 DEFAULT_QUEUE = "default"
 SHORTEST_POLL, LONGEST_POLL = 0.01, 86_400  # seconds

@@ -33,7 +33,7 @@ def declared_queues() -> list[Queue]:
     return [_declared(name, limits) for name, limits in settings().queues.items()]
 
 
-def keep_queues(*, using: str, apps: Any = installed, **_: object) -> None:
+def sync_queues(*, using: str, apps: Any = installed, **_: object) -> None:
     """Write the default queue and the declared ones, if this database has their table by now."""
     try:
         table = apps.get_model(Queue._meta.app_label, "Queue")

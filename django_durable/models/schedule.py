@@ -123,7 +123,7 @@ def _check_times(row: Schedule) -> None:
     if row.cron is None and row.interval is None:
         raise InvalidOption("say when it runs: by a cron expression, or by an interval")
     if row.cron is not None and row.interval is not None:
-        raise InvalidOption("a cron expression and an interval say the same thing twice; give one of them")
+        raise InvalidOption("a cron expression and an interval exclude each other; give only one")
     times_of(row.cron, row.interval, "UTC")
 
 

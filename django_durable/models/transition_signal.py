@@ -17,7 +17,7 @@ from django_durable.exceptions import Refused
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.signals import transition
 
-MOST = 20  # refusals allowed per batch; each one repeats the batch
+MOST_REFUSALS = 20  # refusals allowed per batch; each one repeats the batch
 
 logger = logging.getLogger("django_durable.maintenance")
 R = TypeVar("R")
@@ -34,7 +34,7 @@ def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
             with bounded(using):
                 return act(refused)
         except Refused as refusal:
-            if len(refused) >= MOST:
+            if len(refused) >= MOST_REFUSALS:
                 raise
             refused.append(refusal.workflow_id)
             _log(refusal)

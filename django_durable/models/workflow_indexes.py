@@ -7,7 +7,7 @@ from datetime import timedelta
 from django.db import models
 from django.db.models import Q
 
-from django_durable.durations import LONGEST
+from django_durable.durations import LONGEST_DURATION
 from django_durable.models.fields import (
     ContentsIndex,
     ElementsIndex,
@@ -31,7 +31,7 @@ def _exactly_while(statuses: frozenset[Status], columns: tuple[str, ...]) -> Q:
 def _readable() -> Q:
     """Limit times to what Python can read: one infinite value would break every claim or list with it."""
     instants = ("created_at", "delay_until", "expires_at", "deadline", "wake_at")
-    within = Q(timeout__range=(timedelta(0), LONGEST))
+    within = Q(timeout__range=(timedelta(0), LONGEST_DURATION))
     for instant in instants:
         within &= Q(**{f"{instant}__range": (EARLIEST, LATEST)})
     return within

@@ -93,7 +93,7 @@ def dump_enum(member: Enum) -> list[Any]:
     if isinstance(member, Flag):
         return [path, member.value]
     if kind.__members__.get(member.name) is not member:
-        raise ValueError("it is no listed member of its enum; pass its value")
+        raise ValueError("it is not a named member of its enum; pass its value")
     return [path, member.name]
 
 
@@ -160,7 +160,9 @@ def _importable(kind: type) -> str:
 def _found(path: str) -> type:
     kind = find_class(path, importing=True)
     if kind is None:
-        raise LookupError(f"there is no class {path!r}; was it moved? leave its old name behind")
+        raise LookupError(
+            f"there is no class {path!r}; if it was moved, keep it importable under its old name"
+        )
     return kind
 
 

@@ -14,7 +14,7 @@ from typing import Any
 from urllib.error import HTTPError
 
 from django_durable.payloads.exception_classes import MAKERS_OF_CLASSES
-from django_durable.payloads.held_objects import TEXT, register_exception
+from django_durable.payloads.exception_state import TEXT, register_exception
 
 LOG_ENTRY = ("message", "line", "column", "filename", "level_name", "domain_name", "type_name")
 

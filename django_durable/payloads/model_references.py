@@ -85,7 +85,7 @@ def register() -> None:
 def _dump_instance(instance: models.Model) -> list[Any]:
     label = instance._meta.label
     if instance.pk is None or instance._state.adding:
-        raise ValueError(f"save this {label} first: it travels as a reference to its row")
+        raise ValueError(f"save this {label} first: it is stored as a reference to its row")
     return [label, instance.pk, instance._state.db or "default"]
 
 
@@ -95,7 +95,7 @@ def _dump_lazy(value: Lazy) -> list[Any]:
         return list(reference)
     whole = value.__reduce__()[1][0]
     if not isinstance(whole, models.Model):
-        raise TypeError("pass what the lazy object stands for")
+        raise TypeError("pass the value behind the lazy object")
     return _dump_instance(whole)
 
 

@@ -20,7 +20,7 @@ from django_durable.exceptions.traceback_notes import TracebackNote, leave_out_p
 from django_durable.payloads import known_exceptions  # noqa: F401 - it registers them
 from django_durable.payloads.dataclasses_and_enums import path_of, shown, type_name
 from django_durable.payloads.exception_classes import bases_of, class_of, made
-from django_durable.payloads.held_objects import Data, ObjectReader, ObjectWriter
+from django_durable.payloads.exception_state import Data, ObjectReader, ObjectWriter
 from django_durable.payloads.json_fast_path import ENCODER, from_json, storable
 from django_durable.payloads.supported_types import register_codec
 from django_durable.text import excerpt, legible
@@ -35,9 +35,11 @@ DEPTH = 20  # the longest chain of causes that is kept
 SIZE_BUDGET = 512 * 1024  # for the arguments and attributes of an error and its relatives
 # The errors that StepRetriesExhausted lists get shorter texts, because each level of nesting is escaped once
 # more. Errors in a list within a list can be displayed, but not rebuilt.
-SHORTER = 8
-LISTS = 2
-HOLDING = -1  # inside any other error: a nested error is stored as a held object, not as its own record
+LISTED_TEXT_DIVISOR = 8
+DEEPEST_LIST = 2
+INSIDE_OTHER_ERROR = (
+    -1
+)  # inside any other error: a nested error is stored as a held object, not as its own record
 RECORDED_TRACEBACK = "__durable_traceback__"
 
 
@@ -117,7 +119,7 @@ class _Description:
         self.met: set[int] = set()
 
     def text(self, text: str, limit: int) -> str:
-        return legible(excerpt(text, limit // SHORTER if self.level else limit))
+        return legible(excerpt(text, limit // LISTED_TEXT_DIVISOR if self.level else limit))
 
     def of(self, error: BaseException, depth: int = 0) -> Data:
         self.left -= 1
@@ -135,9 +137,11 @@ class _Description:
         }
 
     def _parts(self, error: BaseException) -> Data:
-        if self.level >= LISTS or isinstance(error, ControlFlow):
+        if self.level >= DEEPEST_LIST or isinstance(error, ControlFlow):
             return {}
-        token = _listing.set(self.level + 1 if isinstance(error, StepRetriesExhausted) else HOLDING)
+        token = _listing.set(
+            self.level + 1 if isinstance(error, StepRetriesExhausted) else INSIDE_OTHER_ERROR
+        )
         try:
             writer = ObjectWriter(self.budget)
             parts = {"bases": [*bases_of(type(error))], "whole": writer.write(error), "lost": writer.lost}
@@ -184,12 +188,12 @@ def _of_its_class(data: Data, *, in_body: bool) -> Any:
         group = (data["group"], members) if members else ()
         if "whole" in data:
             return ObjectReader().error(data["whole"], lambda: made(kind, group))
-        return _as_released(kind, data, group) if "args" in data or members else None
+        return _from_first_format(kind, data, group) if "args" in data or members else None
     except Exception:  # the class has changed since; its record is still readable
         return None
 
 
-def _as_released(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
+def _from_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
     """Rebuild an error in the first release's format, with arguments and attributes as separate texts."""
     args = group or tuple(from_json(data["args"]))
     builtin = next(base for base in kind.__mro__ if base.__module__ == "builtins")
@@ -271,7 +275,7 @@ def _summed(data: Data) -> Failure:
 
 
 def _as_value(error: BaseException) -> str:
-    if _listing.get() == HOLDING:
+    if _listing.get() == INSIDE_OTHER_ERROR:
         raise TypeError("an error that holds errors keeps them with its attributes")
     return describe(error)
 

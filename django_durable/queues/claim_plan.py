@@ -1,7 +1,7 @@
 """Plans a claim from a queue that is read in parts: which runs to take, and what to read next.
 
     planner = Planner(capacity, fair=queue.fair, busy=in_flight_by_group)
-    while not planner.settled:
+    while not planner.is_final:
         if planner.next_groups:                                    # after a complete directory
             for seek in planner.next_groups:
                 planner.read_group(seek.group, *rows_of(seek, planner.exclusions.keys))
@@ -9,13 +9,13 @@
             rows, ended = window(planner.cursor, planner.exclusions, planner.window)
             planner.recount(capacity_with_the_keys_of(rows))       # before the rows are read in
             planner.read(rows, ended)
-        while planner.settled and planner.to_lock:                 # may unsettle it: then read on
+        while planner.is_final and planner.to_lock:                 # if it is no longer final, read on
             got, held, gone = lock(planner.to_lock)
             planner.taken(got), planner.held(held), planner.gone(gone)
     mark(planner.plan)
 
 The plan is exactly what a ranking of the whole queue would take (`plan_is_final` proves it), given the free
-capacity, the busy groups and the rows found held or gone. It respects every limit, even before it is settled.
+capacity, the busy groups and the rows found held or gone. It respects every limit, even before it is final.
 If rows have two keys (partition and limit key), a row found held or gone can push an already locked row out
 of the plan. So lock and mark in two statements, and mark only `plan`.
 """
@@ -55,13 +55,13 @@ class Planner:
     __slots__ = (
         "_contenders",
         "_held",
+        "_is_final",
         "_line",
         "_loaded",
         "_new",
         "_ranking",
         "_reading",
         "_requested_in_pass",
-        "_settled",
         "_taken",
         "_windows",
     )
@@ -86,7 +86,7 @@ class Planner:
         self._windows = 0
         self._requested_in_pass = 1
         self._ranking: Ranking | None = None
-        self._settled = False
+        self._is_final = False
 
     def read(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
         """Add a window of rows, read in queue order after `cursor`; `ended` means that no row follows.
@@ -140,7 +140,7 @@ class Planner:
 
     @property
     def plan(self) -> list[Candidate]:
-        """The rows to claim among those read so far, in order; final once `settled` is true."""
+        """The rows to claim among those read so far, in order; final once `is_final` is true."""
         return self._ranked().plan
 
     @property
@@ -149,10 +149,10 @@ class Planner:
         return [row.id for row in self.plan if row.id not in self._taken]
 
     @property
-    def settled(self) -> bool:
+    def is_final(self) -> bool:
         """Whether no unread row can change the plan."""
         self._ranked()
-        return self._settled
+        return self._is_final
 
     @property
     def cursor(self) -> Position:
@@ -218,12 +218,12 @@ class Planner:
             self._line.add(self._new)
             self._new.clear()
             self._ranking = Ranking(self._line, self._held)
-            self._settled = self._settle(self._ranking)
+            self._is_final = self._check(self._ranking)
         return self._ranking
 
-    def _settle(self, ranking: Ranking) -> bool:
+    def _check(self, ranking: Ranking) -> bool:
         if self._reading.unread is not None:
-            return self._settle_by_groups(ranking, self._reading.unread)
+            return self._check_by_groups(ranking, self._reading.unread)
         if not plan_is_final.any_may_win(ranking, self._reading.cursor) and not self._lift_failing(ranking):
             return True
         if self._reading.passes < MAX_PASSES:
@@ -232,7 +232,7 @@ class Planner:
             )
         return False
 
-    def _settle_by_groups(self, ranking: Ranking, unread: dict[str, Position]) -> bool:
+    def _check_by_groups(self, ranking: Ranking, unread: dict[str, Position]) -> bool:
         self._lift_failing(ranking)
         self._contenders = plan_is_final.contenders(ranking, unread)
         return not self._contenders

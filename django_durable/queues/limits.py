@@ -8,7 +8,7 @@ from datetime import timedelta
 from operator import attrgetter
 from typing import NamedTuple
 
-from django_durable.durations import LONGEST, in_words
+from django_durable.durations import LONGEST_DURATION, in_words
 from django_durable.queues.free_capacity import NEVER, FreeCapacity, PartitionCapacity
 
 SEPARATOR = "\x1f"  # refused in identifiers, so joined names cannot be mistaken for each other
@@ -113,7 +113,7 @@ class KeyCapacity(NamedTuple):
     counts_starts: bool
 
 
-class Use(NamedTuple):
+class ScopeUsage(NamedTuple):
     """The usage of a queue or partition: runs in flight overall and on this worker, and recent starts."""
 
     fleet: int = 0
@@ -121,8 +121,8 @@ class Use(NamedTuple):
     starts: int = 0
 
 
-NOTHING = Use()
-USED_UP = Use(NEVER, NEVER)  # a usage that fills any concurrency limit
+NOTHING = ScopeUsage()
+USED_UP = ScopeUsage(NEVER, NEVER)  # a usage that fills any concurrency limit
 FULL_PARTITION = PartitionCapacity(0, 0)
 
 
@@ -133,9 +133,9 @@ class Usage:
     `partitions` and `keys` hold those that the claim has met; `busy` counts runs in flight by group.
     """
 
-    queue: Use = NOTHING
+    queue: ScopeUsage = NOTHING
     busy: dict[str, int] = field(default_factory=dict)
-    partitions: dict[str | None, Use] = field(default_factory=dict)
+    partitions: dict[str | None, ScopeUsage] = field(default_factory=dict)
     keys: dict[str, KeyCapacity] = field(default_factory=dict)
 
 
@@ -153,7 +153,7 @@ def free_capacity(limits: QueueLimits, usage: Usage, slots: int) -> FreeCapacity
     )
 
 
-def partition_capacity(limits: QueueLimits, use: Use) -> PartitionCapacity:
+def partition_capacity(limits: QueueLimits, use: ScopeUsage) -> PartitionCapacity:
     """Return how many more runs a partition with this usage may start."""
     return PartitionCapacity(
         fleet=_least(
@@ -256,7 +256,7 @@ def fault_of_period(period: timedelta) -> str | None:
     """Return why a rate's period is invalid, or None; PostgreSQL must be able to subtract it from now."""
     if period <= timedelta(0):
         return "must be longer than zero"
-    return None if period <= LONGEST else f"must be at most {LONGEST.days} days long"
+    return None if period <= LONGEST_DURATION else f"must be at most {LONGEST_DURATION.days} days long"
 
 
 def _exceeds(name: str, value: int | None, bound_name: str, bound: int | None) -> str | None:

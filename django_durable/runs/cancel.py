@@ -22,11 +22,11 @@ def cancel(
     `cascade` cancels all descendants in later transactions; after a crash, calling it again finishes the job.
     `own` is the caller's run: if it is affected, its id is returned, but it is left to end itself.
     """
-    changed = _cancel(ids, reason, using, own, raises_if_refused=not cascade)
+    changed = _cancel(ids, reason, using, own)
     met = set(ids)
     while cascade and (found := _descendants(ids, using) - met):
         met |= found
-        changed += _cancel(sorted(found), reason or PARENT_CANCELLED, using, own, raises_if_refused=False)
+        changed += _cancel(sorted(found), reason or PARENT_CANCELLED, using, own)
     if len(ids) == 1 and not changed:
         raise refusal_of("cancel", ids[0], using)
     return list(dict.fromkeys(changed))
@@ -40,12 +40,8 @@ def _descendants(ids: Sequence[str], using: str) -> set[str]:
     }
 
 
-def _cancel(
-    ids: Sequence[str], reason: str, using: str, own: str | None, *, raises_if_refused: bool = True
-) -> list[str]:
+def _cancel(ids: Sequence[str], reason: str, using: str, own: str | None) -> list[str]:
     error = recorded_exceptions.describe(WorkflowCancelled(ids[0] if len(ids) == 1 else "", reason))
     others = [each for each in ids if each != own]
-    raises_if_refused = raises_if_refused and len(others) == len(ids)
-    write = partial(end_runs, "cancel", others, {"error": error}, "update_cancelled", using=using)
-    changed = in_transaction(partial(write, raises_if_refused=raises_if_refused), using)
+    changed = in_transaction(partial(end_runs, others, error, using), using)
     return changed if own is None or own not in ids else [*changed, own]

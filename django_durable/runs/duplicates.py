@@ -13,9 +13,9 @@ from django_durable.registry import workflows
 from django_durable.statuses import ACTIVE
 
 DROPPED_ARGUMENTS = "durable.dropped_arguments"  # the topic of messages that nobody receives
-MOST = 3  # sets of arguments kept per run; a repeated call adds none
-LONGEST = 20_000  # characters
-SAID = (
+MOST_KEPT = 3  # sets of arguments kept per run; a repeated call adds none
+KEPT_CHARACTERS = 20_000  # characters
+OTHER_ARGUMENTS = (
     "workflow %r exists with other arguments, and keeps them; those of this call are dropped. Choose another "
     "id, or pass on_conflict='reject' to using() to get an error"
 )
@@ -60,13 +60,13 @@ def _check_same_id(name: str, taken: str, workflow_id: str, options: Options) ->
 
 def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
     """Log that the run has other arguments, and keep these for the run's page in the admin."""
-    logger.warning(SAID, workflow_id)
+    logger.warning(OTHER_ARGUMENTS, workflow_id)
     messages = Message.objects.using(using).filter(workflow_id=workflow_id, topic=DROPPED_ARGUMENTS)
-    known = list(messages.values_list("payload", flat=True)[:MOST])
-    if len(known) < MOST and given[:LONGEST] not in known:
+    known = list(messages.values_list("payload", flat=True)[:MOST_KEPT])
+    if len(known) < MOST_KEPT and given[:KEPT_CHARACTERS] not in known:
         messages.create(
             workflow_id=workflow_id,
             topic=DROPPED_ARGUMENTS,
-            payload=given[:LONGEST],
+            payload=given[:KEPT_CHARACTERS],
             sent_at=ClockTimestamp(),
         )

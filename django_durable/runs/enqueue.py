@@ -47,7 +47,7 @@ OTHER_TRANSACTION = (
     "transaction rolls back; enqueue it in transaction.on_commit()"
 )
 NO_QUEUE = (
-    "queue %r does not exist yet: its workflows wait until it is made, "
+    "queue %r does not exist yet: its runs wait until it is created, "
     "by DURABLE['QUEUES'] and migrate, in the admin, or with Queue.objects.set()"
 )
 
@@ -85,7 +85,7 @@ def enqueue_child(
         try:
             return enqueue_one(name, options.changed(id=own, on_conflict="reject"), given, parent, **kept)
         except (WorkflowIDInUse, ConflictingWorkflow):
-            [own] = free_ids(parent, [None], statements.alias())
+            [own] = free_ids(parent, [None], routing.current())
 
 
 def enqueue_one(
@@ -144,7 +144,7 @@ def enqueue_children(
     name: str, options: Options, calls: Sequence[Call], parent: tuple[str, int]
 ) -> list[str]:
     """Enqueue many children. Returns their ids, made of the parent's id, the step number and an index."""
-    using = statements.alias()
+    using = routing.current()
     while True:
         ids = free_ids(parent, range(1, len(calls) + 1), using)
         try:
@@ -159,6 +159,7 @@ def insert_many(
 ) -> list[str]:
     """Insert runs with these ids, all or none; raises WorkflowIDInUse if a child's id is taken."""
     using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
+    _warn_of_other_transaction(using)
     params = _params(name, options, parent)
     known = workflows.get(name) if name in workflows else None
     names = known.parameters if known else ()

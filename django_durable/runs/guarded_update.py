@@ -38,17 +38,11 @@ def change_status(
     return [row[0] for row in changed_rows(verb, ids, params, statement, using=using)]
 
 
-def end_runs(
-    verb: str,
-    ids: Sequence[str],
-    params: Mapping[str, object],
-    statement: str,
-    *,
-    using: str,
-    raises_if_refused: bool,
-) -> list[str]:
-    """Apply a command that ends runs, and wake the runs that wait for them. Needs a transaction."""
-    rows = changed_rows(verb, ids, params, statement, using=using, raises_if_refused=raises_if_refused)
+def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
+    """Cancel those runs that have not ended, and wake the runs that wait for them. Needs a transaction."""
+    rows = changed_rows(
+        "cancel", ids, {"error": error}, "update_cancelled", using=using, raises_if_refused=False
+    )
     ended = [row[0] for row in rows]
     wake_waiters(ended, using)
     return ended

@@ -96,7 +96,7 @@ def _hook(path: str) -> ContextHook:
 
 UNKNOWN = (
     "the time zone %s, in which workflow %r was enqueued, is not known here, so its body runs in the default "
-    "one; install the zones that the rest of the fleet has, as by the package tzdata"
+    "one; install the time zones that the other machines have, for example with the package tzdata"
 )
 
 logger = logging.getLogger("django_durable.surroundings")

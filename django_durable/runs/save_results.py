@@ -6,7 +6,7 @@ Each write is guarded by the token of its own claim.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from django.db import transaction
@@ -20,12 +20,11 @@ from django_durable.claimed_run import (
     NoLongerOwned,
     Outcome,
     Parked,
-    Wait,
     Waiting,
 )
 from django_durable.claims.rate_limits import uncount_starts
 from django_durable.database import statements
-from django_durable.database.bulk_rows import nullable_array, text_array, uuid_array
+from django_durable.database.bulk_rows import plain_array, text_array, uuid_array
 from django_durable.database.outages import through_outages
 from django_durable.database.transactions import read_committed
 from django_durable.exceptions import Superseded
@@ -64,7 +63,7 @@ class DirectRecorder:
         return Committed()
 
     def end(self, ending: Ending, then: Ended) -> None:
-        is_written = bool(through_outages(lambda: write_endings([ending], self.using), self.using))
+        is_written = through_outages(lambda: write_ending(ending, self.using), self.using)
         while not is_written and through_outages(lambda: free_places({ending.fence}, self.using), self.using):
             time.sleep(PAUSE)
         then(is_written)
@@ -90,36 +89,21 @@ def write_checkpoints(checkpoints: Sequence[Checkpoint], using: str) -> dict[int
     return dict(statements.fetch("insert_steps", step_params(checkpoints), using))
 
 
-def write_endings(endings: Iterable[Ending], using: str) -> set[Fence]:
-    """Write final outcomes and sleeps in bulk, and deferrals singly. Returns the fences written."""
-    settled: list[Ending] = []
-    asleep: list[tuple[Fence, Wait]] = []
-    held: set[Fence] = set()
-    for ending in endings:
-        if isinstance(ending.outcome, Deferred):
-            held |= defer(ending.fence, ending.outcome, using)
-        elif isinstance(ending.outcome, Waiting):
-            asleep.append((ending.fence, ending.outcome.wait))
-        elif not isinstance(ending.outcome, NoLongerOwned):
-            settled.append(ending)
-    return held | suspend_all(asleep, using) | _settle(settled, using)
-
-
-def _settle(endings: Sequence[Ending], using: str) -> set[Fence]:
-    if not endings:
-        return set()
-    if has_receivers():
-        return {fence for each in endings for fence in _settle_and_wake([each], using)}
-    rows = statements.fetch("update_outcomes", settle_params(endings) | {"wakes_waiters": False}, using)
-    held = {endings[index].fence for index, is_left in rows if not is_left}
-    if any(is_left for _, is_left in rows):
-        held |= _settle_and_wake(endings, using)
-    return held
-
-
-def _settle_and_wake(endings: Sequence[Ending], using: str) -> set[Fence]:
+def write_ending(ending: Ending, using: str) -> bool:
+    """Write how an execution ended. Returns False if the run is no longer owned."""
+    match ending.outcome:
+        case NoLongerOwned():
+            return False
+        case Deferred():
+            return bool(defer(ending.fence, ending.outcome, using))
+        case Waiting():
+            return bool(suspend_all([(ending.fence, ending.outcome.wait)], using))
+    if not has_receivers():
+        rows = statements.fetch("update_outcomes", settle_params([ending]) | {"wakes_waiters": False}, using)
+        if not any(has_waiters for _, has_waiters in rows):
+            return bool(rows)
     with read_committed(using), transaction.atomic(using=using):
-        return settle_waking(endings, "update_outcomes", using)
+        return bool(settle_waking([ending], "update_outcomes", using))
 
 
 def settle_waking(endings: Sequence[Ending], statement: str, using: str) -> set[Fence]:
@@ -144,7 +128,7 @@ def settle_params(endings: Sequence[Ending], behind: Mapping[Fence, int] = NOTHI
         "statuses": text_array(statuses),
         "outputs": text_array(outputs),
         "errors": text_array(errors),
-        "steps": nullable_array([behind.get(ending.fence) for ending in endings] if behind else ()),
+        "steps": plain_array([behind.get(ending.fence) for ending in endings] if behind else ()),
     }
 
 

@@ -19,7 +19,7 @@ from django_durable.schedules.rows import set_schedule, why_not_schedulable
 from django_durable.schedules.targets import Target, target_of
 
 APP = "django_celery_beat"
-CELERY_S_OWN = "celery.backend_cleanup"
+CELERY_CLEANUP_TASK = "celery.backend_cleanup"
 LONG_DAY = re.compile(r"([a-z]{3})[a-z]+", re.IGNORECASE)  # Celery reads "monday", cron "mon"
 
 
@@ -64,7 +64,7 @@ def _taken(row: Any, using: str, dry_run: bool) -> PeriodicTask:
 
 
 def _target(row: Any, call: Call) -> Target:
-    if row.task == CELERY_S_OWN:
+    if row.task == CELERY_CLEANUP_TASK:
         raise InvalidOption("it cleans up after Celery; here workers delete old runs by DURABLE['RETENTION']")
     if not workflows.knows(row.task):
         raise InvalidOption(
@@ -85,9 +85,9 @@ def _times(row: Any) -> dict[str, Any]:
     if row.one_off or row.clocked is not None:
         raise InvalidOption("it runs once; enqueue it with run_at instead")
     if row.solar is not None:
-        raise InvalidOption("it follows the sun, which no schedule here does")
+        raise InvalidOption("solar schedules are not supported")
     if row.start_time is not None or row.expires is not None:
-        raise InvalidOption("it has a first or a last day, which no schedule here has")
+        raise InvalidOption("schedules with a start or end date are not supported")
     if row.interval is not None:
         return {"every": timedelta(**{row.interval.period: row.interval.every})}
     return {"cron": _cron(row.crontab), "timezone": str(row.crontab.timezone)}

@@ -119,7 +119,7 @@ def _checked(target: Any, call: Call) -> tuple[Schedulable, Source]:
     declaration = getattr(target, "declaration", None)
     if not isinstance(declaration, WorkflowDeclaration):
         raise TypeError(
-            "@schedule stands above @workflow, or above @task where TASKS names DurableBackend; "
+            "@schedule goes above @workflow, or above @task where TASKS names DurableBackend; "
             f"{quoted(target)} is neither"
         )
     declaration.check_call(*call)

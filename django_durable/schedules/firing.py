@@ -14,6 +14,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import lru_cache
+from itertools import islice
 from typing import Any, NamedTuple
 
 from django.db import transaction
@@ -23,10 +24,12 @@ from django_durable.database.error_codes import is_connection_lost, is_read_only
 from django_durable.database.transactions import read_committed
 from django_durable.exceptions import DurableError
 from django_durable.instrumentation import Span, report
+from django_durable.models.queue import DEFAULT_QUEUE
 from django_durable.models.schedule import Schedule, run_options
 from django_durable.options import Options
 from django_durable.payloads import serializer
 from django_durable.registry import schedulable_tasks, workflows
+from django_durable.runs.duplicates import find_existing
 from django_durable.runs.enqueue import ScheduledRun, enqueue_scheduled
 from django_durable.schedule_times import Times, between, latest, times_of
 from django_durable.schedules.declare import declared
@@ -151,11 +154,7 @@ def _due(row: DueSchedule, times: Times, first: datetime) -> list[datetime]:
     if times.after(first) > row.now:
         due = [first]
     elif row.catch_up == Schedule.CatchUp.ALL:
-        due = []
-        for occurrence in between(times, first, row.now + timedelta(microseconds=1)):
-            due.append(occurrence)
-            if len(due) == MOST_AT_ONCE:
-                break
+        due = list(islice(between(times, first, row.now + timedelta(microseconds=1)), MOST_AT_ONCE))
     else:
         due = [latest(times, first, row.now) or first]
     if row.catch_up == Schedule.CatchUp.NONE and row.now - due[-1] > ON_TIME:
@@ -174,12 +173,20 @@ def enqueue_runs(fired: Iterable[Fired], using: str) -> list[str]:
             groups[group].append(_run(row, occurrence))
     ids: list[str] = []
     for (workflow, queue, given, serialization, filled), runs in groups.items():
-        options = _options(workflow, queue, json.loads(given))
-        if filled is not None:
-            call = serializer.decode_call(filled, serialization)
-            options = workflows.get(workflow).options_of(options, *call)
+        options = _options(workflow, queue, given, serialization, filled)
         ids += enqueue_scheduled(workflow, options, runs, serialization, using)
     return ids
+
+
+def enqueue_extra_run(row: DueSchedule, using: str) -> str:
+    """Enqueue a run for `row.now`. Raises Deduplicated if an unfinished run has its deduplication id."""
+    options = _options(row.workflow, row.queue, row.options, row.serialization, None)
+    rejecting, queue = options.changed(on_duplicate="reject"), options.queue or DEFAULT_QUEUE
+    own_id = _run(row, row.now).id
+    while not enqueue_runs([Fired(row, [row.now], None)], using):
+        if find_existing(row.workflow, own_id, rejecting, queue, using, given=row.input):
+            break
+    return own_id
 
 
 def _fills_keys(workflow: str) -> bool:
@@ -192,10 +199,14 @@ def _run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:
     return ScheduledRun(f"sched-{row.name}-{timestamp}", row.input, row.name, timestamp, starts_at)
 
 
-def _options(workflow: str, queue: str | None, given: dict[str, Any]) -> Options:
-    """Merge the schedule's options over those of the workflow function, if it is registered here."""
+def _options(workflow: str, queue: str | None, given: str, serialization: str, call: str | None) -> Options:
+    """Merge the schedule's options over those of its workflow, and fill key templates from `call`."""
     own = workflows.get(workflow).options if workflow in workflows else Options()
-    return own.changed(**given, **({} if queue is None else {"queue": queue}), on_duplicate="return_existing")
+    changes = json.loads(given) | ({} if queue is None else {"queue": queue})
+    options = own.changed(**changes, on_duplicate="return_existing")
+    if call is None:
+        return options
+    return workflows.get(workflow).options_of(options, *serializer.decode_call(call, serialization))
 
 
 def schedulable_names() -> list[str]:
@@ -224,7 +235,7 @@ def _report(fired: Sequence[Fired]) -> None:
     for each in fired:
         if each.problem is not None:
             extra = {"event": "bad_schedule", "schedule": each.row.name}
-            message = "schedule %r cannot run and rests until it is edited: %s"
+            message = "schedule %r cannot run, and is skipped until it is edited: %s"
             logger.error(message, each.row.name, each.problem, extra=extra)
     if runs := sum(len(each.due) for each in fired):
         report(Span("schedules", {"runs": runs}))

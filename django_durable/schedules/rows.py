@@ -23,12 +23,18 @@ from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
 from django_durable.schedule_times import between, time_zone
 from django_durable.schedules.declare import check_catch_up, declared
-from django_durable.schedules.firing import DueSchedule, Fired, enqueue_runs, schedulable_names
+from django_durable.schedules.firing import (
+    DueSchedule,
+    Fired,
+    enqueue_extra_run,
+    enqueue_runs,
+    schedulable_names,
+)
 from django_durable.schedules.sync import declared_elsewhere, encoded_call, own_options, own_queue, sync
 from django_durable.schedules.targets import Target, target_of
 from django_durable.text import closest, did_you_mean, quoted
+from django_durable.workflows.guarded_writes import guarded
 from django_durable.workflows.handle import Handle
-from django_durable.workflows.ownership import guarded
 
 BACKFILL = 500  # runs in one transaction
 
@@ -56,7 +62,7 @@ def set_schedule(
         if row is None:
             row = Schedule(name=name, zone=get_default_timezone_name())
         elif row.code_owned:
-            raise InvalidSchedule(name, "the code declares it by @schedule: change it there, or pause it")
+            raise InvalidSchedule(name, "the code declares it with @schedule: change it there, or pause it")
         if workflow is not None or args is not None or kwargs is not None:
             _set_call(row, workflow, args, kwargs)
         if cron is not None or every is not None:
@@ -93,7 +99,7 @@ def is_in_code(row: Schedule) -> bool:
 def why_not_schedulable(workflow: str) -> str:
     if not workflows.knows(workflow):
         return str(UnknownWorkflow(workflow, workflows.meant_by(workflow)))
-    return f"the code has not opened {quoted(workflow)} for schedules; it does by schedulable=True"
+    return f"{quoted(workflow)} is not schedulable; declare it with schedulable=True"
 
 
 def delete(name: str) -> bool:
@@ -102,7 +108,7 @@ def delete(name: str) -> bool:
     if row is None:
         return False
     if row.code_owned and is_in_code(row):
-        raise InvalidSchedule(name, "the code declares it by @schedule: remove it there, or pause it")
+        raise InvalidSchedule(name, "the code declares it with @schedule: remove it there, or pause it")
     row.delete()
     return True
 
@@ -124,10 +130,12 @@ def resume(name: str) -> bool:
 
 
 def run_now(name: str) -> Handle:
-    """Start an extra run of a schedule now, even if it is paused."""
-    using = _database_of(name)
-    [run] = guarded(lambda: enqueue_runs([_fired(schedule_named(name), [datetime.now(UTC)])], using))
-    return Handle(run, using)
+    """Start an extra run of a schedule now, even if it is paused.
+
+    Raises Deduplicated if the schedule's runs have a deduplication id, and one of them is unfinished.
+    """
+    using, due = _database_of(name), _fired(schedule_named(name), [datetime.now(UTC)]).row
+    return Handle(guarded(lambda: enqueue_extra_run(due, using)), using)
 
 
 def next_times(name: str, count: int = 5) -> list[datetime]:
@@ -165,7 +173,7 @@ def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
         if not isinstance(instant, datetime) or instant.utcoffset() is None:
             raise InvalidOption(f"{what} must be an aware datetime; it is {quoted(instant)}")
     if not start < end <= datetime.now(UTC):
-        raise InvalidOption("a backfill goes from an earlier instant to a later one that is past already")
+        raise InvalidOption("the start of a backfill must be before its end, and the end must be in the past")
     return between(row.times, start, end)
 
 

@@ -40,7 +40,7 @@ def sync(using: str, *, only_missing: bool = False) -> int:
     return changed
 
 
-def keep_schedules(*, using: str, apps: Any = installed, **_: object) -> None:
+def sync_after_migrate(*, using: str, apps: Any = installed, **_: object) -> None:
     """Write the declared schedules after migrate, and delete those that are no longer declared."""
     try:
         columns = {field.name for field in apps.get_model("durable", "Schedule")._meta.fields}

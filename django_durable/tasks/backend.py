@@ -25,11 +25,18 @@ from django_durable.tasks.contract import (
     TaskResultDoesNotExist,
     normalize_json,
 )
-from django_durable.tasks.durable_task import KEYS, OWN, DurableTask, check_options, filled_key, key_of_call
+from django_durable.tasks.durable_task import (
+    KEYS,
+    OWN_OPTIONS,
+    DurableTask,
+    check_options,
+    filled_key,
+    key_of_call,
+)
 from django_durable.text import closest, did_you_mean
 from django_durable.workflows.sync_and_async import perform, twin
 
-OPTIONS = ("id_function", *OWN)
+OPTIONS = ("id_function", *OWN_OPTIONS)
 # database functions and their Python equivalents; None means the default ids of runs
 IDS_OF_DATABASE = {"RandomUUID": uuid4, "UUID4": uuid4, "UUID7": None}
 
@@ -45,7 +52,7 @@ class DurableBackend(BaseTaskBackend):
 
     def validate_task(self, task: AnyTask) -> None:
         if not isinstance(task, Task):
-            raise InvalidTask(f"{task!r} is no task of {Task.__module__}; import `task` from there")
+            raise InvalidTask(f"{task!r} is not a task of {Task.__module__}; import `task` from there")
         super().validate_task(task)
         try:
             check_options(task)

@@ -13,7 +13,7 @@ from typing import Any
 
 from django_durable.exceptions import InvalidOption
 from django_durable.ids_and_keys import MAX_BYTES
-from django_durable.key_templates import check_template, filled
+from django_durable.key_templates import check_template
 from django_durable.options import Options
 from django_durable.registry import schedulable_tasks
 from django_durable.retry_policy import RetryOn, RetryPolicy
@@ -22,7 +22,7 @@ from django_durable.tasks.scheduled_task import ScheduledTask
 
 TaskBackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | float | None]
 KEYS = ("limit_key", "partition_key", "unique")
-OWN = ("max_attempts", "backoff", "retry_on", "timeout", *KEYS)
+OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "timeout", *KEYS)
 
 _signature = lru_cache(maxsize=1024)(inspect.signature)
 
@@ -83,7 +83,7 @@ def filled_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, 
     given = ["context", *args] if task.takes_context else args
     bound = _signature(task.func).bind(*given, **kwargs)
     bound.apply_defaults()
-    return filled(template, bound.arguments)
+    return template.format_map(bound.arguments)
 
 
 def key_of_call(task: AnyTask, *call: Any) -> str:

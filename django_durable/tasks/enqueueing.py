@@ -21,7 +21,7 @@ from django_durable.tasks.results import as_django_reads, header
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import current
 from django_durable.workflows.durable_call import Operation, at_once, converted
-from django_durable.workflows.ownership import guarded
+from django_durable.workflows.guarded_writes import guarded
 
 ENQUEUE = "durable.enqueue_task"
 

@@ -17,13 +17,13 @@ from django.dispatch import Signal
 from django.utils import timezone
 
 from django_durable.claimed_run import Run
-from django_durable.database import statements
+from django_durable.database import routing
 from django_durable.database.outages import is_outage
 from django_durable.exceptions import Cancel, ControlFlow, DeadlinePassed, Fail
 from django_durable.models import WorkflowStatus
 from django_durable.options import Options
 from django_durable.registry import WorkflowDeclaration
-from django_durable.retry_policy import LONGEST, RetryPolicy
+from django_durable.retry_policy import LONGEST_INTERVAL, RetryPolicy
 from django_durable.tasks.contract import (
     AnyTask,
     Task,
@@ -42,7 +42,7 @@ from django_durable.tasks.scheduled_task import ScheduledTask
 from django_durable.workflows.context import enclosing_workflow, running_workflow
 
 DELAY = "_django_durable_delay"  # an attribute set on an error: the seconds until the next attempt
-ENDS = (Cancel, DeadlinePassed, Fail)  # control flow after which the task is over
+ENDS_THE_TASK = (Cancel, DeadlinePassed, Fail)  # control flow after which the task is over
 
 logger = logging.getLogger("django_durable.tasks")
 
@@ -146,7 +146,7 @@ class TaskAttempt:
         assert within is not None, "a task's body is called by a worker"
         run = within.run
         if run.attempt:  # earlier attempts are stored in the row
-            result = result_of(WorkflowStatus.objects.using(statements.alias()).get(pk=run.id))
+            result = result_of(WorkflowStatus.objects.using(routing.current()).get(pk=run.id))
         else:
             result = result_of_first_attempt(run, list(args), kwargs)
         attempt = cls(task, run, result)
@@ -171,9 +171,9 @@ class TaskAttempt:
 
     def failed(self, error: BaseException) -> None:
         """Handle a failure. Call it in the `except` block, so that receivers can use `sys.exc_info()`."""
-        if isinstance(error, ControlFlow) and not isinstance(error, ENDS):
+        if isinstance(error, ControlFlow) and not isinstance(error, ENDS_THE_TASK):
             return  # the run waits, or another worker has it
-        if is_outage(error, statements.alias()):
+        if is_outage(error, routing.current()):
             return  # the body is called again once the database is back
         path = f"{type(error).__module__}.{type(error).__qualname__}"
         task_error = TaskError(exception_class_path=path, traceback="".join(format_exception(error)))
@@ -200,7 +200,7 @@ class TaskAttempt:
         custom = backoff(error, self.result)
         if custom is None:
             return None
-        return RetryPolicy(backoff=lambda *_: custom, max_interval=LONGEST).delay(failures, error)
+        return RetryPolicy(backoff=lambda *_: custom, max_interval=LONGEST_INTERVAL).delay(failures, error)
 
     def _option(self, name: str) -> Any:
         option = getattr(self.backend, "option", None)  # other backends have none

@@ -21,7 +21,7 @@ class ScheduledTask:
         try:
             inspect.signature(task.func).bind(*["context"] * task.takes_context, *args, **kwargs)
         except TypeError as error:
-            raise TypeError(f"task {self.name!r} cannot be called so: {error}") from None
+            raise TypeError(f"task {self.name!r} cannot be called with these arguments: {error}") from None
 
     @property
     def declaration(self) -> WorkflowDeclaration:

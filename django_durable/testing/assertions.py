@@ -50,7 +50,7 @@ def assert_enqueued(workflow: Any, *args: Any, **kwargs: Any) -> Enqueued:
             return run
     calls = "\n".join(f"  {run.args!r} {run.kwargs!r}" for run in found) or "  nothing"
     raise AssertionError(
-        f"no run of {_name(workflow)!r} with {args!r} {kwargs!r} is enqueued; of it there is:\n{calls}"
+        f"no run of {_name(workflow)!r} with {args!r} {kwargs!r} is enqueued; its enqueued runs are:\n{calls}"
     )
 
 

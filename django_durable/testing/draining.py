@@ -19,8 +19,8 @@ from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.maintenance.crashed_workers import requeue_runs_of
-from django_durable.maintenance.deadlines import Deadlines
-from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
+from django_durable.maintenance.deadlines import cancel_overdue
+from django_durable.maintenance.due_runs import enqueue_delayed, enqueue_woken
 from django_durable.models import Executor, Queue
 from django_durable.models.queues_from_settings import make_missing
 from django_durable.runs.save_results import DirectRecorder
@@ -28,14 +28,14 @@ from django_durable.text import quoted
 from django_durable.workflows.runner import Runner
 
 SLOTS = 10
-MOST = 10_000
+MOST_EXECUTIONS = 10_000
 
 
 class EndlessDrain(AssertionError):
     """Runs kept becoming ready; a workflow that enqueues itself never lets a drain end."""
 
 
-def drain(*queues: str, most: int = MOST) -> int:
+def drain(*queues: str, most: int = MOST_EXECUTIONS) -> int:
     """Execute runs until none is ready, and return the number of executions.
 
     Runs that wait for a later time stay: see `shift`. Limits, versions and pauses apply as for a worker.
@@ -66,7 +66,7 @@ def _drain_database(using: str, queues: tuple[str, ...], executions: int, most: 
             executions += len(runs)
             _take_back(executor, using)
             if executions > most:
-                raise EndlessDrain(f"{executions} executions, and still runs are ready")
+                raise EndlessDrain(f"{executions} executions, and runs are still ready")
     return executions
 
 
@@ -93,9 +93,9 @@ def _refuse_unknown(queues: tuple[str, ...], databases: list[str]) -> None:
 
 
 def _ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[Run]:
-    DelayedRuns(using).run_once()
-    WokenRuns(using).run_once()
-    Deadlines(using).run_once()
+    enqueue_delayed(using)
+    enqueue_woken(using)
+    cancel_overdue(using)
     names = queues or tuple(Queue.objects.using(using).values_list("name", flat=True))
     runs = [run for name in names for run in claimer.claim(name, SLOTS).runs]
     if connections[using].in_atomic_block:
@@ -106,7 +106,7 @@ def _ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[Run]:
 def _take_back(executor: UUID, using: str) -> None:
     """Recover the runs that `crash_at` left behind, as another worker would."""
     with transaction.atomic(using=using):
-        requeue_runs_of(executor, MOST, using)
+        requeue_runs_of(executor, MOST_EXECUTIONS, using)
 
 
 @contextmanager

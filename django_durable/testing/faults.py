@@ -80,7 +80,7 @@ def _interrupting(name: str, when: str, times: int, error: Callable[[], Error | 
         interruptions.remove(strike)
     if not hits.count:
         steps = ", ".join(map(repr, ran)) or "none"
-        raise AssertionError(f"the fault never struck: {when} step {name!r}; steps that ran: {steps}")
+        raise AssertionError(f"the fault was never injected: {when} step {name!r}; steps that ran: {steps}")
 
 
 def _name(step: Any) -> str:
@@ -88,5 +88,5 @@ def _name(step: Any) -> str:
     if isinstance(made, Step):
         return made.name
     if not isinstance(step, str):
-        raise InvalidOption(f"pass what @step made, or its name; {quoted(step)} is neither")
+        raise InvalidOption(f"pass a function with @step, or its name; {quoted(step)} is neither")
     return step

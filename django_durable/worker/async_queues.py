@@ -8,7 +8,7 @@ from collections.abc import Collection
 from django_durable.exceptions import UnknownWorkflow
 from django_durable.registry import workflows
 
-HOLDS = 60.0  # seconds for which a queue is expected to have more runs of the same kind
+CACHE_SECONDS = 60.0  # seconds for which a queue is expected to have more runs of the same kind
 BOTH = (True, False)
 
 
@@ -28,7 +28,7 @@ class AsyncQueues:
             return BOTH
         if len(seen) > 1:
             latest = max(seen.values())
-            for kind in [kind for kind, instant in seen.items() if latest - instant > HOLDS]:
+            for kind in [kind for kind, instant in seen.items() if latest - instant > CACHE_SECONDS]:
                 del seen[kind]
         return tuple(seen)
 

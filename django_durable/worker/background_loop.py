@@ -11,7 +11,9 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 
-from django.db import Error, InterfaceError, OperationalError, connections
+import psycopg
+from django.db import InterfaceError, OperationalError, connections
+from django.db.backends.base.base import BaseDatabaseWrapper
 
 from django_durable.database.error_codes import hang_up, succeeds_later
 from django_durable.database.outages import is_connection_wanted
@@ -68,7 +70,6 @@ class JobThread:
         *jobs: Job,
         using: str,
         outages: OutageLog | None = None,
-        jitter: float = 0.0,
         longest_pause: float = LONGEST_PAUSE,
         interrupt: Callable[[], None] | None = None,
         gives_way: bool = False,
@@ -76,7 +77,6 @@ class JobThread:
         """With `gives_way`, the thread closes its connection between rounds while a run waits for one."""
         self.name = name
         self.using = using
-        self.jitter = jitter
         self.longest_pause = longest_pause
         self.rounds = 0
         self._timers = [JobTimer(job) for job in jobs]
@@ -88,7 +88,7 @@ class JobThread:
         self._thread: threading.Thread | None = None
         self._stopping = False
         self._ticking_since: float | None = None
-        self._socket: Callable[[], int] | None = None
+        self._connection: BaseDatabaseWrapper | None = None
 
     def start(self) -> None:
         while True:
@@ -139,8 +139,12 @@ class JobThread:
 
     def cut_connection(self) -> None:
         """Shut down the database socket, so that a query that hangs in a tick fails."""
-        if self._socket is not None:
-            with suppress(OSError, Error), socket.socket(fileno=self._socket()) as duplicate:
+        raw = getattr(self._connection, "connection", None)
+        if raw is not None:
+            with (
+                suppress(OSError, psycopg.Error),
+                socket.socket(fileno=socket.dup(raw.fileno())) as duplicate,
+            ):
                 duplicate.shutdown(socket.SHUT_RDWR)
 
     def _begin(self, ended: threading.Thread | None) -> None:
@@ -159,7 +163,7 @@ class JobThread:
             self._interrupt()
 
     def _run(self) -> None:
-        self._socket = _Socket(connections[self.using])
+        self._connection = connections[self.using]
         try:
             while not self._stopping:
                 self._round()
@@ -188,7 +192,7 @@ class JobThread:
         else:
             self._succeeded(timer)
         self._ticking_since = None
-        timer.due = time.monotonic() + due_in * random.uniform(1 - self.jitter, 1 + self.jitter)
+        timer.due = time.monotonic() + due_in
 
     def _next_due_in(self) -> float:
         now = time.monotonic()
@@ -218,7 +222,7 @@ class JobThread:
             except Exception as error:
                 extra = {"event": "unfinished", "duty": timer.job.name}
                 logger.warning("%s could not finish: %s", timer.job.name, error, extra=extra)
-        self._socket = None
+        self._connection = None
         connections.close_all()
 
     def _let_finish(self, job: Job) -> None:
@@ -227,16 +231,3 @@ class JobThread:
         except (OperationalError, InterfaceError):
             hang_up(self.using)  # the connection may have died while idle
             job.finish()
-
-
-class _Socket:
-    """A second handle on the socket of another thread's connection."""
-
-    def __init__(self, wrapper: object) -> None:
-        self.wrapper = wrapper
-
-    def __call__(self) -> int:
-        raw = getattr(self.wrapper, "connection", None)
-        if raw is None:
-            raise OSError("not connected")
-        return int(socket.dup(raw.fileno()))

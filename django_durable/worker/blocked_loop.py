@@ -21,7 +21,7 @@ PLACES = (*map(sysconfig.get_path, ("stdlib", "purelib", "platlib")), str(Path(_
 LIBRARIES = (*(place + os.sep for place in PLACES), "<")  # not project code; "<" is for "<frozen …>"
 BLOCKED = (
     "%s has kept the event loop busy for more than %g s, so no other async run went on meanwhile: "
-    "%s:%d, %s. Call what blocks in a step that is a plain def, or by sync_to_async()"
+    "%s:%d, %s. Move the blocking call into a step that is a plain def, or wrap it in sync_to_async()"
 )
 
 logger = logging.getLogger("django_durable.bodies")

@@ -151,7 +151,7 @@ class ProcessSupervisor:
         for child in self.children:
             if child.is_running and child.process:
                 logger.error(
-                    "worker %d does not end; it is killed", child.process.pid, extra={"event": "kill"}
+                    "worker %d did not stop in time; killing it", child.process.pid, extra={"event": "kill"}
                 )
                 child.process.kill()
             if not child.is_reaped:
@@ -166,7 +166,7 @@ class ProcessSupervisor:
 def _log_exit(pid: int, code: int, successor: str) -> None:
     extra = {"event": "child_ended", "pid": pid, "exit_code": code}
     if code == 0:
-        logger.info("worker %d ended as it should; %s replaces it", pid, successor, extra=extra)
+        logger.info("worker %d exited normally; %s replaces it", pid, successor, extra=extra)
     else:
         logger.error("worker %d died (%d); %s replaces it", pid, code, successor, extra=extra)
 

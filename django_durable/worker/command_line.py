@@ -18,7 +18,7 @@ from django_durable.durations import read
 from django_durable.exceptions import InvalidIdentifier
 from django_durable.ids_and_keys import check_identifier
 from django_durable.text import quoted
-from django_durable.worker.thread_events import cores
+from django_durable.worker.cpu_cores import cores
 
 HANDED_ON = {
     "queues": "--queue",
@@ -35,7 +35,7 @@ HANDED_ON = {
     "settings": "--settings",
     "pythonpath": "--pythonpath",
 }
-MOST = 10**9  # upper bound of every number: ten times as many seconds overflow a thread's timeout
+LARGEST_NUMBER = 10**9  # upper bound of every number: ten times as many seconds overflow a thread's timeout
 FLAGS = {
     "burst": "--burst",
     "no_listen": "--no-listen",
@@ -45,42 +45,49 @@ FLAGS = {
 
 
 def add_arguments(parser: ArgumentParser) -> None:
-    add = parser.add_argument
-    queue = _named("queue name")
-    names: dict[str, Any] = {"action": "append", "type": queue, "default": [], "metavar": "NAME"}
+    _add_work(parser.add_argument_group("what to run").add_argument)
+    _add_stopping(parser.add_argument_group("when to stop").add_argument)
+    _add_operation(parser.add_argument_group("operation").add_argument)
+
+
+def _add_work(add: Callable[..., object]) -> None:
+    names = {"action": "append", "type": _named("queue name"), "default": [], "metavar": "NAME"}
     add("--queue", dest="queues", help="only this queue; repeatable", **names)
     add("--exclude", help="not this queue; repeatable", **names)
-    add("--slots", type=_from(1, int), default=10, help="blocking workflows at a time in one process (10)")
-    add("--async-slots", type=_from(1, int), default=1000, help="async ones, on its event loop (1000)")
+    add("--database", metavar="ALIAS", help="the database whose queues to serve")
+    add("--slots", type=_from(1, int), default=10, help="sync runs at a time in one process (10)")
+    add("--async-slots", type=_from(1, int), default=1000, help="async runs at a time in one process (1000)")
     add("--processes", type=_from(1, int), default=1, help="worker processes under this one (1)")
-    add(
-        "--burst",
-        action="store_true",
-        help="end when nothing is ready and this worker runs nothing; delayed runs are not ready",
-    )
-    add("--max-tasks", type=_from(1, int), metavar="N", help="end after having taken so many workflows")
-    add("--max-memory", type=_from(1, int), metavar="MB", help="end when the process holds more than this")
-    add("--poll-interval", type=_from(0.01, _seconds), metavar="S", help="seconds between polls")
-    add("--shutdown-timeout", type=_from(0, _seconds), default=25.0, metavar="S", help="to drain: 25, or 2m")
-    add("--no-listen", action="store_true", help="do not listen for notices: behind a transaction pooler")
     add("--no-maintenance", action="store_true", help="leave recovery, deadlines and schedules to others")
     add("--no-scheduler", action="store_true", help="leave schedules to other workers")
-    add("--database", metavar="ALIAS", help="the database whose queues to serve")
-    add("--worker-id", type=_named("worker id"), metavar="ID", help="its name, instead of its host's")
+
+
+def _add_stopping(add: Callable[..., object]) -> None:
+    add("--burst", action="store_true", help="exit when no run is ready or running; delayed runs stay")
+    add("--max-tasks", type=_from(1, int), metavar="N", help="exit after claiming this many runs")
+    add("--max-memory", type=_from(1, int), metavar="MB", help="exit when the process uses more than this")
     add(
-        "--core",
-        type=_core,
-        metavar="N",
-        help="pin the process to CPU core N, from 0; the next of --processes gets the next core",
+        "--shutdown-timeout",
+        type=_from(0, _seconds),
+        default=25.0,
+        metavar="S",
+        help="how long runs may go on at shutdown, such as 2m (25 seconds)",
     )
-    add("--metrics-port", type=_from(1, int), metavar="N", help="answer Prometheus on this port")
     add(
         "--reload",
         action=argparse.BooleanOptionalAction,
-        help="drain and start again when the code changes; on with DEBUG, but for --burst",
+        help="restart when the code changes (default with DEBUG, except with --burst)",
     )
-    add("--heartbeat-file", type=_writable, metavar="PATH", help="touched while every process works")
-    add("--format", choices=("text", "json"), help="log lines of this form, whatever LOGGING says")
+
+
+def _add_operation(add: Callable[..., object]) -> None:
+    add("--poll-interval", type=_from(0.01, _seconds), metavar="S", help="seconds between polls")
+    add("--no-listen", action="store_true", help="do not listen for notices, as behind a transaction pooler")
+    add("--worker-id", type=_named("worker id"), metavar="ID", help="the worker's name (the host name)")
+    add("--core", type=_core, metavar="N", help="pin to CPU core N, from 0; each further process to the next")
+    add("--metrics-port", type=_from(1, int), metavar="N", help="serve Prometheus metrics on this port")
+    add("--heartbeat-file", type=_writable, metavar="PATH", help="touched while all processes are healthy")
+    add("--format", choices=("text", "json"), help="write log lines in this format, overriding LOGGING")
     add("--child", action="store_true", help=argparse.SUPPRESS)
 
 
@@ -142,7 +149,7 @@ def heartbeat_of(file: Path, number: int) -> Path:
 
 def _core(text: str) -> int:
     if not cores():
-        raise argparse.ArgumentTypeError("this system keeps no process on a core")
+        raise argparse.ArgumentTypeError("this system does not support CPU pinning")
     return int(_from(0, int)(text))
 
 
@@ -177,8 +184,8 @@ def _from(least: float, kind: Callable[[str], float]) -> Any:
         if not least <= value < float("inf"):
             bounds = f"at least {least:g}" if value < least else f"at least {least:g}, and finite"
             raise argparse.ArgumentTypeError(f"it has to be {bounds}; it is {quoted(text)}")
-        if value > MOST:
-            raise argparse.ArgumentTypeError(f"it has to be at most {MOST}; it is {quoted(text)}")
+        if value > LARGEST_NUMBER:
+            raise argparse.ArgumentTypeError(f"it has to be at most {LARGEST_NUMBER}; it is {quoted(text)}")
         return value
 
     number.__name__ = "whole number" if kind is int else "number"

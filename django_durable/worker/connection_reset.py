@@ -27,9 +27,9 @@ CHANGES_SESSION = re.compile(
     r"|\bset_config\b|\bpg_(?:try_)?advisory_lock",
     re.IGNORECASE,
 )
-OWN = "'durable.before'"  # marks the package's own session changes, which it undoes itself
+OWN_CHANGES = "'durable.before'"  # marks the package's own session changes, which it undoes itself
 IDLE = 30.0
-HOLDS = 5.0  # seconds until an idle slot checks whether another one needs its connection
+IDLE_CHECK_INTERVAL = 5.0  # seconds until an idle slot checks whether another one needs its connection
 BRIEF = 1.0  # seconds that a connection without an age (CONN_MAX_AGE = 0) is kept for the slot's next run
 
 logger = logging.getLogger("django_durable.worker")
@@ -82,7 +82,7 @@ def idle_timeout() -> float:
     """Return how many seconds a slot waits for its next run before it calls `close_idle`."""
     if _mine.brief:
         return BRIEF
-    return HOLDS if any(each.connection for each in _mine.opened.values()) else IDLE
+    return IDLE_CHECK_INTERVAL if any(each.connection for each in _mine.opened.values()) else IDLE
 
 
 def leave_clean() -> None:
@@ -156,7 +156,7 @@ class _Watch:
     def __call__(self, execute: Callable[..., Any], sql: Any, params: Any, many: bool, context: Any) -> Any:
         _mine.used.add(self.alias)
         text = sql if isinstance(sql, str) else sql.as_string(None) if hasattr(sql, "as_string") else str(sql)
-        if OWN not in text and CHANGES_SESSION.search(text):
+        if OWN_CHANGES not in text and CHANGES_SESSION.search(text):
             _mine.changed.add(self.alias)
         if context["connection"].vendor == "postgresql":
             _mine.cursors.add(context["cursor"].cursor)

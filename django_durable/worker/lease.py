@@ -29,7 +29,7 @@ from django_durable.signals import executor_lost
 from django_durable.worker.background_loop import Job
 
 MARGIN = 0.1  # the last fraction of the lease, which this process does not rely on
-LOST = "executor %s was taken for lost and its workflows were given to others; it goes on as %s. %s"
+LOST = "executor %s lost its lease, and its runs were given to other workers; it continues as %s. %s"
 STALLED = "Was the process stopped, or starved, for longer than DURABLE['LEASE']?"
 OUTAGE = "The database was unavailable when this process tried to renew its lease."
 LAPSED = "the lease was not renewed in time: nothing is claimed, and others may take over what runs here"
@@ -51,7 +51,7 @@ class Lease:
     def is_trusted(self) -> bool:
         return time.monotonic() < self.trusted_until
 
-    def keep(self) -> UUID:
+    def renew_or_register(self) -> UUID:
         """Renew the lease. Register a new executor if there is none, or if others took it for lost."""
         began, former = time.monotonic(), self.executor
         if former is not None and self._renew(former):
@@ -118,7 +118,7 @@ class Heartbeat(Job):
             self._is_lapse_logged = True
             logger.warning(LAPSED, extra={"event": "lease_lapsed", "executor": str(former)})
         trusted_until = self._lease.trusted_until
-        executor = self._lease.keep()
+        executor = self._lease.renew_or_register()
         self._log_renewal(executor, is_first=former is None)
         if executor != former or time.monotonic() >= trusted_until:
             self.on_change()

@@ -21,7 +21,7 @@ from django_durable.database.outages import is_connection_wanted
 from django_durable.worker.background_loop import Job
 
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
-QUIET = 4.0  # seconds per wait; a longer tick would count as stuck
+LONGEST_WAIT = 4.0  # seconds per wait; a longer tick would count as stuck
 PROBE_AFTER = 20.0  # seconds without a notice, after which the connection is probed again
 RETRY_WITHOUT_NOTICES = 600.0
 RETRY_WHEN_FULL = 10.0  # seconds without listening when a run waits for a connection
@@ -69,7 +69,7 @@ class Listener(Job):
             return RETRY_WHEN_FULL
         if not self.is_listening:
             return self._connect()
-        if self._received or self._wait(QUIET):
+        if self._received or self._wait(LONGEST_WAIT):
             self._pass_on()
         elif time.monotonic() - self._last_received > PROBE_AFTER and not self._comes_back(self._send):
             raise OperationalError("notices do not arrive any more") from psycopg.OperationalError()

@@ -13,8 +13,8 @@ from collections.abc import Callable, Sized
 
 from django_durable.worker.throughput import Throughput
 
-ALWAYS = 100  # runs that a loop takes however busy it is
-MORE = 150  # further runs after a sample of an idle loop; the busier it is, the fewer
+FEWEST_RUNS = 100  # runs that a loop takes however busy it is
+RUNS_PER_IDLE_SAMPLE = 150  # further runs after a sample of an idle loop; the busier it is, the fewer
 BUSY = 0.75  # the part of its time that a busy loop works
 BRIEF = 0.25  # it also takes as many as end in so many seconds, because short runs need large batches
 LARGEST_BATCH = 300
@@ -38,13 +38,13 @@ class LoopLoad:
     @property
     def capacity(self) -> int:
         count = len(self._runs)
-        least = ALWAYS + int(self._throughput.per_second * BRIEF)
-        return max(min(least - count, LARGEST_BATCH), min(self._allowed - count, MORE), 0)
+        least = FEWEST_RUNS + int(self._throughput.per_second * BRIEF)
+        return max(min(least - count, LARGEST_BATCH), min(self._allowed - count, RUNS_PER_IDLE_SAMPLE), 0)
 
     def watch(self) -> None:
-        """Take samples for as long as there is little room. Call it on the loop, when runs have begun."""
+        """Take samples for as long as there is little capacity. Call it on the loop, when runs have begun."""
         self._throughput.note(self.ended, time.monotonic())
-        if not self._is_sampling and self.capacity < MORE // 3:
+        if not self._is_sampling and self.capacity < RUNS_PER_IDLE_SAMPLE // 3:
             self._is_sampling = True
             asyncio.get_running_loop().call_later(SAMPLE, self._sample, time.monotonic(), time.thread_time())
 
@@ -56,7 +56,7 @@ class LoopLoad:
         self._passed = self._passed * weight + now - began
         self._sampled_at, self._is_sampling = now, False
         spare = 1 - self._worked / (BUSY * self._passed)
-        self._allowed = len(self._runs) + math.ceil(MORE * spare) if spare > 0 else 0
+        self._allowed = len(self._runs) + math.ceil(RUNS_PER_IDLE_SAMPLE * spare) if spare > 0 else 0
         if self.capacity:
             self._on_capacity()
         self.watch()

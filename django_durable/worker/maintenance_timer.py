@@ -12,8 +12,8 @@ from django_durable.conf import HEARTBEATS_PER_LEASE
 from django_durable.database import statements
 from django_durable.instrumentation import Span, report
 from django_durable.maintenance.crashed_workers import Recovery
-from django_durable.maintenance.deadlines import Deadlines
-from django_durable.maintenance.due_runs import DelayedRuns, WokenRuns
+from django_durable.maintenance.deadlines import cancel_overdue
+from django_durable.maintenance.due_runs import enqueue_delayed, enqueue_woken
 from django_durable.maintenance.retention import Pruner
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
@@ -53,9 +53,6 @@ class MaintenanceTimer(Job):
     ) -> None:
         self.using = using
         self.scheduler = Scheduler(using) if schedules else None
-        self.delayed_runs = DelayedRuns(using)
-        self.deadlines = Deadlines(using)
-        self.woken_runs = WokenRuns(using)
         self.wake = wake
         self.on_work = on_work
         self.is_listening = is_listening
@@ -126,8 +123,8 @@ class MaintenanceTimer(Job):
         return DueTimes(*row)
 
     def _enqueue_due(self, due: DueTimes) -> int:
-        done = self.delayed_runs.run_once().queues.total() if _is_past(due.promotion) else 0
-        done += self.woken_runs.run_once().queues.total() if _is_past(due.waking) else 0
+        done = enqueue_delayed(self.using).total() if _is_past(due.promotion) else 0
+        done += enqueue_woken(self.using).total() if _is_past(due.waking) else 0
         if self.scheduler is not None and _is_past(due.schedule):
             done += self.scheduler.run_once()
         if done:
@@ -135,7 +132,7 @@ class MaintenanceTimer(Job):
         return done
 
     def _end_overdue(self) -> int:
-        ended = self.deadlines.run_once()
+        ended = cancel_overdue(self.using)
         if ended.timed_out:
             self.on_work()  # these runs no longer count toward limits
         if ended.total:

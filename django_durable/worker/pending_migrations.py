@@ -11,19 +11,19 @@ from django.db.migrations.executor import MigrationExecutor
 from django_durable.models import Queue
 from django_durable.worker.stop_signals import StopRequests
 
-LONGEST = 60.0  # seconds; a project may leave a migration out on purpose
+LONGEST_WAIT = 60.0  # seconds; a project may leave a migration out on purpose
 CHECK_INTERVAL = 1.0
 
 logger = logging.getLogger("django_durable.worker")
 
 
-def await_migrations(using: str, requests: StopRequests, longest: float = LONGEST) -> None:
+def await_migrations(using: str, requests: StopRequests, longest: float = LONGEST_WAIT) -> None:
     """Wait until all migrations are applied, a stop is requested, or `longest` seconds have passed."""
     until, told = time.monotonic() + longest, False
     while (missing := pending(using)) and not requests.wants_stop:
         names, extra = ", ".join(missing[:5]), {"event": "pending_migrations", "migrations": missing}
         if time.monotonic() >= until:
-            logger.warning("starts, though nobody migrated; missing: %s", names, extra=extra)
+            logger.warning("starting although migrations are missing: %s", names, extra=extra)
             return
         if not told:
             logger.warning("waits for `migrate`; missing: %s", names, extra=extra)

@@ -17,11 +17,11 @@ from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.claims.unlimited_queue import UnlimitedClaim
 from django_durable.database.error_codes import code_of, is_connection_lost, succeeds_later
 from django_durable.worker.lease import Heartbeat
-from django_durable.worker.lost_answers import UnansweredClaims
-from django_durable.worker.queue_state import SHORTEST, QueueState
+from django_durable.worker.queue_state import SHORTEST_INTERVAL, QueueState
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
 from django_durable.worker.thread_events import Wakeup
+from django_durable.worker.unanswered_claims import UnansweredClaims
 from django_durable.worker.when_to_poll import FOLLOW_UP, SOON, PollTimer, jitter
 
 LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
@@ -208,7 +208,7 @@ class Poller:
                 if name not in ready:
                     self._queues[name].was_empty(now, spread)
             if claimer.wakes:
-                self.timer.expect_wake(now + max(min(claimer.wakes.values()), SHORTEST))
+                self.timer.expect_wake(now + max(min(claimer.wakes.values()), SHORTEST_INTERVAL))
         return [state for name, state in self._queues.items() if name in ready or state.has_backlog]
 
     def _due_queues(self, is_full_poll: bool) -> list[str]:

@@ -6,17 +6,17 @@ import logging
 import time
 
 from django_durable.claims.claim_runs import ClaimResult
-from django_durable.database.error_codes import Meaning, code_of, meaning_of
+from django_durable.database.error_codes import ErrorKind, code_of, kind_of
 from django_durable.queues.limits_reached import StoppedBy
 from django_durable.worker.repeated_errors import FailureLog
 from django_durable.worker.served_queues import ServedQueue
 from django_durable.worker.when_to_poll import LISTENING_INTERVAL, SOON, jitter
 
-SHORTEST = 0.005  # seconds until a queue is polled again
+SHORTEST_INTERVAL = 0.005  # seconds until a queue is polled again
 SLOWEST = 120.0  # seconds between two polls, however many conflicts there are
 SLOWER = 2.0  # factor of the interval after a conflict
 FASTER = 0.9  # and after a claim without one
-EARLY = 0.2  # part of its interval by which a queue may be polled early, together with others
+EARLY_SHARE = 0.2  # part of its interval by which a queue may be polled early, together with others
 WORKER_LIMIT = "the limit of a worker"
 DEADLOCK = "40P01"  # claims lock in one order, so a deadlock is a fault and is logged as one
 
@@ -59,7 +59,7 @@ class QueueState:
 
     def joins_poll(self, now: float, polls_all: bool, is_follow_up: bool) -> bool:
         """Whether the queue takes part in a poll that another one needs."""
-        early = self.interval * EARLY if self._may_be_early else 0.0
+        early = self.interval * EARLY_SHARE if self._may_be_early else 0.0
         return self.needs_poll(now + early, polls_all, is_follow_up)
 
     def waits_for_key(self, key: str) -> bool:
@@ -91,8 +91,8 @@ class QueueState:
         self._log_limit(WORKER_LIMIT)
 
     def poll_in(self, seconds: float) -> None:
-        """Poll when a limit has room again, if that is before the end of the interval."""
-        instant = time.monotonic() + max(seconds, SHORTEST)
+        """Poll when a limit has capacity again, if that is before the end of the interval."""
+        instant = time.monotonic() + max(seconds, SHORTEST_INTERVAL)
         if instant < self.due:
             self.due, self._may_be_early = instant, False
 
@@ -107,10 +107,10 @@ class QueueState:
 
     def failed(self, error: Exception) -> bool:
         """Note that the database refused a claim. Returns whether there may be work nevertheless."""
-        match meaning_of(error):
-            case Meaning.TIME_LIMIT:
+        match kind_of(error):
+            case ErrorKind.TIME_LIMIT:
                 self.met_a_peer()
-            case Meaning.CONFLICT if code_of(error) != DEADLOCK:
+            case ErrorKind.CONFLICT if code_of(error) != DEADLOCK:
                 self.met_conflict()
             case _:
                 self._failure_log.failed(error)

@@ -7,13 +7,13 @@ import threading
 import time
 from collections.abc import Hashable
 
-from django_durable.database.error_codes import Meaning, code_of, meaning_of
+from django_durable.database.error_codes import ErrorKind, code_of, kind_of
 from django_durable.text import first_line
 
-LOST = "lost the database %r, everything waits for it: %s"
-CAUSES: dict[Meaning | None, str] = {
-    Meaning.READ_ONLY: "the database %r takes no writes, everything waits for it: %s",
-    Meaning.SERVER_FULL: "the database %r is out of disk or memory, everything waits for it: %s",
+LOST = "lost the database %r; all work waits for it: %s"
+CAUSES: dict[ErrorKind | None, str] = {
+    ErrorKind.READ_ONLY: "the database %r takes no writes; all work waits for it: %s",
+    ErrorKind.SERVER_FULL: "the database %r is out of disk or memory; all work waits for it: %s",
 }
 
 logger = logging.getLogger("django_durable.worker")
@@ -69,7 +69,7 @@ class OutageLog:
         self._lock = threading.Lock()
 
     def began(self, part: object, alias: str, error: BaseException) -> None:
-        message = CAUSES.get(meaning_of(error), LOST)
+        message = CAUSES.get(kind_of(error), LOST)
         with self._lock:
             if not self._away:
                 self._since = time.monotonic()

@@ -7,7 +7,6 @@ suspends continues in a worker.
 
 from __future__ import annotations
 
-import atexit
 import contextvars
 import logging
 import os
@@ -26,7 +25,7 @@ from django_durable.conf import settings
 from django_durable.database import routing
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import InsideWorkflow, InvalidOption
-from django_durable.maintenance.deadlines import Deadlines
+from django_durable.maintenance.deadlines import cancel_overdue
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
 from django_durable.models.transition_signal import announce_claims, has_claim_receivers
 from django_durable.options import Options
@@ -37,12 +36,12 @@ from django_durable.runs.step_record import Ending
 from django_durable.worker.lease import Lease, Registration
 from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import current
+from django_durable.workflows.guarded_writes import guarded
 from django_durable.workflows.handle import Handle
-from django_durable.workflows.ownership import guarded
 from django_durable.workflows.runner import DELAY_AFTER_CRASH, Runner
 
 THREADS = 32
-LATE = 0.01  # seconds to wait after a deadline, so that it has passed on the database's clock too
+CLOCK_MARGIN = 0.01  # seconds to wait after a deadline, so that it has passed on the database's clock too
 
 
 logger = logging.getLogger("django_durable.start")
@@ -65,11 +64,11 @@ def _refuse_limits(options: Options, using: str) -> None:
     """Raise InvalidOption if bypassing the queue would also bypass a limit or a pause."""
     if _holds_back(options.queue or DEFAULT_QUEUE, using):
         raise InvalidOption(
-            f"start() bypasses queue {options.queue or DEFAULT_QUEUE!r}, which is limited, "
-            "paused or not there; enqueue it, or name a queue without limits"
+            f"start() would bypass queue {options.queue or DEFAULT_QUEUE!r}, which is limited, paused or "
+            "missing; enqueue it, or name a queue without limits"
         )
     if _is_limited(options.limit_key, using):
-        raise InvalidOption(f"start() passes by the limit of key {options.limit_key!r}; enqueue it")
+        raise InvalidOption(f"start() would bypass the limit of key {options.limit_key!r}; enqueue it")
 
 
 def _holds_back(name: str, using: str) -> bool:
@@ -94,13 +93,14 @@ class LocalExecutor:
         self._idle = threading.Event()
 
     def submit(self, workflow_id: str) -> None:
-        self._threads.submit(self._run, workflow_id, self.using)
+        self._threads.submit(self._run, workflow_id)
 
-    def _run(self, workflow_id: str, using: str) -> None:
+    def _run(self, workflow_id: str) -> None:
+        using = self.using
         try:
             executor = self._enter()
             try:
-                for run in _claim(workflow_id, executor, using):
+                for run in through_outages(lambda: _claim(workflow_id, executor, using), using):
                     with _deadline_kept(run, using):
                         _execute(run, using)
             finally:
@@ -124,7 +124,7 @@ class LocalExecutor:
                 self._lease = self._new_lease()
             executor = self._lease.executor
             if executor is None or not self._lease.is_trusted:
-                executor = self._lease.keep()
+                executor = self._lease.renew_or_register()
             if not self._running:
                 self._idle = threading.Event()
                 threading.Thread(
@@ -153,7 +153,7 @@ class LocalExecutor:
     def _renew(self) -> None:
         with self._lock:
             if self._running:
-                self._lease.keep()
+                self._lease.renew_or_register()
 
 
 _processes: list[LocalExecutor] = []
@@ -167,16 +167,11 @@ def _process(using: str) -> LocalExecutor:
         found = next((each for each in _processes if each.using == using), None)
         if found is None:
             _processes.append(found := LocalExecutor(using))
-            atexit.register(found._threads.shutdown)
         return found
 
 
 def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:
     """Claim the run, unless a worker was faster or its queue or key is now paused or limited."""
-    return through_outages(lambda: _marked(workflow_id, executor, using), using)
-
-
-def _marked(workflow_id: str, executor: UUID, using: str) -> list[Run]:
     run = WorkflowStatus.objects.using(using).filter(pk=workflow_id).only("queue", "limit_key").first()
     if run is None or run.queue is None or _holds_back(run.queue, using) or _is_limited(run.limit_key, using):
         return []
@@ -206,7 +201,7 @@ def _deadline_kept(run: Run, using: str) -> Iterator[None]:
     if due is None:
         yield
         return
-    timer = threading.Timer(max(due - time.monotonic(), 0.0) + LATE, _end_overdue, [using])
+    timer = threading.Timer(max(due - time.monotonic(), 0.0) + CLOCK_MARGIN, _end_overdue, [using])
     timer.daemon = True
     timer.start()
     try:
@@ -217,6 +212,6 @@ def _deadline_kept(run: Run, using: str) -> Iterator[None]:
 
 def _end_overdue(using: str) -> None:
     try:
-        through_outages(Deadlines(using).run_once, using)
+        through_outages(lambda: cancel_overdue(using), using)
     finally:
         connections[using].close()

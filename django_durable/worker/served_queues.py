@@ -98,7 +98,7 @@ class ServedQueues(Job):
         for name in sorted(seldom.keys() - self._seldom):
             message = (
                 "the polling interval of queue %r (%g s) is not below DURABLE['LEASE'] (%g s): "
-                "a run released or taken over waits longer than it took to notice"
+                "recovered runs may wait longer than a lease for the next poll"
             )
             extra = {"event": "seldom", "queue": name}
             logger.warning(message, name, seldom[name], self.lease, extra=extra)

@@ -17,15 +17,15 @@ from django_durable.worker.slots import Slots
 
 CHECK_INTERVAL = 5.0  # seconds between checks of the slots
 MINUTE = 60.0
-HELD = (
+SLOT_HELD = (
     "workflow %s %s was cancelled, timed out or given to another worker, and its code still runs here "
-    "after %.0f s: %d of %d slots are held so"
+    "after %.0f s: %d of %d slots are held this way"
 )
 ALL_HELD = (
-    "every slot is held by a workflow that has ended elsewhere, so this worker does nothing: restart it. "
+    "every slot is held by a run that has ended elsewhere, so this worker does nothing: restart it. "
     "Its heartbeat file is not touched any more"
 )
-UNSERVED = "queue %r has queued workflows and no worker serves it: start one, or see --queue and --exclude"
+UNSERVED = "queue %r has queued runs and no worker serves it: start one, or see --queue and --exclude"
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -57,7 +57,7 @@ class ReportHeldSlots(Job):
 
     def _report(self, run: Run, seconds: float, held: int) -> None:
         extra = {"event": "slot_held", "workflow_id": run.id, "workflow": run.name, "held": held}
-        logger.warning(HELD, run.name, run.id, seconds, held, self._slots.sync_slots, extra=extra)
+        logger.warning(SLOT_HELD, run.name, run.id, seconds, held, self._slots.sync_slots, extra=extra)
 
 
 class ReportUnservedQueues(Job):

@@ -1,4 +1,4 @@
-"""Wake-ups between threads, which are never lost and are safe in signal handlers; also CPU pinning."""
+"""Wake-ups between threads, which are never lost and are safe in signal handlers."""
 
 from __future__ import annotations
 
@@ -8,6 +8,8 @@ import sys
 import threading
 from contextlib import suppress
 from typing import Protocol
+
+from django_durable.worker.cpu_cores import cores
 
 
 class Wakeup:
@@ -33,17 +35,6 @@ class Wakeup:
         if seconds == math.inf:
             return self._closed.acquire()  # without a timer
         return self._closed.acquire(timeout=min(seconds, threading.TIMEOUT_MAX))
-
-
-def cores() -> list[int]:
-    """Return the CPU cores that this process may use; empty if the OS does not report them."""
-    return sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
-
-
-def keep_on(number: int) -> None:
-    """Pin this thread, and the threads and processes that it starts, to its `number`-th core."""
-    own = cores()
-    os.sched_setaffinity(0, {own[number % len(own)]})
 
 
 ONE = (1).to_bytes(8, sys.byteorder)

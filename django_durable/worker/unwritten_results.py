@@ -14,7 +14,7 @@ from django.db import Error, InterfaceError, OperationalError
 
 from django_durable.claimed_run import Completed, Deferred, Fence, Waiting
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
-from django_durable.database.error_codes import Meaning, meaning_of
+from django_durable.database.error_codes import ErrorKind, kind_of
 from django_durable.database.transactions import is_conflict
 from django_durable.exceptions import Superseded
 from django_durable.runs.step_record import Checkpoint, Ended, Ending
@@ -91,7 +91,7 @@ class UnwrittenOutcome:
         try:
             self.then(held)
         except Exception:
-            logger.exception("what follows an ending raised")
+            logger.exception("a callback for a written outcome raised")
 
 
 Write = UnwrittenCheckpoint | UnwrittenOutcome
@@ -103,8 +103,8 @@ def end_a_fork(pid: int) -> None:
         os._exit(0)
 
 
-SHORTEST = 0.005
-LONGEST = 0.5
+SHORTEST_PAUSE = 0.005
+LONGEST_PAUSE = 0.5
 
 T = TypeVar("T")
 
@@ -112,7 +112,7 @@ T = TypeVar("T")
 @dataclass(slots=True)
 class _LockedRow(Generic[T]):
     due: float
-    pause: float = SHORTEST
+    pause: float = SHORTEST_PAUSE
     writes: list[T] = field(default_factory=list)  # empty while they are being retried
 
 
@@ -136,9 +136,9 @@ class LockedWrites(Generic[T]):
     def put(self, key: Hashable, write: T, now: float) -> None:
         row = self._rows.get(key)
         if row is None:
-            row = self._rows[key] = _LockedRow(now + SHORTEST)
+            row = self._rows[key] = _LockedRow(now + SHORTEST_PAUSE)
         elif not row.writes:
-            row.pause = min(row.pause * 2, LONGEST)
+            row.pause = min(row.pause * 2, LONGEST_PAUSE)
             row.due = now + row.pause
         row.writes.append(write)
 
@@ -243,7 +243,7 @@ class WriteQueue(Generic[T]):
 
 def is_unstorable(error: Exception) -> bool:
     """Whether the error is caused by values that PostgreSQL or the driver can never store."""
-    meaning = meaning_of(error)
+    meaning = kind_of(error)
     if meaning is not None:
-        return meaning is Meaning.BAD_VALUE
+        return meaning is ErrorKind.BAD_VALUE
     return not isinstance(error, OperationalError | InterfaceError)

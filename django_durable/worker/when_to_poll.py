@@ -14,10 +14,10 @@ LISTENING_INTERVAL = 10.0  # seconds between polls while notices arrive
 SOON = 0.02  # seconds in which another worker finishes a claim
 FOLLOW_UP = 0.25  # seconds of further polls after work was found; the pauses between them double
 JITTER = 0.05  # part of an interval, so that workers do not all poll at the same moment
-FEW = 5  # up to so many workers each poll every 20 ms while they find work
-LONGER = 3  # the poll that follows an empty one may wait so many back-offs longer
+SMALL_FLEET = 5  # up to so many workers each poll every 20 ms while they find work
+EXTRA_BACKOFFS = 3  # the poll that follows an empty one may wait so many back-offs longer
 
-LONGEST = 0.25  # seconds of back-off in a small fleet
+LONGEST_BACKOFF = 0.25  # seconds of back-off in a small fleet
 PER_WORKER = 0.02  # seconds of back-off, so that the first of a large fleet answers as soon as in a small one
 LONGEST_IN_ANY_FLEET = 1.0
 
@@ -36,7 +36,7 @@ class PollTimer:
     def set_worker_count(self, workers: int) -> None:
         """Slow down in a large fleet, so that all workers together poll as often as a few would."""
         self.backoff.set_worker_count(workers)
-        self._shortest_pause = SOON * max(1.0, workers / FEW)
+        self._shortest_pause = SOON * max(1.0, workers / SMALL_FLEET)
 
     def noticed(self, now: float) -> None:
         """Plan a poll for a notice."""
@@ -58,7 +58,7 @@ class PollTimer:
 
     def take_notice(self, now: float) -> bool:
         """Return True, once, when the poll for a notice is due; plan one more in case it finds nothing."""
-        latest = FOLLOW_UP + LONGER * self.backoff.length
+        latest = FOLLOW_UP + EXTRA_BACKOFFS * self.backoff.length
         if not self.backoff.take(now):
             return False
         self.pause(now)
@@ -99,11 +99,11 @@ class Backoff:
     def __init__(self, between: Between = random.uniform) -> None:
         self.between = between
         self.length = 0.0
-        self.longest = LONGEST
+        self.longest = LONGEST_BACKOFF
         self.ends_at = math.inf
 
     def set_worker_count(self, workers: int) -> None:
-        self.longest = min(max(LONGEST, workers * PER_WORKER), LONGEST_IN_ANY_FLEET)
+        self.longest = min(max(LONGEST_BACKOFF, workers * PER_WORKER), LONGEST_IN_ANY_FLEET)
 
     def begin(self, now: float) -> None:
         """Begin a delay unless one is running: the shortest of many draws would be no delay."""

@@ -12,12 +12,12 @@ from pathlib import Path
 from django_durable.conf import settings
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.connection_budget import connections_needed
+from django_durable.worker.cpu_cores import pin_to_core
 from django_durable.worker.stop_signals import ExitStatus, StopRequests, log_stacks
-from django_durable.worker.thread_events import keep_on
 from django_durable.worker.threads import WorkerThreads
 
 WATCH = 1.0  # seconds between checks of the threads
-SOON = 0.02  # seconds between checks in burst mode and while draining
+QUICK_CHECK_INTERVAL = 0.02  # seconds between checks in burst mode and while draining
 MIN_STUCK_AFTER = 5.0  # seconds; a tick that takes longer than both this and a lease has its connection cut
 GRACE = 5.0  # seconds to write and release after the drain
 GRACE_WHEN_FORCED = 2.0  # replaces GRACE after a second signal
@@ -40,12 +40,12 @@ class Worker:
     def run(self) -> ExitStatus:
         began = time.monotonic()
         if self.options.core is not None:
-            keep_on(self.options.core)
+            pin_to_core(self.options.core)
         gc.freeze()  # loaded modules are never garbage, so collections need not scan them
         self.threads.start()
         self._announce()
         while not self.requests.wants_stop and not self._is_over():
-            self.requests.wakeup.wait(SOON if self.options.burst else WATCH)
+            self.requests.wakeup.wait(QUICK_CHECK_INTERVAL if self.options.burst else WATCH)
             self._watch()
         is_hung = not self._stop()
         self._close(time.monotonic() - began)
@@ -55,14 +55,14 @@ class Worker:
         """Drain and stop the worker. Returns whether all threads ended."""
         running, limit = len(self.threads.slots.owned), self.options.shutdown_timeout
         if running:
-            message = "stopping: %d workflows have %g s to end; a second signal (Ctrl-C) releases them now"
+            message = "stopping: %d runs have %g s to end; a second signal (Ctrl-C) releases them now"
             _say("stopping", message, running, limit)
         else:
             _say("stopping", "stopping")
         self.threads.stop_claiming()
         drained_by = time.monotonic() + self.options.shutdown_timeout
         while not self.threads.is_drained and time.monotonic() < drained_by and not self.requests.wants_force:
-            self.requests.wakeup.wait(SOON)
+            self.requests.wakeup.wait(QUICK_CHECK_INTERVAL)
             self._watch()
         return self.threads.finish(
             time.monotonic() + (GRACE_WHEN_FORCED if self.requests.wants_force else GRACE)
@@ -75,7 +75,7 @@ class Worker:
         for job_thread in self.threads.job_threads.values():
             if not job_thread.is_alive and not job_thread.is_stopping:
                 logger.critical(
-                    "%s ended by itself; it is started again", job_thread.name, extra=_event("dead_part")
+                    "%s stopped unexpectedly; restarting it", job_thread.name, extra=_event("dead_part")
                 )
                 job_thread.start()
             elif job_thread.stuck_for > self._stuck_after:
@@ -86,10 +86,10 @@ class Worker:
     def _is_over(self) -> bool:
         """Whether the worker has reached its run or memory limit, or finished its burst."""
         if self.threads.slots.is_spent and self.threads.slots.is_idle:
-            _say("recycled", "took %d workflows, as many as it may: it ends", self.options.max_tasks)
+            _say("recycled", "claimed %d runs, which is --max-tasks: exiting", self.options.max_tasks)
             return True
         if self.options.max_memory is not None and (used := resident_megabytes()) > self.options.max_memory:
-            _say("recycled", "uses %d MB, more than %d: it ends", used, self.options.max_memory)
+            _say("recycled", "uses %d MB, more than the limit of %d: exiting", used, self.options.max_memory)
             return True
         return self.options.burst and self._burst_is_over()
 
@@ -124,7 +124,7 @@ class Worker:
         if self.options.poll_interval >= lease > settings().poll_interval:
             message = (
                 "the poll interval of this worker (%g s) is not below DURABLE['LEASE'] (%g s): "
-                "a run released or taken over waits longer than it took to notice"
+                "recovered runs may wait longer than a lease for the next poll"
             )
             logger.warning(message, self.options.poll_interval, lease, extra=_event("seldom"))
 

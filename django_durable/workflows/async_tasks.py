@@ -169,19 +169,16 @@ def _forget(context: WorkflowContext, number: int) -> None:
 
 
 def _write(statement: str, context: WorkflowContext, number: int, **values: object) -> None:
-    from django_durable.database import statements
-    from django_durable.database.outages import through_outages
+    from django_durable.workflows.guarded_writes import write_own_run  # needs the driver
 
-    params = {"id": context.run.id, "token": context.run.token, "step": number, "name": GIVEN_UP, **values}
-    if not through_outages(lambda: statements.fetch(statement, params, context.using), context.using):
-        raise Superseded(context.fence)
+    write_own_run(context, statement, step=number, name=GIVEN_UP, **values)
 
 
-ENDS = (DeadlinePassed, GivenUp, Superseded, Suspended)
+ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended)
 
 
 class IgnoreControlFlow:
-    """An exception handler for the loop that ignores ENDS and passes the rest to the previous handler."""
+    """An exception handler for the loop: it ignores control flow, and passes the rest to the previous one."""
 
     def __init__(self, before: Any) -> None:
         self.before = before
@@ -202,7 +199,7 @@ def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
 
 
 def _is_an_end(error: BaseException | None) -> bool:
-    """Whether the error is one of ENDS, or an exception group that holds only those."""
+    """Whether the error is one of ENDS_THE_EXECUTION, or an exception group that holds only those."""
     if isinstance(error, BaseExceptionGroup):
-        return error.split(ENDS)[1] is None
-    return isinstance(error, ENDS)
+        return error.split(ENDS_THE_EXECUTION)[1] is None
+    return isinstance(error, ENDS_THE_EXECUTION)

@@ -67,7 +67,7 @@ async def on_thread_uncancellable(work: Callable[[], None]) -> None:
 async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
     """Wait for the receipt's write. A cancellation calls `on_cancel`, and is raised after the write."""
     loop = asyncio.get_running_loop()
-    answers = _answers.get(loop) or _answers.setdefault(loop, Answers(loop))
+    answers = _answers.get(loop) or _answers.setdefault(loop, FutureResolver(loop))
     cancel: asyncio.CancelledError | None = None
     while True:
         answered = loop.create_future()
@@ -83,7 +83,7 @@ async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
         raise cancel
 
 
-class Answers:
+class FutureResolver:
     """Resolves a loop's futures from other threads, many in one callback."""
 
     def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
@@ -107,7 +107,7 @@ class Answers:
                 answered.set_result(None)
 
 
-_answers: WeakKeyDictionary[asyncio.AbstractEventLoop, Answers] = WeakKeyDictionary()
+_answers: WeakKeyDictionary[asyncio.AbstractEventLoop, FutureResolver] = WeakKeyDictionary()
 
 
 def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import Any, NamedTuple
 
 from django.db import connections, transaction
@@ -26,9 +27,9 @@ from django_durable.runs.step_record import Checkpoint
 from django_durable.workflows import locate
 from django_durable.workflows.context import WorkflowContext, current, running_workflow
 from django_durable.workflows.durable_call import Operation, at_once, converted
+from django_durable.workflows.guarded_writes import guarded
 from django_durable.workflows.history import read_step
 from django_durable.workflows.locate import RunAddress
-from django_durable.workflows.ownership import guarded
 from django_durable.workflows.replay import raised, replayed
 from django_durable.workflows.sync_and_async import is_plain_call, perform
 
@@ -87,7 +88,7 @@ def _commit(
         elif (pause := conflicts.pause(failure)) is not None:
             time.sleep(pause)
         else:
-            return keep_error(context, number, name, failure)
+            return record_error(context, number, name, failure)
 
 
 def _record(context: WorkflowContext, number: int, name: str, done: WriteResult) -> None:
@@ -102,11 +103,11 @@ def _read_and_keep(context: WorkflowContext, number: int, name: str, read: Calla
     try:
         value = through_outages(read, context.using)
     except WorkflowNotFound as missing:
-        return keep_error(context, number, name, missing)
-    return keep(context, number, name, value)
+        return record_error(context, number, name, missing)
+    return record_value(context, number, name, value)
 
 
-def keep(context: WorkflowContext, number: int, name: str, value: Any) -> Any:
+def record_value(context: WorkflowContext, number: int, name: str, value: Any) -> Any:
     """Record a value that was only read."""
     run = context.run
     output = serializer.encode(value, f"the result of {name}", run.serialization)
@@ -114,7 +115,7 @@ def keep(context: WorkflowContext, number: int, name: str, value: Any) -> Any:
     return value
 
 
-def keep_error(context: WorkflowContext, number: int, name: str, error: Exception) -> Any:
+def record_error(context: WorkflowContext, number: int, name: str, error: Exception) -> Any:
     """Record the error and return it as `Raised`, or return the result that an earlier attempt committed."""
     run, error = context.run, locate.explained(error, context.using)
     text = serializer.encode_error(error)
@@ -147,15 +148,15 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
     return effect(context, f"durable.{verb}", lambda number: WriteResult(act()), own_row_first=False)
 
 
-def change_each(runs: Sequence[RunAddress], change: Callable[[list[str], str], list[str]]) -> list[str]:
-    """Call `change` once for each database with its runs, and return all ids that it changed."""
+def change_each(runs: Sequence[RunAddress], change: Callable[..., list[str]]) -> list[str]:
+    """Call `change(ids, using=…)` once for each database, and return all ids that it changed."""
     groups = locate.by_database(runs)
     # a command raises for a single id, but a run that is alone in its database is still one of many
     skipped = (TransitionRefused, WorkflowNotFound) if len(groups) > 1 else ()
     changed: list[str] = []
     for using, ids in groups.items():
         with suppress(*skipped):
-            changed += change(ids, using)
+            changed += change(ids, using=using)
     return changed
 
 
@@ -166,8 +167,7 @@ def cancel(runs: Sequence[RunAddress], *, reason: str, cascade: bool) -> Any:
     if not cascade and set(ids) == {own}:
         raise Cancel(reason)
 
-    def act(part: list[str], using: str) -> list[str]:
-        return cancels.cancel(part, reason=reason, cascade=cascade, using=using, own=own)
+    act = partial(cancels.cancel, reason=reason, cascade=cascade, own=own)
 
     def ended(changed: list[str]) -> list[str]:
         if own in changed:

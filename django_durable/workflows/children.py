@@ -13,8 +13,8 @@ from django_durable.runs import enqueue as enqueue_runs
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.durable_call import DurableCall, Operation, Raised, at_once, converted
+from django_durable.workflows.guarded_writes import guarded
 from django_durable.workflows.handle import Handle
-from django_durable.workflows.ownership import guarded
 from django_durable.workflows.sync_and_async import is_plain_call, perform
 from django_durable.workflows.wait_for_result import await_result
 

@@ -20,8 +20,8 @@ from django_durable.runs import enqueue as enqueue_runs
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import current
 from django_durable.workflows.durable_call import Operation, at_once, converted
+from django_durable.workflows.guarded_writes import guarded
 from django_durable.workflows.handle import Handle
-from django_durable.workflows.ownership import guarded
 
 TRIES = 5
 DEBOUNCE = "durable.debounce"

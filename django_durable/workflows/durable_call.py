@@ -1,8 +1,8 @@
 """Defines a durable call, and what it can wait for.
 
 A durable call is a generator (`Operation`) that yields what it waits for: `Pause` (short), `Wait` (the run
-may suspend), `Try` (the body of an async step) or `Commit` (a checkpoint of an async body). It must check
-again after each yield. It returns the call's value, or `Raised`.
+may suspend), `AwaitAttempt` (the body of an async step) or `Commit` (a checkpoint of an async body). It must
+check again after each yield. It returns the call's value, or `Raised`.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class OnLoop(partial[Awaitable[Any]]):
     """A durable call that is awaited directly on the event loop. Its one argument is `on_cancel`."""
 
 
-class Try(NamedTuple):
+class AwaitAttempt(NamedTuple):
     """A request to await one attempt of an async step, which returns (value, error)."""
 
     body: Awaitable[tuple[Any, BaseException | None]]

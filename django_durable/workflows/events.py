@@ -14,11 +14,11 @@ from django_durable.models import Event
 from django_durable.payloads import serializer
 from django_durable.runs.suspend_and_wake import wake_for_event
 from django_durable.workflows import locate
-from django_durable.workflows.calls_that_write import WriteResult, effect, keep, keep_error
+from django_durable.workflows.calls_that_write import WriteResult, effect, record_error, record_value
 from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.durable_call import DurableCall, Operation, Pause, at_once
+from django_durable.workflows.guarded_writes import fenced
 from django_durable.workflows.locate import RunAddress
-from django_durable.workflows.ownership import fenced
 from django_durable.workflows.replay import replayed
 from django_durable.workflows.sleep import NOTHING, growing_pauses, poll_until, seconds_of, timer
 from django_durable.workflows.wait_for_result import settled
@@ -71,8 +71,8 @@ def _get(
             until = None if seconds is None else timer(context, timer_number, GET_EVENT_TIMER, seconds)
             found = yield from poll_until(context, poll, _wait(context, event, until), until)
     except WorkflowNotFound as missing:
-        return keep_error(context, number, GET_EVENT, missing)
-    return keep(context, number, GET_EVENT, None if found is NOTHING else found)
+        return record_error(context, number, GET_EVENT, missing)
+    return record_value(context, number, GET_EVENT, None if found is NOTHING else found)
 
 
 def _wait(context: WorkflowContext, event: tuple[str, str], until: float | None) -> Wait:

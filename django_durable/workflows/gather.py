@@ -15,15 +15,12 @@ from django_durable.exceptions import (
     InvalidOption,
     UnexpectedStep,
     WaitInTransaction,
-    WorkflowCancelled,
     WorkflowNotFound,
 )
-from django_durable.exceptions.traceback_notes import show_traceback
 from django_durable.models import WorkflowStatus
-from django_durable.runs.step_record import Checkpoint
 from django_durable.text import quoted
 from django_durable.workflows import locate
-from django_durable.workflows.calls_that_write import keep, keep_error
+from django_durable.workflows.calls_that_write import record_error, record_value
 from django_durable.workflows.context import WorkflowContext, current
 from django_durable.workflows.durable_call import Operation, Pause, Raised, converted
 from django_durable.workflows.handle import Handle, addresses_of, id_of
@@ -37,7 +34,6 @@ from django_durable.workflows.wait_for_result import (
     result_checkpoint,
     settled,
     settled_and_missing,
-    value_or_error,
     write_results,
 )
 
@@ -78,11 +74,13 @@ def _gather(
         missing = [run for run in ids if isinstance(found.get(run), Raised)]
         if missing and not return_exceptions:
             at = ids.index(missing[0])
-            return write_results(context, [_checkpoint(context, numbers[at], found, ids[at])])[0]
+            return write_results(context, [result_checkpoint(context, numbers[at], found[ids[at]], ids[at])])[
+                0
+            ]
         left = [workflow_id for workflow_id in ids if workflow_id not in found]
         if not left:
             pairs = zip(numbers, ids, strict=True)
-            ended = [_checkpoint(context, number, found, run) for number, run in pairs]
+            ended = [result_checkpoint(context, number, found[run], run) for number, run in pairs]
             return _all(write_results(context, ended), return_exceptions, context)
         yield Wait(runs=(left[-1],))  # probably the last to end, which saves wake-ups
     return _all([replayed(row) for row in recorded if row is not None], return_exceptions, context)
@@ -93,12 +91,6 @@ def _settled_or_errors(ids: Sequence[str], using: str) -> dict[str, EndedRun | R
     ended, missing = settled_and_missing(ids, using)
     hint = f"gather() takes {HANDLES}"
     return {**ended, **{each: Raised(WorkflowNotFound(each, hint)) for each in missing}}
-
-
-def _checkpoint(
-    context: WorkflowContext, number: int, found: dict[str, EndedRun | Raised], workflow_id: str
-) -> Checkpoint:
-    return result_checkpoint(context, number, found[workflow_id], workflow_id)
 
 
 def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContext | None = None) -> Any:
@@ -115,7 +107,7 @@ def wait_first(runs: Sequence[str | Handle]) -> Operation:
     """Wait for the first run to end, and return its handle. Inside a body this is recorded."""
     context, ids = current(), _ids("wait_first()", runs)
     if not ids or len(set(ids)) < len(ids):
-        raise InvalidOption("wait_first() needs one or more workflows, each once")
+        raise InvalidOption("wait_first() needs one or more runs, without duplicates")
     if context is None:
         return _wait_first_outside(addresses_of(runs))
     context.refuse_open_transaction("wait_first()")
@@ -140,8 +132,8 @@ def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Op
     try:
         found = yield from poll_until(context, lambda: _first(ids, context.using), wait, None)
     except WorkflowNotFound as missing:
-        return keep_error(context, number, WAIT_FIRST, missing)
-    return keep(context, number, WAIT_FIRST, found)
+        return record_error(context, number, WAIT_FIRST, missing)
+    return record_value(context, number, WAIT_FIRST, found)
 
 
 def _first(ids: Sequence[str], using: str) -> Any:
@@ -170,17 +162,8 @@ def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Oper
         return NOTHING if NOTHING in parts.values() else parts
 
     found = yield from _poll_until_found(poll, groups)
-    values = [_outcome(found[run.using][run.id]) for run in located]
-    return _all(values, return_exceptions)
-
-
-def _outcome(found: EndedRun | Raised) -> Any:
-    if isinstance(found, Raised):
-        return found
-    outcome = value_or_error(found, WorkflowCancelled)
-    if isinstance(outcome, Raised):
-        show_traceback(outcome.error, f"workflow {found.id}")
-    return outcome
+    ends = (found[run.using][run.id] for run in located)
+    return _all([end if isinstance(end, Raised) else end.outcome() for end in ends], return_exceptions)
 
 
 def _poll_until_found(poll: Callable[[], Any], databases: Collection[str]) -> Operation:
@@ -189,7 +172,7 @@ def _poll_until_found(poll: Callable[[], Any], databases: Collection[str]) -> Op
         if found is not NOTHING:
             return found
         if any(connections[using].in_atomic_block for using in databases):
-            raise WaitInTransaction("waiting for workflows that have not ended")
+            raise WaitInTransaction("waiting for runs that have not ended")
         yield Pause(pause)
 
 

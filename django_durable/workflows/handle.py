@@ -6,6 +6,7 @@ import logging
 import time
 from collections.abc import Callable, Iterable
 from datetime import timedelta
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from asgiref.sync import sync_to_async
@@ -17,10 +18,8 @@ from django_durable.exceptions import (
     InvalidIdentifier,
     ResultTimeout,
     WaitInTransaction,
-    WorkflowCancelled,
     WorkflowNotFound,
 )
-from django_durable.exceptions.traceback_notes import show_traceback
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.runs import fork_delete_edit, resume_retry_rewind
 from django_durable.statuses import FINAL, Status
@@ -29,7 +28,7 @@ from django_durable.text import quoted
 from django_durable.workflows import calls_that_write, locate, recorded_steps, wait_for_result
 from django_durable.workflows.calls_that_write import observe
 from django_durable.workflows.context import current, refuse_inside
-from django_durable.workflows.durable_call import DurableCall, Operation, Pause, Raised, at_once, converted
+from django_durable.workflows.durable_call import DurableCall, Operation, Pause, at_once, converted
 from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.recorded_steps import RecordedStep
 from django_durable.workflows.sync_and_async import perform, twin
@@ -97,7 +96,7 @@ class Handle:
     @property
     def using(self) -> str:
         self._using = self._using or locate.find([self.id]).get(self.id)
-        return self._using or statements.alias()
+        return self._using or routing.current()
 
     @property
     def record(self) -> WorkflowStatus:
@@ -138,7 +137,7 @@ class Handle:
         began: float | None = time.monotonic()
         while (ended := self._ended()) is None:
             if connections[self.using].in_atomic_block:
-                raise WaitInTransaction("result() of a workflow that has not ended")
+                raise WaitInTransaction("result() of a run that has not ended")
             if give_up is not None and time.monotonic() + pause > give_up:
                 raise ResultTimeout(self.id, float(seconds or 0))
             yield Pause(pause)
@@ -146,17 +145,14 @@ class Handle:
             if began is not None and time.monotonic() - began > SILENT_FOR:
                 self._say_why_waiting()
                 began = None
-        failed = wait_for_result.value_or_error(ended, WorkflowCancelled)
-        if isinstance(failed, Raised):
-            show_traceback(failed.error, f"workflow {self.id}")
-        return failed
+        return ended.outcome()
 
     @property
     def result_now(self) -> Any:
         """The body's return value if it has succeeded by now, else None: for templates, which cannot wait."""
         refuse_inside("result_now")
         ended = self._ended()
-        return ended.value() if ended is not None and ended.status == Status.SUCCESS else None
+        return ended.outcome() if ended is not None and ended.status == Status.SUCCESS else None
 
     async def aresult_now(self) -> Any:
         return await sync_to_async(lambda: self.result_now)()
@@ -170,7 +166,7 @@ class Handle:
 
     def _ended(self) -> wait_for_result.EndedRun | None:
         """Return the ended run, or None if it is active or was restarted between the two queries."""
-        if self._columns("status")[0] not in FINAL:
+        if self._status() not in FINAL:
             return None
         return wait_for_result.settled([self.id], self.using).get(self.id)
 
@@ -179,8 +175,7 @@ class Handle:
 
         `cascade` also cancels the runs that it started. A body that cancels its own run ends there.
         """
-        answer: Any = calls_that_write.cancel([address_of(self)], reason=reason, cascade=cascade)
-        return answer
+        return calls_that_write.cancel([address_of(self)], reason=reason, cascade=cascade)
 
     def resume(self, *, queue: str | None = None) -> None:
         """Put a cancelled or parked run back in its queue; its recorded steps stay recorded."""
@@ -193,10 +188,7 @@ class Handle:
     def steps(self) -> list[RecordedStep]:
         """The durable calls that the run has recorded, in the order in which it made them."""
         refuse_inside("steps()")
-        read: list[RecordedStep] = perform(
-            "steps()", lambda: at_once(lambda: recorded_steps.read(self.record.id, self.using))
-        )
-        return read
+        return perform("steps()", lambda: at_once(lambda: recorded_steps.read(self.record.id, self.using)))
 
     def rewind(self, to_step: int | None = None) -> None:
         """Enqueue an ended run again, and delete its history from `to_step` on.
@@ -211,17 +203,10 @@ class Handle:
         self, from_step: int | None = 1, *, new_id: str | None = None, app_version: str | None = None
     ) -> Handle:
         """Start a copy that keeps the results before `from_step`, or all results if that is None."""
-        given: dict[str, Any] = {
-            "from_step": from_step,
-            "new_id": new_id,
-            "app_version": app_version,
-        }
-        copies: Any = calls_that_write.as_step(
-            "fork",
-            lambda: fork_delete_edit.fork([self.id], using=self.using, **given),
-            lambda ids: Handle(ids[0], self._using),
+        fork = partial(fork_delete_edit.fork, from_step=from_step, new_id=new_id, app_version=app_version)
+        return calls_that_write.as_step(
+            "fork", lambda: fork([self.id], using=self.using), lambda ids: Handle(ids[0], self._using)
         )
-        return copies
 
     def delete(self) -> None:
         """Delete an ended run and its related rows."""
@@ -249,8 +234,8 @@ class Handle:
     def _observation(self) -> Operation:
         context = current()
         if context is None:
-            return at_once(lambda: self._columns("status")[0])
-        return observe(context, STATUS, lambda: self._columns("status")[0])
+            return at_once(self._status)
+        return observe(context, STATUS, self._status)
 
     @property
     def _rows(self) -> QuerySet[WorkflowStatus]:
@@ -259,11 +244,11 @@ class Handle:
         rows: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(self.using).filter(pk=self.id)
         return rows
 
-    def _columns(self, *names: str) -> tuple[Any, ...]:
-        row = self._rows.values_list(*names).first()
-        if row is None:
+    def _status(self) -> str:
+        status = self._rows.values_list("status", flat=True).first()
+        if status is None:
             raise WorkflowNotFound(self.id)
-        return tuple(row)
+        return status
 
 
 refuse_in_templates(Handle, "result", "cancel", "resume", "retry", "rewind", "fork", "delete")

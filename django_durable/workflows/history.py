@@ -13,7 +13,7 @@ from django_durable.database.outages import through_outages
 from django_durable.database.statements import Rows
 from django_durable.runs.step_record import StoredCheckpoint
 
-LARGE = 100_000  # bytes; larger results are loaded on demand
+LARGE_RESULT = 100_000  # bytes; larger results are loaded on demand
 FEW_STEPS, SMALL = 20, 2_000  # a short history has at most so many checkpoints, of so many bytes each
 START = -(1 << 31)  # before all step numbers; failed attempts have negative ones
 UNSETTLED = 100  # the last checkpoints are not cached, as waits among them may have yet to be recorded
@@ -28,7 +28,7 @@ def read_history(workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:
 
 
 def _rows_after(mark: int, workflow_id: str, using: str) -> Rows:
-    return statements.fetch("select_steps", {"id": workflow_id, "mark": mark, "large": LARGE}, using)
+    return statements.fetch("select_steps", {"id": workflow_id, "mark": mark, "large": LARGE_RESULT}, using)
 
 
 def _checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:

@@ -23,7 +23,7 @@ from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProces
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.context import enclosing_workflow
 from django_durable.workflows.isolated_process import IsolatedCall, IsolatedResult, main
-from django_durable.workflows.lost_connections import FIRST_PAUSE, LONGEST_PAUSE, MOST
+from django_durable.workflows.lost_connections import FIRST_PAUSE, LONGEST_PAUSE, MOST_LOSSES
 from django_durable.workflows.step_context import step_context
 
 ASYNC_PROCESSES = 8  # isolated steps at a time for all async runs of a worker; sync runs have one per slot
@@ -33,7 +33,7 @@ logger = logging.getLogger("django_durable.outages")
 
 _forks = "forkserver" in get_all_start_methods()
 _processes = contexts.ForkServerContext() if _forks else contexts.SpawnContext()
-_processes.set_forkserver_preload(["django_durable.workflows.preloaded"])
+_processes.set_forkserver_preload(["django_durable.workflows.isolated_preload"])
 _turns: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKeyDictionary()
 
 
@@ -54,7 +54,7 @@ async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: di
 async def _call_through_outages(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
     """Call the step again after an outage, which costs no attempt.
 
-    If the database answers meanwhile, the step may be the cause, so it gets at most MOST such calls.
+    If the database answers meanwhile, the step may be the cause, so it gets at most MOST_LOSSES such calls.
     """
     from django_durable.database.outages import wanting_connection
 
@@ -62,7 +62,7 @@ async def _call_through_outages(step: StepDeclaration, pickled: bytes) -> Isolat
     while True:
         result = await _call_in_process(step, pickled)
         lost += not result.is_database_away
-        if not result.is_outage or lost >= MOST:
+        if not result.is_outage or lost >= MOST_LOSSES:
             return result
         logger.warning(NO_CONNECTION, step.title, pause)
         with wanting_connection():
@@ -122,7 +122,7 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
     try:
         return pickle.dumps(work)
     except Exception as error:
-        what = f"{step.title} is isolated, so its arguments must be such as pickle takes"
+        what = f"{step.title} is isolated, so its arguments must be picklable"
         raise InvalidOption(f"{what}: {error}") from None
 
 

@@ -11,10 +11,10 @@ import time
 
 from django_durable.text import excerpt
 
-MOST = 5
+MOST_LOSSES = 5
 FIRST_PAUSE = 0.2  # seconds, doubled each time
 LONGEST_PAUSE = 5.0
-AGAIN = "%s of workflow %s failed, though the database answers others (%s); it is done again in %.1f s"
+RETRYING = "%s of workflow %s failed, though the database answers others (%s); it is done again in %.1f s"
 
 logger = logging.getLogger("django_durable.outages")
 
@@ -31,17 +31,17 @@ class LostConnections:
     def pause(self, error: BaseException) -> float | None:
         """Wait until the database is up. Returns the back-off in seconds, or None to stop retrying."""
         # imported late: workflows can be declared without the driver
-        from django_durable.database.error_codes import Meaning, meaning_of
+        from django_durable.database.error_codes import ErrorKind, kind_of
         from django_durable.database.outages import await_database
 
         was_away = await_database(self.using)
         if was_away:
             return 0.0
         self.count += 1
-        if self.count >= MOST and meaning_of(error) is Meaning.CONNECTION_LOST:
+        if self.count >= MOST_LOSSES and kind_of(error) is ErrorKind.CONNECTION_LOST:
             return None
         pause = min(FIRST_PAUSE * (1 << min(self.count - 1, 10)), LONGEST_PAUSE)
-        logger.warning(AGAIN, self.what, self.workflow_id, excerpt(f"{error}".strip(), 200), pause)
+        logger.warning(RETRYING, self.what, self.workflow_id, excerpt(f"{error}".strip(), 200), pause)
         return pause
 
     def allow_again(self, error: BaseException) -> bool:

@@ -16,19 +16,19 @@ from django_durable.claimed_run import Wait
 from django_durable.database import statements
 from django_durable.database.outages import through_outages
 from django_durable.database.transactions import read_committed
-from django_durable.exceptions import Superseded, WorkflowNotFound
+from django_durable.exceptions import WorkflowNotFound
 from django_durable.ids_and_keys import check_identifier
 from django_durable.payloads import serializer
 from django_durable.runs.step_record import StepNumber
 from django_durable.runs.suspend_and_wake import wake_for_message
 from django_durable.statuses import FINAL
 from django_durable.workflows import locate
-from django_durable.workflows.calls_that_write import WriteResult, effect, keep
+from django_durable.workflows.calls_that_write import WriteResult, effect, record_value
 from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.durable_call import DurableCall, NonBlocking, Operation, at_once
+from django_durable.workflows.guarded_writes import guarded, write_own_run
 from django_durable.workflows.history import read_topics
 from django_durable.workflows.locate import RunAddress
-from django_durable.workflows.ownership import guarded
 from django_durable.workflows.replay import is_light, replayed
 from django_durable.workflows.sleep import NOTHING, poll_until, seconds_of, timer
 
@@ -39,7 +39,7 @@ logger = logging.getLogger("django_durable.send")
 SEND = "durable.send"
 RECV = "durable.recv"
 RECV_TIMER = "durable.recv.timer"
-FRESH = 0.1  # seconds for which the branches of a body share one read of the topics
+TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics
 
 
 def send(
@@ -98,32 +98,22 @@ def _recv(
         wait = Wait(mailboxes=(topic,))
         poll = partial(_poll, context, number, topic)
         found = yield from poll_until(context, poll, wait, until, has_polled=True)
-    return keep(context, number, RECV, None) if found is NOTHING else found
+    return record_value(context, number, RECV, None) if found is NOTHING else found
 
 
 def _poll(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
     """Poll for a message. The branches of an async body share one periodic query for the topics."""
     if context.is_async and time.monotonic() >= context.topics_until:
         context.topics = through_outages(lambda: read_topics(context.run.id, context.using), context.using)
-        context.topics_until = time.monotonic() + FRESH
+        context.topics_until = time.monotonic() + TOPICS_CACHE_SECONDS
     return NOTHING if context.is_async and _is_empty(context, topic) else _take(context, number, topic)
 
 
 def _take(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
     """Consume and record the oldest message in one statement. Returns NOTHING if there is none."""
-    params = {
-        "id": context.run.id,
-        "token": context.run.token,
-        "topic": topic,
-        "step": number,
-        "name": RECV,
-        "key": number.key,
-    }
-    rows = through_outages(
-        lambda: statements.fetch("update_message_received", params, context.using), context.using
+    rows = write_own_run(
+        context, "update_message_received", topic=topic, step=number, name=RECV, key=number.key
     )
-    if not rows:
-        raise Superseded(context.fence)
     is_there, payload, serialization = rows[0]
     return serializer.decode(payload, serialization) if is_there else NOTHING
 

@@ -86,7 +86,7 @@ def _encoded(error: BaseException, origin: FailureOrigin | None) -> str:
 def _unreadable(error: BaseException, fault: BaseException) -> InvalidOption:
     """Build a substitute for an error that cannot be inspected, with only its type and traceback."""
     explained = InvalidOption(
-        f"the body ended with {type_name(type(error))}, and looking at that raised "
+        f"the body ended with {type_name(type(error))}, and inspecting that raised "
         f"{type_name(type(fault))}; raise it with plain values"
     )
     return explained.with_traceback(error.__traceback__)

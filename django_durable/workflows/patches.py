@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from django_durable.ids_and_keys import check_identifier
-from django_durable.workflows.calls_that_write import keep
+from django_durable.workflows.calls_that_write import record_value
 from django_durable.workflows.context import PATCH, WorkflowContext, required
 from django_durable.workflows.durable_call import Operation, at_once
 
@@ -19,7 +19,7 @@ def patch(name: str) -> Operation:
     number = context.take_number()
     if recorded is not None:
         return at_once(True)
-    return at_once(lambda: keep(context, number, marker, True))
+    return at_once(lambda: record_value(context, number, marker, True))
 
 
 def deprecate_patch(name: str) -> Operation:

@@ -104,7 +104,9 @@ class Runner:
         """Log an execution that crashed without an outcome, and defer its run."""
         run = execution.run
         extra = {"event": "slot_error", "workflow_id": run.id, "workflow": run.name}
-        worker_logger.critical("workflow %r broke its slot: %r", run.id, error, exc_info=error, extra=extra)
+        worker_logger.critical(
+            "the execution of workflow %r crashed: %r", run.id, error, exc_info=error, extra=extra
+        )
         self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_position=True))
 
     def _call(self, execution: Execution, declaration: WorkflowDeclaration) -> Outcome:

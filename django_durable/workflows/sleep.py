@@ -10,7 +10,7 @@ from typing import Any
 
 from django_durable.claimed_run import Wait
 from django_durable.conf import settings
-from django_durable.database import clock, statements
+from django_durable.database import clock
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import DeadlinePassed, Superseded
 from django_durable.options import given_duration
@@ -18,6 +18,7 @@ from django_durable.runs.ownership import still_owned
 from django_durable.runs.step_record import Checkpoint
 from django_durable.workflows.context import WorkflowContext, required
 from django_durable.workflows.durable_call import DurableCall, NonBlocking, Operation, Pause
+from django_durable.workflows.guarded_writes import write_own_run
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.step_attempts import Attempts
 
@@ -69,21 +70,17 @@ def _wait(context: WorkflowContext, until: float) -> Operation:
 
 
 def _record_attempts(context: WorkflowContext, attempts: Attempts, until: float) -> None:
-    params = {
-        "id": context.run.id,
-        "token": context.run.token,
-        "step": attempts.number,
-        "name": RETRIES,
-        "key": getattr(attempts.number, "key", None),
-        "attempts": attempts.failures,
-        "output": json.dumps(
+    write_own_run(
+        context,
+        "insert_failed_attempts",
+        step=attempts.number,
+        name=RETRIES,
+        key=getattr(attempts.number, "key", None),
+        attempts=attempts.failures,
+        output=json.dumps(
             {"until": until, "failures": attempts.failures, "errors": attempts.record_last_error()}
         ),
-    }
-    if not through_outages(
-        lambda: statements.fetch("insert_failed_attempts", params, context.using), context.using
-    ):
-        raise Superseded(context.fence)
+    )
 
 
 def _now(context: WorkflowContext) -> float:
@@ -118,13 +115,8 @@ def _start_timer(context: WorkflowContext, number: int, name: str, seconds: floa
 
 def note_end(context: WorkflowContext, number: int, until: float) -> None:
     """Record when a sleep ended, so that a replay can order it among the calls of other branches."""
-    if context.is_dry_run:
-        return
-    params = {"id": context.run.id, "token": context.run.token, "step": number, "until": until}
-    if not through_outages(
-        lambda: statements.fetch("update_sleep_ended", params, context.using), context.using
-    ):
-        raise Superseded(context.fence)
+    if not context.is_dry_run:
+        write_own_run(context, "update_sleep_ended", step=number, until=until)
 
 
 def seconds_of(name: str, delay: timedelta | float) -> float:

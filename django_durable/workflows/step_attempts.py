@@ -11,13 +11,13 @@ from uuid import uuid4
 
 from django.db import transaction
 
-from django_durable.database import statements
+from django_durable.database import routing
 from django_durable.exceptions import ControlFlow, StepRetriesExhausted, StepTimeout
 from django_durable.instrumentation import Span, report
 from django_durable.payloads import recorded_exceptions
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.context import enclosing_workflow
-from django_durable.workflows.durable_call import Operation, Pause, Raised, Try
+from django_durable.workflows.durable_call import AwaitAttempt, Operation, Pause, Raised
 from django_durable.workflows.isolated_steps import call_isolated
 from django_durable.workflows.step_context import StepContext, running_step
 from django_durable.workflows.sync_and_async import perform
@@ -124,7 +124,7 @@ def body_of(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 def try_once(attempts: Attempts, body: Body) -> Operation:
     """Make one attempt and return (value, error). An async body is yielded for the caller to await."""
     if attempts.step.is_async or attempts.step.isolated:
-        result: Result = yield Try(acall_once(attempts, body))
+        result: Result = yield AwaitAttempt(acall_once(attempts, body))
         return result
     return call_once(attempts, body)
 
@@ -195,7 +195,7 @@ def _plainly(step: StepDeclaration, body: Body) -> Operation:
 def _try_in_transaction(attempts: Attempts, body: Body) -> Operation:
     """Make one attempt of an atomic step, and roll it back if it fails."""
     try:
-        with transaction.atomic(using=statements.alias()), running_step(attempts.context()):
+        with transaction.atomic(using=routing.current()), running_step(attempts.context()):
             return body(), None
     except ControlFlow:
         raise

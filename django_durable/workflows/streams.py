@@ -19,8 +19,8 @@ from django_durable.workflows import locate
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.durable_call import DurableCall, at_once
+from django_durable.workflows.guarded_writes import fenced
 from django_durable.workflows.locate import RunAddress
-from django_durable.workflows.ownership import fenced
 from django_durable.workflows.sleep import growing_pauses
 
 WRITE = "durable.write_stream"

@@ -20,6 +20,7 @@ from django_durable.workflows.async_tasks import AsyncCall, give_up, give_up_aga
 from django_durable.workflows.blocking_calls import committed, on_thread
 from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow
 from django_durable.workflows.durable_call import (
+    AwaitAttempt,
     Commit,
     DurableCall,
     FromRecord,
@@ -28,7 +29,6 @@ from django_durable.workflows.durable_call import (
     Operation,
     Pause,
     Raised,
-    Try,
 )
 from django_durable.workflows.replay import LAST, EndOfHistory, replayed
 from django_durable.workflows.suspend_branches import suspend_or_linger, suspend_soon
@@ -143,7 +143,7 @@ def _wait(context: WorkflowContext | None, turn: Any) -> Any:
             time.sleep(seconds)
         case Wait():
             raise Suspended(turn)
-        case Try(body):
+        case AwaitAttempt(body):
             if context is None or context.await_on_loop is None:
                 return async_to_sync(_awaited)(body)
             return context.await_on_loop(context, body)
@@ -242,7 +242,7 @@ async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowCont
 
 
 async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable[[], None]) -> Any:
-    if isinstance(turn, Try):
+    if isinstance(turn, AwaitAttempt):
         return await turn.body
     if isinstance(turn, Commit):
         await committed(turn.receipt, on_cancel)

@@ -14,7 +14,7 @@ from itertools import count
 
 from django_durable.exceptions import AsyncBodyNeeded
 
-WHY = "tasks that go on side by side make several durable calls each, which a replay would mix up"
+WHY = "concurrent tasks make several durable calls each, which a replay would mix up"
 INSTEAD = "make the body async, where each task counts its own"
 CHECK_INTERVAL = 0.1  # seconds between checks whether a sync body that awaits a call has lost its run
 

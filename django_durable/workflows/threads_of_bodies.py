@@ -59,8 +59,8 @@ def watch() -> None:
         finally:
             _thread.is_handing_over = False
 
-    for kind, method in ((threading.Thread, start_marked), (ThreadPoolExecutor, submit_marked)):
-        setattr(kind, method.__name__, method)
+    threading.Thread.start = start_marked  # type: ignore[assignment,method-assign]
+    ThreadPoolExecutor.submit = submit_marked  # type: ignore[assignment,method-assign]
 
 
 def _body() -> str | None:

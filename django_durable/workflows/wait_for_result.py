@@ -21,6 +21,7 @@ from django_durable.exceptions import (
     WorkflowNotFound,
     WorkflowParked,
 )
+from django_durable.exceptions.traceback_notes import show_traceback
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import recorded_exceptions, serializer
 from django_durable.runs.save_results import write_checkpoints
@@ -45,11 +46,12 @@ class EndedRun(NamedTuple):
     error: str | None
     serialization: str
 
-    def value(self) -> Any:
-        """Return the body's value, or raise the error of a run that did not succeed."""
+    def outcome(self) -> Any:
+        """Return the body's value, or the run's error as `Raised`, for a caller outside of workflows."""
         error = self.failure(WorkflowCancelled)
         if error is not None:
-            raise error
+            show_traceback(error, f"workflow {self.id}")
+            return Raised(error)
         return None if self.output is None else serializer.decode(self.output, self.serialization)
 
     def failure(self, cancelled: type[WorkflowCancelled]) -> BaseException | None:
@@ -135,14 +137,6 @@ def await_result(
 
 def _poll(workflow_id: str, using: str) -> Any:
     return through_outages(lambda: settled([workflow_id], using), using).get(workflow_id, NOTHING)
-
-
-def value_or_error(row: EndedRun, cancelled: type[WorkflowCancelled] = ChildCancelled) -> Any:
-    """Return the run's value, or its error as `Raised`."""
-    error = row.failure(cancelled)
-    if error is not None:
-        return Raised(error)
-    return None if row.output is None else serializer.decode(row.output, row.serialization)
 
 
 def result_checkpoint(

@@ -17,9 +17,9 @@ from django_durable.registry import workflows
 from django_durable.workflows.context import current
 
 WRITES = {"INSERT", "UPDATE", "DELETE"}
-OWN = '"durable_'  # prefix of the package's own tables
+OWN_TABLES = '"durable_'  # prefix of the package's own tables
 NOT_THE_PROJECT = {"asgiref", "asyncio", "concurrent", "contextlib", "django", "django_durable", "threading"}
-AGAIN = (
+WRITES_AGAIN = (
     "the body of workflow %s %s writes to the database outside of a step (%s), and does so again whenever it "
     "comes back from a wait, a crash or a retry; let a step do it, with atomic=True for exactly once"
 )
@@ -46,7 +46,7 @@ def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None
 
 
 def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
-    if isinstance(sql, str) and sql[:6] in WRITES and OWN not in sql[:40]:
+    if isinstance(sql, str) and sql[:6] in WRITES and OWN_TABLES not in sql[:40]:
         _warn()
     return execute(sql, *rest)
 
@@ -60,7 +60,7 @@ def _warn() -> None:
     source = (context.run.name, _line())
     if source not in _logged:
         _logged.add(source)
-        logger.warning(AGAIN, context.run.name, context.run.id, source[1])
+        logger.warning(WRITES_AGAIN, context.run.name, context.run.id, source[1])
 
 
 def _line() -> str:

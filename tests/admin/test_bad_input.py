@@ -43,7 +43,7 @@ LENGTHS = ["NaN", "1e999", "-1s", "9" * 5000, NUL, "<b>x</b>"]
 
 @pytest.mark.parametrize("model", MODELS)
 @pytest.mark.parametrize("page", ["change", "history", "delete"])
-def test_a_row_that_cannot_be_there_is_not_found(admin_client, model, page):
+def test_an_id_with_a_nul_character_causes_no_server_error(admin_client, model, page):
     response = admin_client.get(f"/admin/durable/{model}/{quote(key(NUL))}/{page}/", follow=True)
     assert response.status_code in (200, 403, 404)
     assert response.request["PATH_INFO"] == "/admin/" or response.status_code != 200
@@ -51,7 +51,7 @@ def test_a_row_that_cannot_be_there_is_not_found(admin_client, model, page):
 
 @pytest.mark.parametrize("model", MODELS)
 @pytest.mark.parametrize("name", ["q", "status", "queue", "name", "pk__in", "parent__exact", "p", "o", "all"])
-def test_a_list_takes_any_address(admin_client, model, name):
+def test_odd_query_parameters_cause_no_server_error_and_are_escaped(admin_client, model, name):
     MODELS[model].create()
     for value in ODD:
         response = admin_client.get(f"/admin/durable/{model}/?{name}={quote(value)}", follow=True)
@@ -59,8 +59,19 @@ def test_a_list_takes_any_address(admin_client, model, name):
         assert b"<b>x</b>" not in response.content
 
 
+@pytest.mark.parametrize(
+    "term",
+    ["a=NaN", "a=1e999", r'a="\u0000"', r'a="\ud800"', "a." * 2000 + "a=1"],
+    ids=lambda term: term[:12],
+)
+def test_a_search_for_an_attribute_that_no_run_can_have_finds_nothing(admin_client, term):
+    MODELS["workflowstatus"].create(attributes={"a": 1})
+    response = admin_client.get("/admin/durable/workflowstatus/", {"q": term}, follow=True)
+    assert list(response.context["cl"].result_list) == []
+
+
 @pytest.mark.parametrize(("model", "action"), ACTIONS)
-def test_of_rows_that_are_chosen_one_that_cannot_be_there_is_none(admin_client, model, action):
+def test_an_action_ignores_a_selected_id_with_a_nul_character(admin_client, model, action):
     row = MODELS[model].create()
     for chosen, found in (([NUL], 0), ([NUL, row.pk], 1)):
         form = {"action": action, "_selected_action": chosen, "post": "yes"}
@@ -83,7 +94,7 @@ def test_a_name_that_no_queue_or_limit_can_have_comes_back_with_an_error(admin_c
 
 
 @pytest.mark.parametrize("length", LENGTHS)
-def test_a_length_that_is_none_comes_back_with_an_error(admin_client, length):
+def test_the_form_of_a_limit_refuses_an_invalid_window(admin_client, length):
     form = {"key": "k", "max_running": "", "max_starts": 1, "window": length}
     response = admin_client.post("/admin/durable/limit/add/", form)
     assert response.context["adminform"].errors

@@ -46,7 +46,7 @@ def _few_at_once(monkeypatch):
     monkeypatch.setattr(bulk_changes, "BATCH", 2)
 
 
-def test_the_question_says_in_words_which_and_how_many(admin_client):
+def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client):
     failed(3, queue="mail")
     WorkflowFactory(status=Status.SUCCESS, queue="mail")
     html = ask(admin_client, "retry", queue="mail").content.decode()
@@ -63,7 +63,7 @@ def test_a_list_without_a_filter_is_never_changed(admin_client):
     assert "Filter the list first" in response.content.decode()
 
 
-def test_what_failed_after_the_question_is_not_touched(admin_client):
+def test_a_run_that_failed_after_the_confirmation_page_was_shown_is_not_retried(admin_client):
     failed(2)
     address = ask(admin_client, "retry", status="ERROR").context["address"]
     late = WorkflowFactory(status=Status.ERROR, updated_at=Now() + timedelta(seconds=1))
@@ -73,7 +73,7 @@ def test_what_failed_after_the_question_is_not_touched(admin_client):
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_many_are_changed_by_a_run_that_shows_how_far_it_is(admin_client, drain):
+def test_a_command_on_many_runs_enqueues_a_background_run_and_redirects_to_its_page(admin_client, drain):
     ExecutorFactory()
     QueueFactory(name="mail")
     failed(5, queue="mail")
@@ -86,7 +86,7 @@ def test_many_are_changed_by_a_run_that_shows_how_far_it_is(admin_client, drain)
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_the_run_changes_each_of_them_once_and_counts_the_others(admin_client, drain):
+def test_the_background_run_changes_each_run_once_and_counts_those_it_skips(admin_client, drain):
     ExecutorFactory()
     QueueFactory(name="mail", paused_at=Now())
     runs = [WorkflowFactory(status=Status.ENQUEUED, queue="mail") for _ in range(5)]
@@ -104,14 +104,14 @@ def test_the_run_changes_each_of_them_once_and_counts_the_others(admin_client, d
     assert (progress.changed, dict(progress.left), progress.percent) == (5, {"SUCCESS": 1}, 100)
 
 
-def test_the_run_goes_where_a_worker_takes_it(db):
+def test_the_background_run_uses_a_queue_that_a_worker_serves(db):
     QueueFactory(name="mail")
     ExecutorFactory(queues=["mail"])
     assert bulk_changes._queue("default") == "mail"
 
 
 @pytest.mark.parametrize("address", ["ask/nonsense/", "ask/delete/"])
-def test_a_command_that_there_is_not_is_not_found(admin_client, address):
+def test_an_unknown_command_returns_404(admin_client, address):
     assert admin_client.get(f"{LIST}{address}?status=ERROR").status_code == 404
 
 
@@ -122,18 +122,18 @@ class TestASearchKeepsItsKind:
         queued(id="shown", queue="mail", deduplication_id="customer-7")
         queued(id="other", queue="mail", partition_key="customer-7")
 
-    def test_from_the_question_to_the_answer(self, admin_client):
+    def test_the_kind_is_kept_from_the_confirmation_page_to_the_change(self, admin_client):
         address = ask(admin_client, "cancel", q="customer-7").context["address"]
         control.cancel("shown")
         admin_client.post(address)
         assert statuses(pk="other") == [Status.ENQUEUED]
 
-    def test_from_a_button_of_the_list_to_the_question(self, admin_client):
+    def test_the_kind_is_kept_from_a_button_of_the_list_to_the_confirmation_page(self, admin_client):
         buttons = dict(admin_client.get(LIST, {"q": "customer-7"}).context["durable_commands"])
         control.cancel("shown")
         assert admin_client.get(buttons["Cancel"]).context["words"] == "deduplication id 'customer-7'"
 
-    def test_from_selecting_all_rows_to_the_question(self, admin_client):
+    def test_the_kind_is_kept_from_selecting_all_rows_to_the_confirmation_page(self, admin_client):
         address = f"{LIST}?q=customer-7"
         hidden = re.findall(r'type="hidden" name="(\w+)" value="(.*?)"', admin_client.get(address).text)
         control.cancel("shown")
@@ -142,7 +142,7 @@ class TestASearchKeepsItsKind:
         assert question.context["words"] == "deduplication id 'customer-7'"
 
     @pytest.mark.usefixtures("_few_at_once")
-    def test_from_batch_to_batch(self, admin_client, drain):
+    def test_the_kind_is_kept_from_batch_to_batch(self, admin_client, drain):
         for queue in "abc":
             QueueFactory(name=queue, paused_at=Now())
             queued(queue=queue, deduplication_id="customer-7")
@@ -183,13 +183,13 @@ class TestAnErrorForOneRun:
     def cancel(self, client):
         return client.post(ask(client, "cancel", queue="mail").context["address"], follow=True)
 
-    def test_stops_no_other_in_the_request(self, admin_client, caplog):
+    def test_the_request_still_changes_the_other_runs(self, admin_client, caplog):
         told = [str(message) for message in self.cancel(admin_client).context["messages"]]
         assert told == ["4 runs cancelled.", "The command failed for 1 run. The log has the error."]
         assert "cancel failed for run b" in caplog.text
 
     @pytest.mark.usefixtures("_few_at_once")
-    def test_is_counted_by_the_background_run(self, admin_client, drain):
+    def test_the_background_run_counts_the_error_and_changes_the_other_runs(self, admin_client, drain):
         address = self.cancel(admin_client).request["PATH_INFO"]
         drain()
         assert statuses(name=bulk_changes.NAME) == [Status.SUCCESS]

@@ -24,20 +24,20 @@ from django_durable.admin.display import LengthField
         ("-60", timedelta(minutes=-1)),
     ],
 )
-def test_a_form_takes_what_people_write_and_what_django_takes(text, length):
+def test_the_field_accepts_durations_with_units_and_in_djangos_format(text, length):
     assert LengthField(required=False).clean(text) == length
 
 
 @pytest.mark.parametrize(
     ("text", "words"),
     [
-        ("soon", "'soon' is no length of time; write 30s, 1m, 1h30m or 1d."),
-        ("1.1234567", "'1.1234567' is no whole number of microseconds; nothing finer is counted."),
+        ("soon", "'soon' is not a length of time; write 30s, 1m, 1h30m or 1d."),
+        ("1.1234567", "'1.1234567' is not a whole number of microseconds, which is the smallest unit."),
         ("99999999d", "'99999999d' is too long; a length of time is 36525 days at most."),
         ("9" * 30, f"'{'9' * 30}' is too long; a length of time is 36525 days at most."),
     ],
 )
-def test_what_a_form_cannot_take_as_it_is_it_refuses_in_words(text, words):
+def test_the_field_refuses_an_invalid_duration_with_the_reason(text, words):
     with pytest.raises(ValidationError) as refused:
         LengthField().clean(text)
     assert refused.value.messages == [words]

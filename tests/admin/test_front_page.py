@@ -63,7 +63,7 @@ def test_the_longest_wait_is_found_behind_runs_of_a_higher_priority(admin_client
     assert queue.oldest_url.endswith(f"/{old.pk}/change/")
 
 
-def test_what_needs_a_person_stands_on_top_and_a_pause_ends_there(admin_client):
+def test_the_page_lists_problems_that_need_a_person_and_can_unpause_a_queue(admin_client):
     QueueFactory(name="mail", paused_at=Now())
     WorkflowFactory(status=Status.ENQUEUED, queue="mail")
     WorkflowFactory(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
@@ -116,14 +116,14 @@ def test_the_time_of_the_failures_can_be_chosen(admin_client, span, count):
     assert admin_client.get(group.count.url).context["cl"].result_count == count
 
 
-def test_the_charts_tell_in_words_what_they_show(admin_client, mail):
+def test_a_chart_has_an_aria_label_with_its_numbers(admin_client, mail):
     chart = row(admin_client, "mail").chart
     assert 'aria-label="Last hour: 2 ended, 1 of them failed"' in chart
     assert "style=" not in chart
 
 
 @pytest.mark.parametrize(("asked", "given"), [("15", 15), ("1", 0), ("", 0), ("x", 0), ("-5", 0)])
-def test_it_refreshes_only_as_often_as_it_offers(admin_client, asked, given):
+def test_the_page_accepts_only_the_refresh_intervals_that_it_offers(admin_client, asked, given):
     assert shown(admin_client, f"{FRONT}?refresh={asked}")["refresh"] == given
 
 

@@ -21,7 +21,7 @@ from tests.factories import QueueFactory, WorkflowFactory
 
 @pytest.mark.django_db
 @pytest.mark.urls("tests.admin.two_sites")
-def test_each_link_of_another_site_stays_there(admin_client):
+def test_pages_of_another_admin_site_never_link_to_the_default_site(admin_client):
     QueueFactory(name="mail", paused_at=Now())
     run = WorkflowFactory(status=Status.ENQUEUED, queue="mail")
     question = "workflowstatus/ask/cancel/?queue=mail"
@@ -43,7 +43,7 @@ def test_a_reader_of_german_gets_german(admin_client, settings):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_under_unfold_each_page_is_there(db):
+def test_each_page_opens_under_django_unfold(db):
     pytest.importorskip("unfold", reason="needs the package django-unfold")
     Queue.objects.get_or_create(name="default")
     User.objects.create_superuser("admin")

@@ -61,7 +61,7 @@ def test_a_rare_status_is_found_without_reading_all_rows(admin_client, status):
         (26, {"all": ""}, 26, 26, 3),
     ],
 )
-def test_where_one_page_holds_all_the_table_is_read_once(
+def test_the_list_needs_one_query_if_all_runs_fit_on_one_page(
     admin_client, rows, params, shown, counted, statements
 ):
     WorkflowFactory.create_batch(rows)
@@ -116,7 +116,7 @@ class TestFewRunsOfAQueueOrWorkflow:
         assert [run.pk for run in further.context["cl"].result_list] == ["hidden"]
         assert "Look further back" not in further.content.decode()
 
-    def test_a_command_on_all_is_for_those_that_were_looked_through(self, admin_client):
+    def test_a_command_on_all_runs_covers_only_the_period_that_the_list_searched(self, admin_client):
         self.old(10, status=Status.ERROR, queue="rare")
         for _ in range(3):
             WorkflowFactory(status=Status.ERROR, queue="rare")
@@ -125,6 +125,6 @@ class TestFewRunsOfAQueueOrWorkflow:
         assert "created since" in html
 
     @pytest.mark.parametrize("since", ["yesterday", "2026-13-40T99:00:00Z", "2026-01-01T00:00:00"])
-    def test_a_time_that_is_none_finds_nothing(self, admin_client, since):
+    def test_an_invalid_since_parameter_finds_no_runs(self, admin_client, since):
         WorkflowFactory(queue="rare")
         assert self.rows(admin_client, queue="rare", since=since)[0] == []

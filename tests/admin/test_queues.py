@@ -59,7 +59,7 @@ def act(client, action, *queues):
 
 
 class TestLimitsOfAQueue:
-    def test_what_is_entered_is_stored(self, admin_client):
+    def test_the_form_saves_the_limits(self, admin_client):
         queue = QueueFactory.create()
         assert (
             save(admin_client, queue, concurrency=5, rate_limit=10, rate_period="00:01:00", fair="on") == {}
@@ -97,7 +97,7 @@ class TestLimitsOfAQueue:
             ({"polling_interval": "0"}, "polling_interval", "greater than or equal to 0.01"),
         ],
     )
-    def test_what_makes_no_sense_is_refused_in_words_at_its_field(self, admin_client, fields, at, told):
+    def test_an_invalid_value_is_refused_with_an_error_at_its_field(self, admin_client, fields, at, told):
         queue = QueueFactory.create()
         before = Queue.objects.filter(pk=queue.pk).values().get()
         errors = save(admin_client, queue, **fields)
@@ -105,7 +105,7 @@ class TestLimitsOfAQueue:
         assert Queue.objects.filter(pk=queue.pk).values().get() == before
 
     @pytest.mark.parametrize("name", ["", " ", "\x00", "\u200b", "x" * 256, "a\nb"])
-    def test_a_name_that_cannot_be_is_refused(self, admin_client, name):
+    def test_an_invalid_name_is_refused(self, admin_client, name):
         response = admin_client.post(f"{QUEUES}add/", {**EMPTY, "name": name})
         assert response.status_code == 200
         assert "name" in response.context["adminform"].errors
@@ -114,13 +114,13 @@ class TestLimitsOfAQueue:
     @pytest.mark.parametrize(
         "name", ["x'; DROP TABLE t;--", "a/b?c=d#e", "%s", '"', "naïve \U0001f600", "_5F"]
     )
-    def test_a_name_of_any_look_can_be_made_and_found_again(self, admin_client, name):
+    def test_a_queue_with_special_characters_in_its_name_can_be_added_and_edited(self, admin_client, name):
         assert admin_client.post(f"{QUEUES}add/", {**EMPTY, "name": name}).status_code == 302
         assert save(admin_client, Queue.objects.get(name=name), concurrency=3) == {}
         assert Queue.objects.get(name=name).concurrency == 3
 
     @pytest.mark.parametrize("period", ["90", "1m30s", "1 min 30 s", "00:01:30"])
-    def test_a_length_of_time_is_taken_as_people_write_it_and_shown_so(self, admin_client, period):
+    def test_the_rate_period_accepts_several_formats_and_is_shown_with_units(self, admin_client, period):
         queue = QueueFactory.create()
         assert save(admin_client, queue, rate_limit=10, rate_period=period) == {}
         assert 'value="1 min 30 s"' in admin_client.get(page(queue)).content.decode()
@@ -161,7 +161,7 @@ class TestLimitsOfAQueue:
 
 
 class TestPausing:
-    def test_it_pauses_and_lets_go_on_and_logs_each(self, admin_client):
+    def test_the_actions_pause_and_unpause_queues_and_log_each_change(self, admin_client):
         queue, other = QueueFactory.create(), QueueFactory.create()
         assert act(admin_client, "pause", queue, other) == ["2 queues paused."]
         assert act(admin_client, "pause", queue) == ["0 queues paused."]
@@ -170,7 +170,7 @@ class TestPausing:
         assert list(Queue.objects.filter(paused_at__isnull=False)) == [other]
         assert LogEntry.objects.count() == 3
 
-    def test_it_needs_its_permission(self, client):
+    def test_a_user_without_the_permission_cannot_pause_a_queue(self, client):
         user = User.objects.create_user("staff", is_staff=True)
         user.user_permissions.set(Permission.objects.filter(codename__in=["view_queue", "change_queue"]))
         client.force_login(user)
@@ -186,13 +186,13 @@ class TestDeletingAQueue:
         client.post(reverse("admin:durable_queue_delete", args=[quote(queue.pk)]), {"post": "yes"})
         return not Queue.objects.filter(pk=queue.pk).exists()
 
-    def test_an_unused_one_goes(self, admin_client):
+    def test_an_unused_queue_can_be_deleted(self, admin_client):
         queue = QueueFactory.create()
         WorkflowFactory(status=Status.SUCCESS, queue=queue.name)
         assert self.delete(admin_client, queue)
 
     @pytest.mark.parametrize("status", [Status.DELAYED, Status.ENQUEUED, Status.PENDING, Status.WAITING])
-    def test_one_with_workflows_that_have_not_ended_stays(self, admin_client, status):
+    def test_a_queue_with_runs_that_have_not_ended_cannot_be_deleted(self, admin_client, status):
         queue = QueueFactory.create()
         WorkflowFactory(status=status, queue=queue.name)
         assert not self.delete(admin_client, queue)
@@ -203,7 +203,7 @@ class TestDeletingAQueue:
 
 
 class TestLimits:
-    def test_one_is_made_edited_and_deleted(self, admin_client):
+    def test_a_limit_can_be_added_edited_and_deleted(self, admin_client):
         assert admin_client.post(f"{LIMITS}add/", {"key": "stripe", "max_running": 5}).status_code == 302
         url = reverse("admin:durable_limit_change", args=["stripe"])
         form = {"key": "other", "max_running": "", "max_starts": 3, "window": "60"}
@@ -238,7 +238,7 @@ class TestLimits:
         ],
         ids=str,
     )
-    def test_one_that_makes_no_sense_is_refused_in_words(self, admin_client, fields):
+    def test_an_invalid_limit_is_refused_with_a_form_error(self, admin_client, fields):
         form = {"key": "stripe", "max_running": "", "max_starts": "", "window": "", **fields}
         response = admin_client.post(f"{LIMITS}add/", form)
         assert response.status_code == 200
@@ -256,7 +256,7 @@ def test_executors_are_alive_or_lost_by_the_databases_clock_and_cannot_be_edited
         assert admin_client.post(url, {"pid": 1}).status_code == 403
 
 
-def test_of_each_worker_the_number_of_its_runs_leads_to_them(admin_client):
+def test_the_run_count_of_a_worker_links_to_its_runs(admin_client):
     for worker in (ExecutorFactory.create(), ExecutorFactory.create()):
         run = WorkflowFactory.create(status=Status.PENDING, executor_id=worker.pk)
         model_admin = admin_client.get("/admin/durable/executor/").context["cl"].model_admin
@@ -292,7 +292,7 @@ class TestWhatTheHeadWaitsFor:
         assert reason.text.startswith(f"1 of 1 run for queue '{queue.name}'. Since ")
         assert control.why_waiting(head.pk)[0].text in reason.text
 
-    def test_a_look_locks_nothing(self, admin_client):
+    def test_the_page_of_a_queue_locks_and_writes_nothing(self, admin_client):
         queue = QueueFactory.create(concurrency=5)
         LimitFactory(key="k", max_running=1)
         WorkflowFactory(status=Status.ENQUEUED, queue=queue.name, limit_key="k")
@@ -312,7 +312,7 @@ class TestRunsLeftWithoutAWorker:
         waiting = {"status": Status.WAITING, "queue": queue.name, "claim_seq": 1, "app_version": version}
         WorkflowFactory.create(**waiting)
 
-    def test_of_the_versions_that_no_living_worker_has_are_reported(self, admin_client):
+    def test_runs_of_a_version_that_no_live_worker_of_the_queue_has_are_reported(self, admin_client):
         queue = QueueFactory.create(concurrency=2)
         for version in ("1", "1", "2", "3", None):
             self.waiting(queue, version)
@@ -321,7 +321,7 @@ class TestRunsLeftWithoutAWorker:
         ExecutorFactory.create(app_version="1", lost=True)
         assert self.told(admin_client, queue) == [("2", "1"), ("1", "3")]
 
-    def test_there_are_none_where_a_worker_takes_any_version(self, admin_client):
+    def test_no_run_is_reported_if_a_worker_takes_any_version(self, admin_client):
         queue = QueueFactory.create()
         self.waiting(queue, "1")
         ExecutorFactory.create(app_version=None, queues=[queue.name])

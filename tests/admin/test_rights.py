@@ -50,7 +50,7 @@ def test_each_command_is_in_the_table():
 
 @pytest.mark.parametrize("user", USERS)
 @pytest.mark.parametrize("name", COMMANDED)
-def test_a_command_is_given_by_who_holds_its_right_and_only_by_post(client, user, name):
+def test_a_command_needs_its_right_and_a_post(client, user, name):
     run = WorkflowFactory(status=COMMANDED[name])
     before = list(WorkflowStatus.objects.values())
     log_in(client, user, COMMANDS[name].permission)

@@ -39,7 +39,7 @@ def minutes(*numbers):
 
 
 class TestTheReason:
-    def test_it_names_who_holds_the_limit_and_leads_there(self, admin_client):
+    def test_the_reason_names_the_full_limit_and_links_to_the_runs_that_fill_it(self, admin_client):
         ExecutorFactory()
         LimitFactory(key="acme", max_running=1)
         holder = WorkflowFactory(status=Status.PENDING, limit_key="acme")
@@ -51,7 +51,7 @@ class TestTheReason:
         held = admin_client.get(addresses["all that run"]).context["cl"].result_list
         assert [row.pk for row in held] == [holder.pk]
 
-    def test_of_a_child_it_tells_the_reason_of_the_child(self, admin_client):
+    def test_the_page_of_a_waiting_parent_shows_why_its_child_waits(self, admin_client):
         QueueFactory(name="mail", paused_at=Now())
         parent = WorkflowFactory(status=Status.WAITING, wake_at=None, wait_topic="children")
         WorkflowFactory(status=Status.ENQUEUED, queue="mail", parent_id=parent.pk, parent_step=1)
@@ -59,7 +59,7 @@ class TestTheReason:
         (reason,) = shown(admin_client, parent)["reasons"]
         assert "Queue 'mail' is paused" in reason.because[0].text
 
-    def test_a_pause_ends_by_the_button_beside_it(self, admin_client):
+    def test_a_button_beside_the_reason_unpauses_the_queue(self, admin_client):
         QueueFactory(name="mail", paused_at=Now())
         run = WorkflowFactory(status=Status.ENQUEUED, queue="mail")
         reason = next(reason for reason in shown(admin_client, run)["reasons"] if reason.unpause)
@@ -73,7 +73,7 @@ class TestTheReason:
         response = admin_client.post(address, {"back": "https://elsewhere.example/"})
         assert response.headers["Location"] == reverse("admin:durable_queue_change", args=["mail"])
 
-    def test_the_list_tells_it_too(self, admin_client):
+    def test_the_list_shows_why_a_run_waits(self, admin_client):
         ExecutorFactory()
         QueueFactory(name="mail", concurrency=1)
         WorkflowFactory(status=Status.PENDING, queue="mail")
@@ -81,21 +81,21 @@ class TestTheReason:
         html = admin_client.get("/admin/durable/workflowstatus/").content.decode()
         assert html.count("1 of 1 run for queue &#x27;mail&#x27;.") == 1
 
-    def test_of_a_run_that_nothing_holds_up_the_list_says_what_it_waits_for(self, admin_client):
+    def test_the_list_says_that_an_unblocked_run_waits_for_a_free_slot(self, admin_client):
         ExecutorFactory()
         QueueFactory(name="mail")
         WorkflowFactory(status=Status.ENQUEUED, queue="mail")
         html = admin_client.get("/admin/durable/workflowstatus/").content.decode()
         assert "It starts when a worker has a free slot." in html
 
-    def test_the_list_tells_how_a_run_failed(self, admin_client):
+    def test_the_list_shows_the_error_of_a_failed_run(self, admin_client):
         WorkflowFactory(status=Status.ERROR, raised=ValueError('no "van"'))
         html = admin_client.get("/admin/durable/workflowstatus/").content.decode()
         assert "<strong>ValueError</strong> no &quot;van&quot;" in html
 
 
 class TestCommands:
-    def test_one_that_does_not_fit_says_why(self, admin_client):
+    def test_a_command_that_the_status_does_not_allow_says_why(self, admin_client):
         run = WorkflowFactory(status=Status.ERROR)
         why_not = {button.name: button.why_not for button in shown(admin_client, run)["buttons"]}
         assert why_not["retry"] == ""
@@ -146,7 +146,7 @@ class TestCommands:
         assert "Enter a valid JSON." in str(next(iter(response.context["messages"])))
         assert not Message.objects.exists()
 
-    def test_it_runs_again_with_other_arguments(self, admin_client):
+    def test_run_again_enqueues_a_new_run_with_the_edited_arguments(self, admin_client):
         run = WorkflowFactory(
             status=Status.ERROR, queue="mail", priority=3, input='{"args": [4711], "kwargs": {}}'
         )
@@ -160,20 +160,20 @@ class TestCommands:
         assert new.pk in admin_client.get(page(run)).content.decode()
 
     @pytest.mark.parametrize("given", ["{", "[1]", '{"args": 1}', '{"other": 1}'])
-    def test_arguments_that_are_none_come_back_with_an_error(self, admin_client, given):
+    def test_run_again_refuses_invalid_arguments(self, admin_client, given):
         run = WorkflowFactory(status=Status.ERROR)
         response = admin_client.post(shown(admin_client, run)["again"].address, {"arguments": given})
         assert response.context["form"].errors
         assert WorkflowStatus.objects.count() == 1
 
-    def test_who_did_what_stands_on_the_page(self, admin_client):
+    def test_the_page_shows_which_user_cancelled_the_run(self, admin_client):
         run = WorkflowFactory(status=Status.ENQUEUED)
         admin_client.post(command(run, "cancel"))
         (entry,) = shown(admin_client, run)["history"]
         assert (entry.user.username, "ancelled" in entry.get_change_message()) == ("admin", True)
 
 
-class TestWhatWasTold:
+class TestEventsStreamsAndMessages:
     def test_events_and_the_latest_values_of_a_stream_are_shown(self, admin_client):
         run = WorkflowFactory(status=Status.PENDING)
         run.events.create(key="progress", value="0.5", updated_at=Now())
@@ -207,14 +207,14 @@ class TestWhatWasTold:
         Message.objects.update(consumed_step=1)
         assert shown(admin_client, run)["unread"] == []
 
-    def test_so_are_arguments_that_a_later_call_brought_once_each(self, admin_client):
+    def test_the_dropped_arguments_of_repeated_enqueues_are_shown_once(self, admin_client):
         for number in (1, 2, 2, 1):
             run = echo.using(id="order-1").enqueue(number)
         (dropped,) = shown(admin_client, run)["unread"]
         assert "a later call" in dropped.what
         assert json.loads(dropped.text)["args"] == [2]
 
-    def test_whoever_may_not_see_payloads_sees_that_there_was_something(self, client):
+    def test_a_user_without_the_payload_permission_sees_a_message_but_not_its_value(self, client):
         run = WorkflowFactory(status=Status.SUCCESS)
         send(run.pk, "secret")
         user = User.objects.create_user("staff", is_staff=True)
@@ -226,7 +226,7 @@ class TestWhatWasTold:
 
 
 class TestSteps:
-    def test_a_child_stands_below_its_step_with_its_status(self, admin_client):
+    def test_the_row_of_a_step_shows_its_child_with_a_link_and_status(self, admin_client):
         run = WorkflowFactory(status=Status.SUCCESS)
         child = WorkflowFactory(status=Status.ERROR, name="shop.ship")
         StepFactory(workflow=run, step=1, child=child.pk)
@@ -242,12 +242,12 @@ class TestSteps:
         (row,) = shown(admin_client, run, failed="")["steps"].rows
         assert (row.number, row.attempts, row.failure.type) == (2, 3, "ValueError")
 
-    def test_what_a_step_keeps_between_tries_is_no_step(self, admin_client):
+    def test_the_retry_record_of_a_step_is_not_listed_as_a_step(self, admin_client):
         run = WorkflowFactory(status=Status.DELAYED)
         StepFactory(workflow=run, step=-1, name="durable.retries")
         assert shown(admin_client, run)["steps"].rows == []
 
-    def test_the_time_it_took_begins_with_its_first_start(self, admin_client):
+    def test_the_duration_of_a_run_counts_from_its_first_start(self, admin_client):
         """A run that slept is started anew; its row knows the last start only."""
         start, slept, end = minutes(0, 1, 61)
         run = WorkflowFactory(
@@ -260,13 +260,13 @@ class TestSteps:
 
 
 class TestTheScale:
-    def test_it_is_true_to_length_where_nothing_is_cut(self):
+    def test_the_scale_is_linear_if_nothing_is_cut(self):
         start, middle, end = minutes(0, 30, 60)
         scale = TimeScale(TimeRange(start, end), [TimeRange(start, end)])
         assert [scale.at(start), scale.at(middle), scale.at(end)] == [0, WIDTH / 2, WIDTH]
         assert scale.cuts == []
 
-    def test_long_idle_times_are_cut_to_a_mark_however_different_they_are(self):
+    def test_long_idle_times_are_cut_to_a_fixed_width(self):
         instants = minutes(0, 1, 4321, 4322, 4422, 4423)
         busy = [TimeRange(*instants[place : place + 2]) for place in (0, 2, 4)]
         scale = TimeScale(TimeRange(instants[0], instants[-1]), busy)
@@ -277,6 +277,6 @@ class TestTheScale:
         assert places[1] - places[0] == pytest.approx(places[5] - places[4])
         assert places[-1] == pytest.approx(WIDTH)
 
-    def test_a_moment_without_length_has_a_place(self):
+    def test_a_range_of_zero_length_maps_to_position_0(self):
         (moment,) = minutes(0)
         assert TimeScale(TimeRange(moment, moment), []).at(moment) == 0

@@ -57,7 +57,7 @@ def act(client, action, *runs, **more):
 
 
 class TestTheList:
-    def test_it_shows_each_status_in_its_word(self, admin_client):
+    def test_the_list_shows_the_label_of_each_status(self, admin_client):
         for status in Status:
             run_in(status)
         html = admin_client.get(LIST).content.decode()
@@ -71,7 +71,7 @@ class TestTheList:
         rows = admin_client.get(LIST).context["cl"].result_list
         assert [row.pk for row in rows] == ["new", "old"]
 
-    def test_no_payload_is_read_for_it(self, admin_client, django_assert_max_num_queries):
+    def test_the_list_loads_no_payloads(self, admin_client, django_assert_max_num_queries):
         for _ in range(30):
             run_in(input='"x"', raised=ValueError("no"))
         with django_assert_max_num_queries(8):  # session, user, queues, count, page and what the frame asks
@@ -107,7 +107,7 @@ class TestTheList:
         assert response.status_code == 200
         assert sorted(row.pk for row in response.context["cl"].result_list) == found
 
-    def test_its_filters_are_drawn_from_small_sets(self, admin_client, monkeypatch):
+    def test_the_filters_offer_a_bounded_number_of_choices(self, admin_client, monkeypatch):
         monkeypatch.setattr(lists, "MOST_CHOICES", 2)
         for _ in range(5):
             QueueFactory()
@@ -119,11 +119,11 @@ class TestTheList:
     @pytest.mark.parametrize(
         "lookup", ["input__contains=secret", "error__startswith=a", "output__regex=.", "id__gt=a"]
     )
-    def test_no_lookup_of_the_address_tells_what_is_in_a_payload(self, admin_client, lookup):
+    def test_a_lookup_on_a_payload_in_the_url_is_refused(self, admin_client, lookup):
         run_in(input='"secret"')
         assert admin_client.get(f"{LIST}?{lookup}").status_code == 400
 
-    def test_it_counts_no_further_than_it_can_page(self, admin_client, monkeypatch):
+    def test_the_list_stops_counting_at_its_row_limit_and_says_so(self, admin_client, monkeypatch):
         monkeypatch.setattr(lists, "MOST_ROWS", 3)
         for _ in range(3):
             run_in()
@@ -144,7 +144,7 @@ class TestTheList:
 
 
 class TestThePageOfARun:
-    def test_it_shows_what_went_in_and_came_out_and_each_step(self, admin_client):
+    def test_the_page_shows_the_input_the_output_and_each_step(self, admin_client):
         run = run_in(input='{"args": ["ä"], "kwargs": {}}', output='"parcel"')
         StepFactory(workflow=run, step=1, name="pay", output='"receipt"')
         StepFactory(workflow=run, step=2, name="ship", output=None, raised=ValueError("no van"))
@@ -152,13 +152,13 @@ class TestThePageOfARun:
         for text in ("ä", "parcel", "receipt", "pay", "ship", "ValueError", "no van"):
             assert text in html
 
-    def test_its_instants_tell_thousandths_in_the_readers_zone(self, admin_client):
+    def test_times_are_shown_with_milliseconds_in_the_current_time_zone(self, admin_client):
         run = run_in(started_at=datetime(2026, 7, 1, 22, 0, 5, 4_000, tzinfo=UTC))
         with timezone.override("Asia/Tokyo"):
             html = admin_client.get(page(run)).content.decode()
         assert ">July 2, 2026, 07:00:05.004<" in html
 
-    def test_without_the_permission_no_payload_is_in_it(self, staff):
+    def test_a_user_without_the_payload_permission_sees_no_payloads(self, staff):
         run = run_in(input='"secret in"', output='"secret out"', raised=ValueError("secret error"))
         StepFactory(workflow=run, step=1, output='"secret step"')
         StepFactory(workflow=run, step=2, output=None, raised=ValueError("secret step error"))
@@ -168,11 +168,11 @@ class TestThePageOfARun:
             assert "secret" not in html
         assert "may not see payloads" in client.get(page(run)).content.decode()
 
-    def test_with_it_they_are(self, staff):
+    def test_a_user_with_the_payload_permission_sees_payloads(self, staff):
         run = run_in(output='"secret out"')
         assert "secret out" in staff("view_workflowstatus", "view_payload").get(page(run)).content.decode()
 
-    def test_it_cannot_be_written_to(self, admin_client):
+    def test_a_run_cannot_be_edited_added_or_deleted(self, admin_client):
         run = run_in(Status.ERROR)
         before = WorkflowStatus.objects.values().get()
         response = admin_client.post(page(run), {"status": "SUCCESS", "name": "os.system", "input": "[]"})
@@ -186,7 +186,7 @@ class TestThePageOfARun:
         assert WorkflowStatus.objects.values().get() == before
 
     @pytest.mark.parametrize("key", ["nobody", "_00", "_ED_A0_80", "%00", "x" * 5000])
-    def test_a_run_that_is_not_there_is_told_kindly(self, admin_client, key):
+    def test_an_unknown_id_shows_a_message_that_the_run_does_not_exist(self, admin_client, key):
         response = admin_client.get(f"{LIST}{key}/change/", follow=True)
         assert response.status_code == 200
         assert "exist" in str(next(iter(response.context["messages"])))
@@ -197,8 +197,8 @@ class TestThePageOfARun:
         assert str(WorkflowStatus.objects.get().executor_id) in html
         assert ">gone<" in html
 
-    def test_more_steps_than_a_page_bears_are_cut_and_reported(self, admin_client, monkeypatch):
-        monkeypatch.setattr(steps, "MOST", 3)
+    def test_a_long_history_is_split_into_pages(self, admin_client, monkeypatch):
+        monkeypatch.setattr(steps, "STEPS_PER_PAGE", 3)
         run = run_in()
         for number in range(1, 6):
             StepFactory(workflow=run, step=number, name=f"step-{number}")
@@ -220,7 +220,7 @@ DAMAGED = [
     {"input": "[" * 5000 + "]" * 5000},
     {"output": '"\\ud800\\u0000"'},
     {"output": "1" * 5000},
-    {"error": "no JSON"},
+    {"error": "not a JSON"},
     {"error": ""},
     {"error": '{"type": 1}'},
     {"raised": ValueError("x" * 10**6)},
@@ -333,7 +333,7 @@ class TestVerbs:
             assert told == [f"1 run was left as it is (1 {LABELS[status].lower()})."]
             assert not LogEntry.objects.exists()
 
-    def test_those_that_cannot_be_changed_are_told_beside_those_that_were(self, admin_client):
+    def test_the_messages_count_both_the_changed_and_the_skipped_runs(self, admin_client):
         runs = [run_in(status) for status in (Status.ENQUEUED, Status.PENDING, Status.SUCCESS, Status.ERROR)]
         assert act(admin_client, "cancel", *runs) == [
             "2 runs cancelled.",
@@ -382,14 +382,14 @@ class TestVerbs:
 
 
 @pytest.mark.parametrize("permissions", [(), ("view_queue",)])
-def test_who_may_not_see_runs_sees_none(staff, permissions):
+def test_a_user_without_the_view_permission_gets_403(staff, permissions):
     run = run_in()
     client = staff(*permissions)
     for url in (LIST, page(run)):
         assert client.get(url).status_code == 403
 
 
-def test_nobody_is_asked_to_log_in(client):
+def test_an_anonymous_visitor_is_redirected_to_the_login_page(client):
     response = client.get(LIST)
     assert response.status_code == 302
     assert response.headers["Location"].startswith("/admin/login/")

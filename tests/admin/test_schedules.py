@@ -32,7 +32,7 @@ def _night():
         return shop
 
 
-def test_one_is_made_and_shows_when_it_runs(admin_client):
+def test_a_schedule_can_be_added_and_its_page_shows_when_it_runs(admin_client):
     response = admin_client.post(f"{LIST}add/", FORM)
     assert response.status_code == 302
     row = Schedule.objects.get()
@@ -42,7 +42,7 @@ def test_one_is_made_and_shows_when_it_runs(admin_client):
     assert "&quot;shop&quot;: 7" in page
 
 
-def test_one_is_edited(admin_client):
+def test_a_schedule_can_be_edited(admin_client):
     admin_client.post(f"{LIST}add/", FORM)
     response = admin_client.post(f"{LIST}nightly/change/", {**FORM, "cron": "", "interval": "15m"})
     assert response.status_code == 302
@@ -55,21 +55,21 @@ def test_one_is_edited(admin_client):
     [
         ({"cron": "every day"}, "every day"),
         ({"cron": ""}, "say when it runs"),
-        ({"interval": "1h"}, "say the same thing twice"),
+        ({"interval": "1h"}, "exclude each other"),
         ({"zone": "Europe/Bonn"}, "Europe/Bonn"),
         ({"workflow": "os.system"}, "os.system"),
         ({"arguments": '{"other": 1}'}, "missing a required argument"),
         ({"arguments": "[1]"}, "an object"),
     ],
 )
-def test_what_could_not_run_is_refused_in_words(admin_client, wrong, told):
+def test_the_form_refuses_an_invalid_schedule_with_the_reason(admin_client, wrong, told):
     response = admin_client.post(f"{LIST}add/", {**FORM, **wrong})
     assert response.status_code == 200
     assert told in str(response.context["adminform"].errors)
     assert not Schedule.objects.exists()
 
 
-def test_it_is_paused_resumed_and_run_at_once(admin_client):
+def test_the_actions_pause_resume_and_run_a_schedule(admin_client):
     admin_client.post(f"{LIST}add/", FORM)
     for action in ("pause", "resume", "run_now"):
         response = admin_client.post(LIST, {"action": action, "_selected_action": "nightly"}, follow=True)
@@ -80,14 +80,14 @@ def test_it_is_paused_resumed_and_run_at_once(admin_client):
     assert [row.pk for row in listed.context["cl"].result_list] == [run.pk]
 
 
-def test_what_the_code_declares_is_only_looked_at(admin_client):
+def test_a_schedule_declared_in_code_is_read_only(admin_client):
     schedules.set("nightly", "reports.night", cron="0 3 * * *", kwargs={"shop": 1})
     Schedule.objects.update(code_owned=True)
     assert admin_client.post(f"{LIST}nightly/change/", FORM).status_code == 403
     assert "declares this schedule" in admin_client.get(f"{LIST}nightly/change/").content.decode()
 
 
-def test_what_the_form_does_not_show_stays(admin_client):
+def test_an_edit_keeps_the_positional_arguments_that_the_form_does_not_show(admin_client):
     """Arguments by position, and the type of a value that JSON does not have."""
     day = date(2026, 1, 2)
     schedules.set("nightly", "reports.night", cron="0 3 * * *", args=(day,))
@@ -98,7 +98,7 @@ def test_what_the_form_does_not_show_stays(admin_client):
 
 
 @pytest.mark.parametrize("rights", [["view_schedule"], ["view_schedule", "change_schedule"]])
-def test_who_may_not_see_payloads_sees_no_arguments_and_keeps_them(client, rights):
+def test_a_user_without_the_payload_permission_neither_sees_nor_erases_the_arguments(client, rights):
     schedules.set("nightly", "reports.night", cron="0 3 * * *", kwargs={"shop": "secret"})
     user = User.objects.create_user("staff", is_staff=True)
     user.user_permissions.set(Permission.objects.filter(codename__in=rights))

@@ -47,6 +47,6 @@ def _runs():
         ("=", []),
     ],
 )
-def test_a_term_finds_what_people_have_at_hand(admin_client, term, found):
+def test_the_search_finds_runs_by_id_prefix_key_or_attribute(admin_client, term, found):
     runs = admin_client.get(LIST, {"q": term}).context["cl"].result_list
     assert sorted(run.pk for run in runs) == found

@@ -145,7 +145,7 @@ def test_only_true_approves_a_call(support, answer, told):
     assert support.done["refund"] == 0
 
 
-def test_each_call_has_its_own_answer_however_often_it_is_given(support, admin_client):
+def test_an_approval_applies_only_to_its_own_tool_call_even_if_it_is_sent_twice(support, admin_client):
     def respond(messages, info):
         results = [part for each in messages for part in each.parts if isinstance(part, ToolReturnPart)]
         if results:
@@ -178,7 +178,7 @@ def test_a_call_that_nobody_decides_in_time_is_refused(support):
     assert support.done["refund"] == 0
 
 
-def test_agents_side_by_side_keep_their_records(support):
+def test_concurrent_agents_repeat_no_call_on_replay(support):
     agents = {name: support.deployed() for name in "ab"}
 
     @workflow(name="both")
@@ -197,7 +197,7 @@ def test_agents_side_by_side_keep_their_records(support):
     assert support.done == first == {"model": 6, "look_up": 2, "refund": 2}
 
 
-def test_what_agents_use_is_kept_beside_the_attributes_of_the_project(support):
+def test_usage_is_stored_in_the_attributes_of_the_run_and_keeps_the_other_attributes(support):
     support.agent = support.deployed(approve=True)
     run = support.workflow.using(attributes={"customer": 3}).enqueue("My cup is broken")
     drain()
@@ -211,7 +211,7 @@ def test_what_agents_use_is_kept_beside_the_attributes_of_the_project(support):
 
 
 @pytest.mark.parametrize("pause", [0, 10])
-def test_agents_that_count_together_are_counted_once(support, monkeypatch, pause):
+def test_usage_that_two_agent_runs_share_is_counted_once(support, monkeypatch, pause):
     monkeypatch.setattr(usage, "PAUSE", pause)
 
     def respond(messages, info):

@@ -60,7 +60,7 @@ def test_text_is_written_in_pieces_while_it_comes(answer, monkeypatch):
     assert texts == ["A print", " of", " Oslo"]
 
 
-def test_an_answer_that_another_worker_asks_for_again_begins_anew(answer):
+def test_a_request_that_is_repeated_after_a_crash_starts_again_in_the_stream(answer):
     run = answer.enqueue()
     with crash_at("live__event_stream_handler", when="before"):
         drain()

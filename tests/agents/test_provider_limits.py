@@ -94,7 +94,7 @@ def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(gre
     assert sum(waits) > 3000
 
 
-def test_a_limit_of_runs_at_a_time_holds_up_no_request(greeting):
+def test_a_concurrency_limit_does_not_delay_a_request(greeting):
     Limit.objects.set("function", max_running=1)
     run = greeting.using(limit_key="function").enqueue()
     drain()

@@ -33,7 +33,7 @@ def enqueued(respond, durability, *tools):
 
 
 @pytest.mark.parametrize(("status", "requests"), [(503, 3), (401, 1)])
-def test_only_errors_that_may_pass_are_tried_again(status, requests):
+def test_only_transient_errors_are_retried(status, requests):
     made = []
 
     def respond(messages, info):

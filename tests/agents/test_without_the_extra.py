@@ -14,7 +14,7 @@ from django_durable.agents import DjangoDurability
 """
 
 
-def test_a_name_says_which_extra_it_needs():
+def test_the_import_error_names_the_missing_extra():
     done = subprocess.run([sys.executable, "-c", PROGRAM], capture_output=True, text=True)
     told = "ImportError: django_durable.agents.DjangoDurability needs the extra pydantic-ai"
     assert done.stderr.splitlines()[-1].startswith(told)

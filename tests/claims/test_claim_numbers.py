@@ -78,12 +78,12 @@ class History:
         return self.open.pop(self.dice.choice(list(self.open))) if self.open else []
 
 
-def test_a_count_from_the_oldest_on_misses_nothing():
+def test_a_count_from_the_oldest_run_in_flight_misses_no_run():
     for seed in range(HISTORIES):
         assert History(seed).run() == 0, seed
 
 
-def test_what_ended_is_left_behind_once_all_claims_before_are_over():
+def test_counts_skip_ended_runs_once_all_earlier_claims_have_finished():
     oldest = OldestInFlight()
     oldest.note_poll(100, frozenset())
     oldest.note("a", None)
@@ -91,7 +91,7 @@ def test_what_ended_is_left_behind_once_all_claims_before_are_over():
     assert (oldest.of("a"), oldest.of("b"), oldest.of("c")) == (101, 70, FROM_NOTHING)
 
 
-def test_claims_that_never_cease_do_not_hold_the_oldest_back():
+def test_the_oldest_claim_number_advances_although_some_claim_is_always_open():
     """One of a busy fleet is always under way; it is enough that those of the look before are over."""
     oldest = OldestInFlight()
     for look in range(1, 10):
@@ -100,7 +100,7 @@ def test_claims_that_never_cease_do_not_hold_the_oldest_back():
     assert oldest.of("a") == 81
 
 
-def test_a_claim_that_stays_open_holds_back_no_more_than_its_own_look():
+def test_an_open_claim_holds_the_oldest_claim_number_at_the_poll_before_it():
     oldest = OldestInFlight()
     oldest.note_poll(10, frozenset())
     for look in range(2, 10):
@@ -109,7 +109,7 @@ def test_a_claim_that_stays_open_holds_back_no_more_than_its_own_look():
     assert oldest.of("a") == 11
 
 
-def test_as_many_buckets_are_kept_as_fit(monkeypatch):
+def test_the_buckets_are_forgotten_when_there_are_too_many(monkeypatch):
     monkeypatch.setattr(oldest_module, "MOST_BUCKETS", 3)
     oldest = OldestInFlight()
     oldest.note_poll(10, frozenset())

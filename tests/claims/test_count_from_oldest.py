@@ -40,7 +40,7 @@ FEW = 400  # buffers of a claim that takes one row; its counts alone would walk 
 
 @pytest.fixture(autouse=True)
 def _each_claim_looks(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(count_from_oldest, "EVERY", 0.0)
+    monkeypatch.setattr(count_from_oldest, "POLL_INTERVAL", 0.0)
 
 
 class Counted(History):
@@ -172,7 +172,7 @@ def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_lat
 
 
 def test_a_look_is_made_once_a_while(monkeypatch):
-    monkeypatch.setattr(count_from_oldest, "EVERY", 3600.0)
+    monkeypatch.setattr(count_from_oldest, "POLL_INTERVAL", 3600.0)
     known = ClaimNumbers("default")
     with CaptureQueriesContext(connection) as sent:
         for _ in range(5):

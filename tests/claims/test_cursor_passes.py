@@ -50,7 +50,7 @@ def poll(monkeypatch: pytest.MonkeyPatch) -> Iterator[Poll]:
         yield polls
 
 
-def test_an_exact_tail_spares_the_passes_that_could_find_nothing(poll):
+def test_no_full_pass_is_repeated_while_polls_find_all_new_arrivals(poll):
     for number in range(20):
         run = echo.enqueue(number)
         assert poll(INTERVAL) == [run.id]
@@ -64,7 +64,7 @@ def test_a_row_that_was_put_in_line_by_hand_is_found_by_the_next_pass(poll):
     assert len(poll(INTERVAL * when_to_use_cursors.FULL_PASS_FACTOR)) == 1
 
 
-def test_an_interval_of_nothing_reads_all_each_time():
+def test_an_interval_of_0_makes_every_poll_a_full_pass():
     with override_settings(DURABLE={"CURSORS": "always", "FULL_DISCOVERY_INTERVAL": 0}):
         poll = Poll()
         for _ in range(3):
@@ -80,7 +80,7 @@ def test_a_new_connection_begins_with_a_pass(poll):
     assert poll.passes == 2
 
 
-def test_a_server_that_began_anew_behind_a_pooler_begins_with_a_pass(poll):
+def test_a_server_restart_behind_a_pooler_causes_a_full_pass(poll):
     """It may have lost the commit of a claim, which waits for no disk: the row is back as it was."""
     poll()
     poll.claimer.cursors.arrivals._since = "an earlier start"
@@ -91,7 +91,7 @@ def test_a_server_that_began_anew_behind_a_pooler_begins_with_a_pass(poll):
     assert poll.passes == 2
 
 
-def test_a_pass_that_failed_leaves_no_moment_to_go_on_from(poll, monkeypatch):
+def test_the_poll_after_a_failed_pass_takes_a_new_snapshot(poll, monkeypatch):
     with monkeypatch.context() as broken:
         in_sql("select_waiting_priorities", "w.rank > walk.rank", "1 / (w.rank - w.rank) > 0")(broken)
         echo.enqueue()
@@ -103,7 +103,7 @@ def test_a_pass_that_failed_leaves_no_moment_to_go_on_from(poll, monkeypatch):
     assert any(sql.load("select_snapshot").strip() in text for text in texts(sent.captured_queries))
 
 
-def test_a_limit_that_is_the_first_of_all_begins_with_a_pass_by_groups(poll):
+def test_the_first_limit_of_any_key_causes_a_full_pass(poll):
     poll()
     Limit.objects.create(key="a", max_running=1)
     runs = [echo.using(limit_key="a").enqueue().id for _ in range(2)]
@@ -124,7 +124,7 @@ def test_a_paused_queue_is_not_read_at_each_poll(poll):
     assert poll.passes == 2
 
 
-def test_no_head_is_asked_of_a_queue_known_to_be_paused():
+def test_a_claim_reads_no_runs_of_a_queue_that_it_knows_to_be_paused():
     claimer = Claimer(uuid4(), "default")
     queue = Queue.objects.filter(name="default")
     queue.update(concurrency=1)
@@ -152,19 +152,19 @@ def test_a_version_that_becomes_the_newest_begins_with_a_pass(poll):
     assert (poll(), poll.passes) == ([run.id], 2)
 
 
-def test_too_many_places_are_left_alone_for_a_while(poll, monkeypatch):
+def test_a_queue_that_needs_too_many_cursors_is_read_without_them_for_a_while(poll, monkeypatch):
     monkeypatch.setattr(when_to_use_cursors, "MOST_CURSORS", 2)
     Limit.objects.create(key="other", max_running=1)
     for number in range(5):
         runs = [echo.using(limit_key=f"k{key}").enqueue(number).id for key in range(3)]
         assert poll() == runs
     assert poll.passes == 1
-    poll(when_to_use_cursors.REFUSAL)
+    poll(when_to_use_cursors.BACKOFF_IF_NO_GAIN)
     assert poll.passes == 2
 
 
 @pytest.mark.parametrize("setting", ["on", "off"])
-def test_a_claim_behind_positions_leaves_the_sessions_settings_as_they_were(poll, setting):
+def test_a_claim_from_cursors_leaves_the_settings_of_the_session_unchanged(poll, setting):
     met = []
 
     def note(**_: object) -> None:
@@ -187,7 +187,7 @@ def test_a_claim_behind_positions_leaves_the_sessions_settings_as_they_were(poll
         cursor.execute("RESET enable_sort")
 
 
-def test_positions_are_kept_where_the_server_binds_parameters(poll, monkeypatch):
+def test_cursors_work_with_server_side_binding(poll, monkeypatch):
     monkeypatch.setitem(connection.settings_dict["OPTIONS"], "server_side_binding", True)
     connection.close()
     try:
@@ -199,7 +199,7 @@ def test_positions_are_kept_where_the_server_binds_parameters(poll, monkeypatch)
         connection.close()
 
 
-def test_a_question_for_many_idle_queues_makes_none_of_them_a_slow_one():
+def test_a_poll_of_many_idle_queues_turns_on_cursors_for_none_of_them():
     """What it costs is that of all of them: as the cost of each it would have each read on its own."""
     names = [f"idle{number}" for number in range(2_000)]
     Queue.objects.bulk_create([Queue(name=name) for name in [*names, "busy"]])

@@ -38,14 +38,14 @@ def test_partitions_take_turns(claimer, slots):
     assert turns(claimer, slots) == "abc" * 8
 
 
-def test_one_that_comes_late_has_the_next_turn(claimer):
+def test_a_partition_that_arrives_late_gets_the_next_turn(claimer):
     enqueue("a", 8)
     assert turns(claimer, 1, most=3) == "aaa"
     enqueue("b", 2)
     assert turns(claimer, 1) == "babaaaa"
 
 
-def test_one_that_has_more_in_flight_still_waits(claimer):
+def test_a_partition_with_more_runs_in_flight_waits_for_the_others(claimer):
     enqueue("a", 3)
     enqueue("b", 3)
     claimer.claim("default", 1)

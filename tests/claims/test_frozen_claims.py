@@ -37,7 +37,7 @@ def rests() -> str:
 
 
 @pytest.mark.parametrize("name", ASKED)
-def test_whatever_a_claim_locks_first_bounds_its_rest(name, transactional_db):
+def test_each_locking_statement_of_a_claim_sets_an_idle_timeout_for_its_transaction(name, transactional_db):
     Queue.objects.get_or_create(name=QUEUE)
     if name == "lock_limits":
         Limit.objects.set("k", max_running=1)
@@ -50,7 +50,7 @@ def test_whatever_a_claim_locks_first_bounds_its_rest(name, transactional_db):
 
 
 @pytest.mark.parametrize("given", ["5s", "9300ms"])
-def test_a_bound_of_the_role_that_is_shorter_stands(given, transactional_db):
+def test_a_claim_keeps_a_shorter_idle_timeout_that_is_already_set(given, transactional_db):
     Queue.objects.get_or_create(name=QUEUE)
     with transaction.atomic():
         with connection.cursor() as cursor:
@@ -59,14 +59,14 @@ def test_a_bound_of_the_role_that_is_shorter_stands(given, transactional_db):
         assert rests() == given
 
 
-def test_there_is_no_other_statement_of_a_claim_that_locks():
+def test_these_tests_cover_every_locking_statement_of_a_claim():
     folder = Path(sql.__path__[0], "claims")
     locks = ("FOR NO KEY UPDATE", "pg_advisory_xact_lock")
     locking = {path.stem for path in folder.glob("*.sql") if any(lock in path.read_text() for lock in locks)}
     assert locking - {"delete_starts_taken_back"} == set(ASKED)  # that one is sent after a claim
 
 
-def test_the_transaction_of_a_test_may_rest_as_before(db):
+def test_a_drain_sets_no_idle_timeout_on_the_transaction_of_a_test(db):
     Queue.objects.set("default", concurrency=2)
     echo.enqueue(1)
     assert drain() == 1

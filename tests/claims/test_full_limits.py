@@ -52,7 +52,7 @@ def times(part: str, sent: CaptureQueriesContext) -> int:
 
 
 class TestKeys:
-    def test_are_named_whatever_characters_they_have(self):
+    def test_full_keys_are_found_whatever_characters_they_contain(self):
         rows = [running(key, seq) for seq, key in enumerate(STRANGE)]
         keys = {name: {"max_running": 1} for key in STRANGE for name in (key, f"{key}!")}
         QueueWorld(rows, keys=keys).load()
@@ -60,7 +60,7 @@ class TestKeys:
         assert full_keys(known) == sorted(STRANGE)
         assert full_keys(known) == sorted(STRANGE)
 
-    def test_are_full_by_what_runs_or_by_what_started(self):
+    def test_a_key_is_full_when_its_concurrency_or_its_rate_is_used_up(self):
         keys = {
             "runs": {"max_running": 2},
             "has room": {"max_running": 2},
@@ -84,12 +84,12 @@ class TestKeys:
         QueueWorld(rows, keys=keys, starts=[(limit_bucket(key), age) for key, age in starts]).load()
         assert full_keys() == ["both, runs", "both, started", "runs", "started", "waits"]
 
-    def test_none_is_full_where_none_is_limited_or_nothing_runs(self):
+    def test_no_key_is_full_without_limits_or_without_runs_in_flight(self):
         assert full_keys() == []
         QueueWorld(keys={"a": {"max_running": 1}}).load()
         assert full_keys() == []
 
-    def test_tell_from_where_on_to_count_them_and_are_counted_from_there(self):
+    def test_the_query_finds_the_oldest_run_of_a_key_and_later_counts_from_it(self):
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
         oldest = OldestInFlight()
@@ -103,7 +103,7 @@ class TestKeys:
         oldest.note(limit_bucket("a"), 3 * second)
         assert full_keys(oldest) == []
 
-    def test_behind_as_many_limits_as_are_looked_at_are_counted_as_they_are_met(self, monkeypatch):
+    def test_a_claim_respects_the_limits_of_keys_beyond_the_maximum_of_one_query(self, monkeypatch):
         monkeypatch.setattr(count_running, "MOST_LIMITS", 20)
         names = [f"full{number:02}" for number in range(40)]
         rows = [running(key, 100 + seq) for seq, key in enumerate(names)]
@@ -113,7 +113,7 @@ class TestKeys:
         assert full_keys() == names[:20]
         assert [run.id for run in claimer_of(world).claim(HERE, 1).runs] == ["w41"] == world.expected()
 
-    def test_are_asked_for_with_no_more_of_what_is_known_than_is_looked_at(self, monkeypatch):
+    def test_the_query_sends_no_more_known_keys_than_it_checks(self, monkeypatch):
         monkeypatch.setattr(count_running, "MOST_LIMITS", 2)
         QueueWorld([running("b", 1)], keys={key: {"max_running": 1} for key in "abc"}).load()
         known = OldestInFlight()
@@ -124,7 +124,7 @@ class TestKeys:
         assert times("'a\x1fb'", sent) == 1
 
     @pytest.mark.parametrize("fair", [False, True])
-    def test_are_asked_for_once_where_a_claim_met_many_and_their_rows_are_not_read(self, fair):
+    def test_a_claim_that_meets_many_full_keys_queries_them_once_and_skips_their_runs(self, fair):
         names = [f"full{number:02}" for number in range(60)]
         rows = [running(key, 9000 + seq) for seq, key in enumerate(names)]
         rows += [Row(f"w{seq}", seq, key=names[seq % 60]) for seq in range(1, 3000)]
@@ -140,7 +140,7 @@ class TestKeys:
         assert claims.stopped_by is not None
         assert not claims.stopped_by.queue_ended
 
-    def test_that_got_room_are_taken_by_the_next_claim(self):
+    def test_the_next_claim_takes_runs_of_keys_that_have_capacity_again(self):
         names = [f"full{number:02}" for number in range(25)]
         rows = [running(key, 9000 + seq) for seq, key in enumerate(names)]
         rows += [Row(f"w{seq}", seq, key=key) for seq, key in enumerate(names, 1)]
@@ -158,19 +158,19 @@ class TestPartitions:
         counted = counted_from(HERE, ME, OldestInFlight())
         return set(count_running.full_partitions(QueueLimits(**limits), counted, "default"))
 
-    def test_are_named_whatever_characters_they_have_and_the_null_partition_is_one(self):
+    def test_full_partitions_are_found_whatever_their_names_including_the_null_partition(self):
         names = [None, *STRANGE]
         load_rows([running(name, seq, of_key=False) for seq, name in enumerate(names)])
         assert self.named(partition_concurrency=1) == set(names)
         assert self.named(partition_concurrency=2) == set()
 
-    def test_the_null_partition_alone_is_no_empty_answer(self):
+    def test_the_null_partition_is_found_when_it_is_the_only_full_one(self):
         load_rows([running(None, 1, of_key=False)])
         assert count_running.full_partitions(
             QueueLimits(partition_concurrency=1), counted_from(HERE, ME, OldestInFlight()), "default"
         ) == [None]
 
-    def test_are_full_in_the_fleet_or_in_this_worker(self):
+    def test_a_partition_is_full_by_its_limit_for_all_workers_or_for_this_worker(self):
         load_rows(
             [
                 running("mine", 1, of_key=False, executor=ME),
@@ -186,7 +186,7 @@ class TestPartitions:
         assert self.named(partition_concurrency=2, partition_worker_concurrency=1) == {"mine", "both"}
         assert self.named(concurrency=1, partition_rate_limit=1) == set()
 
-    def test_are_asked_for_once_where_a_claim_met_many_together_with_other_limits(self):
+    def test_a_claim_that_meets_many_full_partitions_queries_them_once_and_respects_other_limits(self):
         names = [None, *(f"full{number:02}" for number in range(60))]
         rows = [running(name, 9000 + seq, of_key=False) for seq, name in enumerate(names)]
         rows += [Row(f"w{seq}", seq, partition=names[seq % 61]) for seq in range(1, 2000)]

@@ -35,7 +35,7 @@ def claimer(monkeypatch):
 @pytest.mark.parametrize(
     ("edit", "name"), [(edit_key, "limit key 'k'"), (edit_queue, "queue 'default'")], ids=["key", "queue"]
 )
-def test_who_holds_up_a_limit_is_named_once(claimer, caplog, edit, name):
+def test_a_transaction_that_locks_a_limit_is_logged_once_with_its_process_id(claimer, caplog, edit, name):
     waiting = echo.using(limit_key="k").enqueue()
     editor = Side()
     try:
@@ -51,7 +51,7 @@ def test_who_holds_up_a_limit_is_named_once(claimer, caplog, edit, name):
         editor.close()
 
 
-def test_others_start_meanwhile_and_it_is_named_all_the_same(claimer, caplog):
+def test_other_runs_start_while_a_limit_is_locked_and_the_lock_is_still_logged(claimer, caplog):
     echo.using(limit_key="k").enqueue()
     free = [echo.enqueue().id for _ in range(3)]
     editor = Side()

@@ -15,11 +15,11 @@ from django_durable import Status
 from django_durable.claims.claim_runs import Claimer
 from django_durable.conf import settings
 from django_durable.models import Queue
-from django_durable.worker import lost_answers as straying
+from django_durable.worker import unanswered_claims
 from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.lost_answers import UnansweredClaims
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.threads import WorkerThreads
+from django_durable.worker.unanswered_claims import UnansweredClaims
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready
@@ -94,19 +94,19 @@ def test_runs_of_a_claim_whose_answer_was_lost_go_on(limits):
             cursor.execute(LET_COMMITS_GO)
 
 
-class TestStrays:
+class TestUnansweredClaims:
     @pytest.fixture
     def claimer(self) -> Claimer:
         return Claimer(ExecutorFactory.create().id, "default")
 
     @pytest.fixture
     def strays(self, monkeypatch) -> UnansweredClaims:
-        monkeypatch.setattr(straying, "SOON", 0.0)
+        monkeypatch.setattr(unanswered_claims, "SOON", 0.0)
         found = UnansweredClaims("default")
         found.note_lost_answer()
         return found
 
-    def test_what_is_known_is_none_and_what_others_run_neither(self, claimer, strays):
+    def test_the_search_skips_known_runs_and_runs_of_other_workers(self, claimer, strays):
         echo.enqueue(1)
         known = claimer.claim("default", 5).runs
         lost = echo.enqueue(2)
@@ -116,21 +116,21 @@ class TestStrays:
         (stray,) = strays.find(claimer.identity.executor, known)
         assert stray.id == lost.id
 
-    def test_what_ended_is_none(self, claimer, strays):
+    def test_the_search_skips_runs_that_have_ended(self, claimer, strays):
         run = echo.enqueue(1)
         claimer.claim("default", 5)
         run.cancel()
         assert strays.find(claimer.identity.executor, []) == []
 
-    def test_nothing_is_looked_for_while_each_claim_is_answered(self, claimer, django_assert_num_queries):
+    def test_no_query_is_sent_while_every_claim_is_answered(self, claimer, django_assert_num_queries):
         echo.enqueue(1)
         claimer.claim("default", 5)
         with django_assert_num_queries(0):
             assert UnansweredClaims("default").find(claimer.identity.executor, []) == []
 
-    def test_looks_go_on_at_growing_pauses_as_a_commit_may_still_be_under_way(self, claimer, monkeypatch):
+    def test_the_search_repeats_at_growing_intervals_of_up_to_a_minute(self, claimer, monkeypatch):
         clock = SimpleNamespace(now=0.0)
-        monkeypatch.setattr(straying, "time", SimpleNamespace(monotonic=lambda: clock.now))
+        monkeypatch.setattr(unanswered_claims, "time", SimpleNamespace(monotonic=lambda: clock.now))
         strays, pauses = UnansweredClaims("default"), []
         strays.note_lost_answer()
         for _ in range(9):

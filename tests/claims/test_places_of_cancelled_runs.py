@@ -81,7 +81,7 @@ def test_a_worker_that_leaves_before_the_body_does_is_kept_on_record(cancelled):
     assert forget(cancelled.executor, "default")
 
 
-def test_one_that_is_resumed_begins_once_its_former_body_has_ended(cancelled, claim):
+def test_a_resumed_run_starts_only_after_its_previous_body_has_ended(cancelled, claim):
     control.resume(cancelled.id)
     assert queue_delayed().total() == 0
     assert claim() == []
@@ -91,7 +91,7 @@ def test_one_that_is_resumed_begins_once_its_former_body_has_ended(cancelled, cl
     assert (again.id, again.token != cancelled.token) == (cancelled.id, True)
 
 
-def test_one_that_is_resumed_elsewhere_takes_its_place_there(cancelled, claim):
+def test_a_run_that_is_resumed_in_another_queue_takes_its_place_in_that_queue(cancelled, claim):
     QueueFactory.create(name="other", concurrency=1)
     echo.using(queue="other").enqueue(2)
     echo.enqueue(3)
@@ -100,7 +100,7 @@ def test_one_that_is_resumed_elsewhere_takes_its_place_there(cancelled, claim):
     assert len(claim()) == 1
 
 
-def test_one_that_is_cancelled_again_keeps_its_place(cancelled, claim):
+def test_a_run_that_is_cancelled_again_keeps_its_place(cancelled, claim):
     control.resume(cancelled.id)
     control.cancel(cancelled.id)
     echo.enqueue(2)
@@ -109,7 +109,7 @@ def test_one_that_is_cancelled_again_keeps_its_place(cancelled, claim):
     assert len(claim()) == 1
 
 
-def test_it_is_not_deleted_before_its_body_has_ended(cancelled):
+def test_a_cancelled_run_is_not_pruned_before_its_body_has_ended(cancelled):
     pruner = Pruner("default", {"CANCELLED": 0.0})
     assert pruner.run_once().total == 0
     free_places({cancelled.fence}, "default")

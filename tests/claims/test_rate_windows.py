@@ -78,7 +78,7 @@ def test_a_start_does_not_count_once_its_window_has_passed(clocks_were_put, buck
     assert claims()
 
 
-def test_what_a_look_at_limits_shows_is_what_a_claim_counts(clocks_were_put):
+def test_in_use_counts_only_the_starts_within_the_window(clocks_were_put):
     Limit.objects.set("k", max_starts=5, per=WINDOW)
     for ago in (WINDOW - HALF_AN_HOUR, WINDOW + HALF_AN_HOUR):
         start(limit_bucket("k"), ago)

@@ -36,7 +36,7 @@ def ask(server: Server, statement: str) -> tuple[Any, ...] | None:
         return None
 
 
-def test_a_recovery_after_a_crash_changes_since_when_nothing_was_lost(server):
+def test_crash_recovery_changes_the_restart_marker_although_the_postmaster_stays(server):
     moment = f"SELECT since FROM ({sql.load('select_snapshot')}) AS s (snapshot, since)"
     started = "SELECT pg_postmaster_start_time()"
     before, postmaster = ask(server, moment), ask(server, started)

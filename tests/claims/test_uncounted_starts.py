@@ -49,7 +49,7 @@ def claimed(claimer: Claimer, slots: int = 9) -> list[Run]:
     return claimer.claim("default", slots).runs
 
 
-def test_runs_given_back_unbegun_leave_their_rate_to_those_that_start(claimer: Claimer) -> None:
+def test_runs_that_are_released_before_they_start_do_not_count_against_the_rate(claimer: Claimer) -> None:
     ids = enqueued(5)
     taken = claimed(claimer)
     assert len(taken) == 3
@@ -59,7 +59,7 @@ def test_runs_given_back_unbegun_leave_their_rate_to_those_that_start(claimer: C
     assert claimed(claimer) == []
 
 
-def test_runs_that_began_and_are_given_back_have_started(claimer: Claimer) -> None:
+def test_runs_that_are_released_after_they_start_count_against_the_rate(claimer: Claimer) -> None:
     enqueued(5)
     returns = Releaser("default")
     taken = claimed(claimer)
@@ -71,7 +71,7 @@ def test_runs_that_began_and_are_given_back_have_started(claimer: Claimer) -> No
     assert len(claimed(claimer)) == 1
 
 
-def test_code_that_is_not_here_uses_up_no_rate(drain: Drain) -> None:
+def test_runs_whose_code_the_worker_lacks_do_not_count_against_the_rate(drain: Drain) -> None:
     here, gone = enqueued(3), enqueued(2)
     WorkflowStatus.objects.filter(pk__in=gone).update(name="gone.app", priority=5)
     for _ in range(4):
@@ -85,7 +85,7 @@ def test_code_that_is_not_here_uses_up_no_rate(drain: Drain) -> None:
     assert WorkflowStatus.objects.filter(pk__in=here, status="SUCCESS").count() == 3
 
 
-def test_a_start_that_is_not_its_own_is_left_alone(claimer: Claimer) -> None:
+def test_a_release_does_not_take_back_the_start_of_another_run(claimer: Claimer) -> None:
     """As where the rate came while the run was under way: others have started since."""
     enqueued(2)
     (first,) = claimed(claimer, 1)
@@ -95,7 +95,7 @@ def test_a_start_that_is_not_its_own_is_left_alone(claimer: Claimer) -> None:
     assert RateStart.objects.count() == 1
 
 
-def test_who_lost_its_run_takes_back_no_start(claimer: Claimer) -> None:
+def test_a_release_by_a_superseded_execution_takes_back_no_start(claimer: Claimer) -> None:
     enqueued(1)
     mine = claimed(claimer)
     release(mine, "default")
@@ -115,7 +115,7 @@ def napper() -> str:
     return said("awake")
 
 
-def test_a_run_that_woke_had_started_long_before(drain: Drain) -> None:
+def test_the_release_of_a_woken_run_takes_back_no_start(drain: Drain) -> None:
     run = napper.using(limit_key="k", partition_key="p").enqueue()
     drain()
     assert RateStart.objects.count() == 1
@@ -127,7 +127,7 @@ def test_a_run_that_woke_had_started_long_before(drain: Drain) -> None:
     assert RateStart.objects.count() == 2
 
 
-def test_what_started_before_there_was_a_rate_counts_for_none(claimer: Claimer) -> None:
+def test_runs_that_started_before_a_rate_was_set_do_not_count_against_it(claimer: Claimer) -> None:
     Queue.objects.set("free", concurrency=9)
     for number in range(3):
         echo.using(queue="free").enqueue(number)

@@ -88,7 +88,7 @@ def test_rows_are_taken_in_rank_order(poll):
     assert poll() == late[1:]
 
 
-def test_rows_of_a_higher_rank_go_first_however_many_of_it_peers_hold(poll):
+def test_rows_of_a_higher_priority_go_first_even_if_peers_hold_most_of_them(poll):
     high, low = enqueue(5, priority=5), enqueue(2)
     with held(*high[:4]):
         assert poll(slots=1) == high[4:]
@@ -103,14 +103,14 @@ def test_rows_that_peers_hold_leave_their_slots_to_the_next_and_keep_their_place
     assert poll() == [ids[0], ids[2]]
 
 
-def test_more_rows_than_are_looked_at_may_be_held_by_peers(poll):
+def test_a_claim_finds_free_rows_even_if_peers_hold_more_rows_than_it_has_slots(poll):
     ids = enqueue(6)
     with held(*ids[:3]):
         assert poll(slots=2) == ids[3:5]
     assert poll() == [*ids[:3], ids[5]]
 
 
-def test_a_row_whose_time_is_over_is_not_taken(poll):
+def test_an_expired_run_is_not_claimed(poll):
     ids = enqueue(2)
     WorkflowStatus.objects.filter(pk=ids[0]).update(expires_at=Now() - timedelta(seconds=1))
     assert poll() == ids[1:]
@@ -129,7 +129,7 @@ def test_a_row_whose_time_is_over_is_not_taken(poll):
     ],
     ids=["paused", "concurrency", "worker", "partition", "rate", "key", "fair"],
 )
-def test_what_changed_since_the_question_holds(poll, change, taken):
+def test_a_claim_respects_a_pause_or_limit_that_was_set_after_the_poll(poll, change, taken):
     ids = enqueue(5, limit_key="k")
     assert poll(after_the_question=change) == ids[:taken]
     assert len(in_status("PENDING")) == taken
@@ -143,7 +143,7 @@ def test_within_an_outer_transaction_a_claim_is_refused(poll):
     assert in_status("PENDING") == set()
 
 
-def test_who_listens_to_claims_takes_part_in_their_transaction(poll):
+def test_a_signal_receiver_runs_in_the_transaction_of_the_claim(poll):
     enqueue(1)
 
     def refuse(verb: str, **_: object) -> None:
@@ -166,7 +166,7 @@ def test_a_session_of_another_isolation_claims_in_a_transaction(poll):
     assert len(poll.sent) > 1
 
 
-def test_no_claim_waits_for_the_disk_and_what_follows_does(poll):
+def test_a_claim_turns_off_synchronous_commit_only_for_itself(poll):
     with connection.cursor() as cursor:
         cursor.execute("SET synchronous_commit = on")
         cursor.execute(NOTE_HOW_CLAIMS_COMMIT)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.claims import urgent_elsewhere
+from django_durable.claims import reserve_for_other_queues
 from django_durable.claims.claim_runs import Claimer
 from django_durable.models import Limit, Queue
 from tests.factories import ExecutorFactory
@@ -37,24 +37,24 @@ def test_a_higher_priority_of_another_queue_goes_first(claimer):
     assert taken(claimer, "qb") == [urgent]
 
 
-def test_one_as_high_does_not(claimer):
+def test_an_equal_priority_in_another_queue_does_not_go_first(claimer):
     first = enqueue("qa", HIGH)
     enqueue("qb", HIGH)
     assert taken(claimer, "qa") == [first]
 
 
-def test_what_is_left_over_is_used(claimer):
+def test_lower_priorities_use_the_capacity_that_the_urgent_runs_leave(claimer):
     Limit.objects.set("k", max_running=3)
     low = [enqueue("qa") for _ in range(5)]
     enqueue("qb", HIGH)
     assert taken(claimer, "qa") == low[:2]
 
 
-def test_where_nobody_comes_for_it_the_room_is_used_after_a_moment(claimer, monkeypatch):
+def test_capacity_kept_for_an_urgent_run_is_used_if_no_worker_claims_that_run_in_time(claimer, monkeypatch):
     low = enqueue("qa")
     enqueue("qb", HIGH)
     assert taken(claimer, "qa") == []
-    monkeypatch.setattr(urgent_elsewhere, "LONGEST", 0.0)
+    monkeypatch.setattr(reserve_for_other_queues, "LONGEST_RESERVATION", 0.0)
     assert taken(claimer, "qa") == [low]
 
 

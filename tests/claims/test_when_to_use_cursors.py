@@ -9,11 +9,11 @@ import pytest
 
 from django_durable.claims import when_to_use_cursors
 from django_durable.claims.claim_runs import Claimer
-from django_durable.claims.when_to_use_cursors import COSTLY, REFUSAL, SLOW_READS, CursorChoice
+from django_durable.claims.when_to_use_cursors import BACKOFF_IF_NO_GAIN, SLOW_READ, SLOW_READS, CursorChoice
 from django_durable.models import Queue
 from tests.testapp.workflows import echo
 
-SLOW, QUICK = COSTLY * 2, COSTLY / 2
+SLOW, QUICK = SLOW_READ * 2, SLOW_READ / 2
 
 
 @pytest.fixture
@@ -33,7 +33,7 @@ def engaged(settings, clock) -> CursorChoice:
     return choice
 
 
-def test_slow_claims_count_though_the_question_for_work_is_quick(settings, clock):
+def test_slow_claims_turn_cursors_on_even_if_polls_are_quick(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
     choice = CursorChoice()
     for _ in range(SLOW_READS):
@@ -43,7 +43,7 @@ def test_slow_claims_count_though_the_question_for_work_is_quick(settings, clock
     assert choice.includes("q")
 
 
-def test_slow_reads_in_a_row_engage_and_a_quick_one_begins_the_row_anew(settings, clock):
+def test_consecutive_slow_reads_turn_cursors_on_and_a_quick_read_resets_the_count(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
     choice = CursorChoice()
     for seconds in [SLOW] * (SLOW_READS - 1) + [QUICK] + [SLOW] * (SLOW_READS - 1):
@@ -53,19 +53,19 @@ def test_slow_reads_in_a_row_engage_and_a_quick_one_begins_the_row_anew(settings
     assert choice.includes("q")
 
 
-def test_one_read_that_the_machine_made_slow_does_not_end_it(engaged):
+def test_an_occasional_slow_read_does_not_turn_cursors_off(engaged):
     for seconds in [SLOW * 99, SLOW, SLOW * 99, SLOW]:
         assert not engaged.note_cursor_read("q", seconds)
     assert engaged.includes("q")
 
 
-def test_reads_worse_than_the_best_of_the_slow_ones_end_it_for_a_while(engaged, clock):
+def test_cursors_that_are_slower_than_front_reads_are_turned_off_for_a_while(engaged, clock):
     found = [engaged.note_cursor_read("q", SLOW * 1.01) for _ in range(SLOW_READS)]
     assert found == [False] * (SLOW_READS - 1) + [True]
     for _ in range(SLOW_READS):
         engaged.note_front_read("q", SLOW)
     assert not engaged.includes("q")
-    clock[0] += REFUSAL
+    clock[0] += BACKOFF_IF_NO_GAIN
     for _ in range(SLOW_READS):
         engaged.note_front_read("q", SLOW)
     assert engaged.includes("q")
@@ -83,7 +83,7 @@ def test_cursors_that_were_slower_come_back_as_soon_as_dead_rows_make_them_faste
     assert engaged.includes("q") is not are_too_many
 
 
-def test_a_claim_is_not_measured_by_the_question_alone(settings, clock):
+def test_cursor_reads_are_compared_with_the_time_of_poll_and_claim_together(settings, clock):
     settings.DURABLE = {"CURSORS": "auto"}
     choice = CursorChoice()
     for _ in range(SLOW_READS):
@@ -92,7 +92,7 @@ def test_a_claim_is_not_measured_by_the_question_alone(settings, clock):
     assert not any(choice.note_cursor_read("q", SLOW * 1.5) for _ in range(SLOW_READS))
 
 
-def test_who_always_wants_positions_has_them_however_slow(settings, clock):
+def test_the_setting_always_keeps_cursors_however_slow_they_are(settings, clock):
     settings.DURABLE = {"CURSORS": "always"}
     choice = CursorChoice()
     assert not any(choice.note_cursor_read("q", 99.0) for _ in range(SLOW_READS))
@@ -101,7 +101,7 @@ def test_who_always_wants_positions_has_them_however_slow(settings, clock):
     assert not choice.includes("q")
 
 
-def test_who_never_wants_them_has_none(settings, clock):
+def test_the_setting_never_keeps_cursors_off_however_slow_reads_are(settings, clock):
     settings.DURABLE = {"CURSORS": "never"}
     choice = CursorChoice()
     for _ in range(SLOW_READS):
@@ -111,7 +111,7 @@ def test_who_never_wants_them_has_none(settings, clock):
 
 def test_a_quick_full_pass_ends_cursors_until_reads_become_clearly_slower(engaged, clock):
     assert engaged.note_full_pass("q", QUICK)
-    clock[0] += REFUSAL
+    clock[0] += BACKOFF_IF_NO_GAIN
     for _ in range(SLOW_READS):
         engaged.note_front_read("q", SLOW)
     assert not engaged.includes("q")
@@ -139,7 +139,7 @@ def test_a_slow_full_pass_keeps_cursors(engaged):
 )
 def test_slow_reads_get_cursors_only_where_these_have_something_to_skip(monkeypatch, fair, is_quick, keeps):
     monkeypatch.setattr(when_to_use_cursors, "OVERHEAD", 100.0)
-    monkeypatch.setattr(when_to_use_cursors, "COSTLY", 60.0 if is_quick else 0.0)
+    monkeypatch.setattr(when_to_use_cursors, "SLOW_READ", 60.0 if is_quick else 0.0)
     Queue.objects.set("default", fair=fair)
     run, claimer = echo.enqueue(1), Claimer(uuid4(), "default")
     for _ in range(SLOW_READS):

@@ -37,9 +37,9 @@ def worker():
     return ExecutorFactory.create()
 
 
-class TestWhatOnlyAPersonEnds:
+class TestCausesThatNeedAPerson:
     @pytest.mark.usefixtures("worker")
-    def test_a_pause_is_reported_with_its_begin_and_what_to_do(self):
+    def test_a_pause_is_reported_with_its_start_time_and_what_to_do(self):
         run = queued()
         Queue.objects.filter(pk="default").pause()
         first, *_ = control.why_waiting(run.pk)
@@ -65,7 +65,7 @@ class TestWhatOnlyAPersonEnds:
         assert Cause.NO_WORKER in found
         assert Cause.WORKERS_FULL not in found
 
-    def test_a_version_that_no_worker_has_is_told_beside_those_they_have(self):
+    def test_a_version_that_no_worker_has_is_reported_with_the_versions_of_the_workers(self):
         for _ in range(3):
             ExecutorFactory.create(app_version="9f0")
         reason = control.why_waiting(queued(app_version="7c1").pk)[0]
@@ -97,7 +97,7 @@ class TestWhatOnlyAPersonEnds:
 
 @pytest.mark.usefixtures("worker")
 class TestLimits:
-    def test_a_full_queue_is_reported_with_its_numbers_and_who_runs_there_longest_first(self):
+    def test_a_full_queue_is_reported_with_its_numbers_and_its_running_runs_oldest_first(self):
         queue = QueueFactory.create(concurrency=2)
         running = [
             run_in(Status.PENDING, queue=queue.name, executor_id=Executor.objects.get().pk) for _ in range(2)
@@ -134,7 +134,7 @@ class TestLimits:
         assert (reason.cause, reason.used, reason.limit) == (Cause.RATE_FULL, 1, 1)
         assert abs(reason.until - start.started_at - HOUR) < timedelta(seconds=5)
 
-    def test_what_each_worker_may_run_at_once_is_reported_when_all_do(self, worker):
+    def test_worker_concurrency_is_reported_only_if_every_worker_has_reached_it(self, worker):
         queue = QueueFactory.create(worker_concurrency=1)
         run_in(Status.PENDING, queue=queue.name, executor_id=worker.pk)
         run = queued(queue=queue.name)
@@ -189,7 +189,7 @@ class TestTheLine:
         queued()
         assert [reason.cause for reason in control.why_queue_waits("default")] == [Cause.NEXT]
 
-    def test_one_that_had_to_start_by_now_is_about_to_be_cancelled(self):
+    def test_an_expired_run_is_reported_as_expired(self):
         assert causes(queued(expires_at=Now() - HOUR)) == [Cause.EXPIRED]
 
 
@@ -217,7 +217,7 @@ class TestWhatIsNotInLine:
         if "other one" in str(columns):
             assert reason.runs == ("other one",)
 
-    def test_a_delay_and_a_retry_tell_when(self):
+    def test_a_delay_and_a_retry_are_reported_with_their_due_time(self):
         delayed, retried = run_in(Status.DELAYED), run_in(Status.DELAYED, attempt=2, max_attempts=5)
         for run, cause in ((delayed, Cause.DELAYED), (retried, Cause.RETRY)):
             run.refresh_from_db()
@@ -230,11 +230,11 @@ class TestWhatIsNotInLine:
         assert causes(run_in(Status.DELAYED)) == [Cause.PAUSED, Cause.DELAYED]
 
 
-class TestARunningOne:
-    def test_with_a_worker_that_is_heard_of_has_no_reason(self, worker):
+class TestARunningRun:
+    def test_a_run_with_a_live_worker_has_no_reason(self, worker):
         assert causes(run_in(Status.PENDING, executor_id=worker.pk)) == []
 
-    def test_with_a_silent_worker_tells_when_another_takes_over(self, worker):
+    def test_a_run_with_a_silent_worker_reports_when_the_lease_expires(self, worker):
         silent = ExecutorFactory.create(heartbeat_at=Now() - timedelta(seconds=25))
         (reason,) = control.why_waiting(run_in(Status.PENDING, executor_id=silent.pk).pk)
         silent.refresh_from_db()
@@ -242,7 +242,7 @@ class TestARunningOne:
         assert not reason.needs_you
 
     @pytest.mark.parametrize("registered", [True, False])
-    def test_with_a_lost_worker_needs_a_person_where_no_other_is_alive(self, registered):
+    def test_a_run_with_a_lost_worker_needs_a_person_if_no_other_worker_is_alive(self, registered):
         executor = ExecutorFactory.create(lost=True).pk if registered else uuid4()
         (reason,) = control.why_waiting(run_in(Status.PENDING, executor_id=executor).pk)
         assert (reason.cause, reason.needs_you) == (Cause.WORKER_SILENT, True)
@@ -255,6 +255,6 @@ def test_a_run_that_ended_has_no_reason(status):
     assert causes(run_in(status)) == []
 
 
-def test_a_run_that_is_not_there_is_no_run_without_a_reason():
+def test_an_unknown_id_raises_workflow_not_found():
     with pytest.raises(WorkflowNotFound):
         control.why_waiting("nobody")

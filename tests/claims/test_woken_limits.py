@@ -51,7 +51,7 @@ def end(*runs: str) -> None:
 
 
 @pytest.mark.parametrize("partition", [None, "a"])
-def test_each_partition_of_a_worker_has_its_own_room_and_no_key_is_one(worker, partition):
+def test_each_partition_has_its_own_capacity_per_worker_including_the_null_partition(worker, partition):
     Queue.objects.set("woken", partition_worker_concurrency=1)
     for number in range(3):
         put(f"run{number}", partition, seconds_ago=9 - number)
@@ -74,7 +74,7 @@ def test_a_run_does_not_wait_behind_those_of_a_full_partition(worker, slots):
 
 
 @pytest.mark.parametrize(("ahead", "is_seen"), [(9_999, True), (10_000, False)])
-def test_a_look_for_those_that_fit_has_an_end(worker, execute, ahead, is_seen):
+def test_a_claim_reads_at_most_10000_woken_runs_to_find_one_that_fits(worker, execute, ahead, is_seen):
     Queue.objects.set("woken", partition_worker_concurrency=1)
     put("running", "a", status=Status.PENDING, executor_id=worker.executor, wake_at=None)
     put("a", "a", seconds_ago=50)
@@ -116,7 +116,7 @@ def test_what_another_queue_or_worker_runs_does_not_count(worker):
 
 
 @pytest.mark.parametrize("limits", [{}, {"partition_worker_concurrency": 1}])
-def test_who_still_sleeps_is_not_taken_and_who_is_in_a_paused_queue_neither(worker, limits):
+def test_a_claim_takes_no_run_that_still_sleeps_or_is_in_a_paused_queue(worker, limits):
     Queue.objects.set("woken", **limits)
     put("asleep", seconds_ago=-60)
     assert worker.takes() == []
@@ -131,7 +131,9 @@ def test_who_still_sleeps_is_not_taken_and_who_is_in_a_paused_queue_neither(work
     ("limits", "counts"),
     [({}, False), ({"worker_concurrency": 1}, True), ({"partition_worker_concurrency": 1}, True)],
 )
-def test_what_a_worker_runs_is_counted_only_where_a_limit_asks(worker, execute, limits, counts):
+def test_the_runs_of_a_worker_are_counted_only_if_the_queue_has_a_limit_per_worker(
+    worker, execute, limits, counts
+):
     Queue.objects.set("woken", **limits)
     put("run")
     params = {"queue": "woken", "slots": 5, **WorkerIdentity.of(worker.executor, "default").new_claim()}

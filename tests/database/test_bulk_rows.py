@@ -4,19 +4,46 @@ from __future__ import annotations
 
 from hypothesis import given
 from hypothesis import strategies as st
+from psycopg import adapters
+from psycopg.adapt import Transformer
+from psycopg.pq import Format
 
-from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT, batch_slices
+from django_durable.database.bulk_rows import (
+    CHARACTERS_A_STATEMENT,
+    ROWS_A_STATEMENT,
+    batch_slices,
+    plain_array,
+    text_array,
+)
 
 sizes = st.lists(st.integers(0, 2 * CHARACTERS_A_STATEMENT))
 
 
 @given(sizes)
-def test_all_come_in_their_order_and_only_the_last_of_a_batch_goes_beyond_its_length(rows):
+def test_batches_keep_all_rows_in_order_and_only_their_last_row_may_exceed_the_size_limit(rows):
     found = [rows[batch] for batch in batch_slices(rows)]
     assert [row for batch in found for row in batch] == rows
     assert all(sum(batch[:-1]) < CHARACTERS_A_STATEMENT for batch in found)
 
 
-def test_so_many_rows_are_one_batch_and_no_more():
+def test_a_batch_holds_a_limited_number_of_rows():
     found = [range(batch.start, batch.stop) for batch in batch_slices([0] * (ROWS_A_STATEMENT + 1))]
     assert [len(batch) for batch in found] == [ROWS_A_STATEMENT, 1]
+
+
+class TestArrays:
+    @given(st.lists(st.none() | st.text(st.characters(exclude_categories=["Cs"], exclude_characters="\0"))))
+    def test_text_comes_back_as_it_was(self, values):
+        assert _parsed(text_array(values)) == values
+
+    def test_numbers_need_no_quotes(self):
+        assert plain_array([1, 2.5]) == "{1,2.5}"
+
+    def test_the_text_null_is_quoted_and_none_is_not(self):
+        assert text_array(["NULL", None, ""]) == '{"NULL",NULL,""}'
+
+
+def _parsed(literal: str) -> list[str | None]:
+    """As the driver reads what a server writes."""
+    loader = Transformer().get_loader(adapters.types["text"].array_oid, Format.TEXT)
+    return list(loader.load(literal.encode()))

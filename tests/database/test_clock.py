@@ -30,23 +30,23 @@ def asked(monkeypatch):
     return looks
 
 
-def test_it_is_the_databases_clock(db, here, monkeypatch):
+def test_now_returns_the_time_of_the_database(db, here, monkeypatch):
     here.now = 1000.0
     monkeypatch.setattr(statements, "fetch", lambda *_: [(datetime(2030, 1, 1, tzinfo=UTC),)])
     assert 0 <= clock.now("default") - datetime(2030, 1, 1, tzinfo=UTC).timestamp() < 1
 
 
-def test_many_that_ask_within_a_second_look_once(db, monkeypatch):
+def test_many_calls_within_a_second_make_one_query(db, monkeypatch):
     looks = asked(monkeypatch)
     told = [clock.now("default") for _ in range(100)]
     assert looks == ["select_time"]
     assert told == sorted(told)
 
 
-def test_after_a_second_it_is_looked_at_again(db, here, monkeypatch):
+def test_the_database_clock_is_read_again_after_a_second(db, here, monkeypatch):
     looks = asked(monkeypatch)
     clock.now("default")
-    here.now += clock.HOLDS + 0.1
+    here.now += clock.CACHE_SECONDS + 0.1
     clock.now("default")
     assert len(looks) == 2
 

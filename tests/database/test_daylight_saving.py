@@ -63,19 +63,19 @@ def due_in(run, length: timedelta, column: str = "delay_until") -> bool:
     return is_near(WorkflowStatus(pk=run.id), column, length)
 
 
-def test_delays_and_expiries_of_an_enqueue():
+def test_the_delay_and_expiry_of_an_enqueue_count_a_day_as_24_hours():
     run = echo.using(delay=AHEAD, expires_in=AHEAD).enqueue(1)
     assert due_in(run, AHEAD)
     assert due_in(run, AHEAD, "expires_at")
 
 
-def test_a_delay_that_is_set_later():
+def test_set_delay_counts_a_day_as_24_hours():
     run = echo.enqueue(1)
     control.set_delay(run, delay=AHEAD)
     assert due_in(run, AHEAD)
 
 
-def test_debounced_calls_and_their_longest_wait():
+def test_a_debounce_period_and_its_max_wait_count_a_day_as_24_hours():
     echo.debounce("k", AHEAD, max_wait=AHEAD + AHEAD).enqueue(1)
     run = echo.debounce("k", AHEAD).enqueue(2)
     assert due_in(run, AHEAD)
@@ -99,7 +99,7 @@ def test_a_timeout_becomes_a_deadline(door):
     assert due_in(run, AHEAD, "deadline")
 
 
-def test_a_run_that_is_deferred():
+def test_a_deferral_counts_a_day_as_24_hours():
     run = echo.enqueue(1)
     (claimed,) = claim_ready(1)
     outcome = Deferred(AHEAD.total_seconds(), failures=1)
@@ -107,7 +107,7 @@ def test_a_run_that_is_deferred():
     assert due_in(run, AHEAD)
 
 
-def test_the_sql_door():
+def test_the_sql_function_durable_enqueue_counts_a_day_as_24_hours():
     with connection.cursor() as cursor:
         cursor.execute("SELECT durable_enqueue('testapp.echo', delay => %s)", [f"{AHEAD.days} days"])
         (run,) = cursor.fetchone()
@@ -121,13 +121,13 @@ def test_runs_are_pruned_when_their_retention_is_over():
     assert Pruner("default", {"SUCCESS": BACK.total_seconds()}).run_once().runs["SUCCESS"] == 1
 
 
-def test_a_lease_of_days():
+def test_a_lease_counts_a_day_as_24_hours():
     executor = ExecutorFactory.create()
     assert Executor.objects.renew(executor.id, AHEAD)
     assert is_near(executor, "lease_expires_at", AHEAD)
 
 
-def test_time_that_is_let_pass():
+def test_shift_counts_a_day_as_24_hours():
     run = echo.using(delay=AHEAD + AHEAD).enqueue(1)
     shift(AHEAD)
     assert due_in(run, AHEAD)

@@ -6,7 +6,7 @@ import psycopg.errors
 import pytest
 from django.db import InternalError, OperationalError
 
-from django_durable.database.error_codes import MEANINGS, Meaning, code_of, meaning_of
+from django_durable.database.error_codes import MEANINGS, ErrorKind, code_of, kind_of
 
 CODES = sorted(
     code
@@ -43,17 +43,17 @@ CLASSES_OF_BAD_VALUES = (
 )
 
 
-def expected(code: str) -> Meaning:
+def expected(code: str) -> ErrorKind:
     named = {
-        Meaning.CONNECTION_LOST: CONNECTION_LOST,
-        Meaning.SERVER_FULL: SERVER_FULL,
-        Meaning.CONFLICT: CONFLICT,
-        Meaning.TIME_LIMIT: TIME_LIMIT,
-        Meaning.READ_ONLY: {"25006"},
+        ErrorKind.CONNECTION_LOST: CONNECTION_LOST,
+        ErrorKind.SERVER_FULL: SERVER_FULL,
+        ErrorKind.CONFLICT: CONFLICT,
+        ErrorKind.TIME_LIMIT: TIME_LIMIT,
+        ErrorKind.READ_ONLY: {"25006"},
     }
     found = [meaning for meaning, codes in named.items() if code in codes]
     is_value = code.startswith(CLASSES_OF_BAD_VALUES)
-    return (found or [Meaning.BAD_VALUE if is_value else Meaning.BAD_STATEMENT])[0]
+    return (found or [ErrorKind.BAD_VALUE if is_value else ErrorKind.BAD_STATEMENT])[0]
 
 
 def raised(code: str, kind: type[Exception] = OperationalError) -> Exception:
@@ -65,15 +65,15 @@ def raised(code: str, kind: type[Exception] = OperationalError) -> Exception:
 
 def test_every_code_that_the_driver_knows_means_one_thing():
     assert len(CODES) > 200
-    assert {code: meaning_of(raised(code)) for code in CODES} == {code: expected(code) for code in CODES}
+    assert {code: kind_of(raised(code)) for code in CODES} == {code: expected(code) for code in CODES}
 
 
-def test_every_class_of_codes_was_sorted_by_hand():
+def test_every_class_of_error_codes_has_an_explicit_meaning():
     assert {code[:2] for code in CODES} - MEANINGS.keys() == set()
 
 
-def test_a_code_counts_whatever_class_the_driver_raises_it_as():
-    assert meaning_of(raised("25P03", InternalError)) is Meaning.CONNECTION_LOST
+def test_the_code_decides_the_meaning_whatever_exception_class_the_driver_uses():
+    assert kind_of(raised("25P03", InternalError)) is ErrorKind.CONNECTION_LOST
 
 
 def test_the_code_is_read_from_the_error_of_the_driver_and_from_djangos():
@@ -83,15 +83,15 @@ def test_the_code_is_read_from_the_error_of_the_driver_and_from_djangos():
 def test_a_connection_that_the_driver_finds_closed_is_lost_although_there_is_no_code():
     error = OperationalError("the connection is closed")
     error.__cause__ = psycopg.OperationalError("the connection is closed")
-    assert meaning_of(error) is Meaning.CONNECTION_LOST
+    assert kind_of(error) is ErrorKind.CONNECTION_LOST
 
 
 @pytest.mark.parametrize("error", [OperationalError("no answer"), psycopg.OperationalError(), ValueError()])
-def test_what_code_of_the_project_raised_means_nothing_here(error):
-    assert meaning_of(error) is None
+def test_an_error_that_project_code_raised_is_not_classified(error):
+    assert kind_of(error) is None
 
 
 def test_an_error_that_a_project_raised_from_one_of_the_driver_is_the_projects():
     error = ValueError("the order could not be stored")
     error.__cause__ = psycopg.errors.DeadlockDetected()
-    assert meaning_of(error) is None
+    assert kind_of(error) is None

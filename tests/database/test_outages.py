@@ -32,26 +32,26 @@ def judged_by_a_thread_without_a_connection(error):
 
 
 @pytest.mark.parametrize("kind", [OperationalError, InterfaceError])
-def test_an_error_of_the_users_own_is_none_even_before_this_thread_ever_connected(kind):
+def test_an_error_of_user_code_is_not_an_outage_even_before_the_thread_has_connected(kind):
     assert not judged_by_a_thread_without_a_connection(kind("the payment service is away"))
 
 
 @pytest.mark.parametrize(
     "error", [ValueError(), DatabaseError(), psycopg.OperationalError(), KeyboardInterrupt()]
 )
-def test_an_error_of_another_kind_is_none(error):
+def test_an_error_of_another_type_is_not_an_outage(error):
     assert not judged_by_a_thread_without_a_connection(error)
 
 
-def test_an_error_of_the_driver_where_no_connection_can_be_had_is_one():
+def test_a_driver_error_is_an_outage_if_no_connection_can_be_opened():
     assert judged_by_a_thread_without_a_connection(AWAY)
 
 
-def test_an_error_of_the_driver_on_a_connection_that_still_answers_is_none(db):
+def test_a_driver_error_is_not_an_outage_if_the_connection_still_answers(db):
     assert not is_outage(AWAY, "default")
 
 
-def test_a_failed_transaction_is_none_for_its_connection_is_there(db):
+def test_a_failed_transaction_is_not_an_outage(db):
     @transaction.atomic
     def break_the_transaction():
         try:
@@ -67,7 +67,7 @@ def test_a_failed_transaction_is_none_for_its_connection_is_there(db):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_connection_that_the_server_ended_is_one():
+def test_a_connection_that_the_server_ended_is_an_outage():
     def lose_the_connection():
         try:
             with connections["default"].cursor() as cursor:
@@ -94,7 +94,7 @@ def in_a_thread_of_its_own(judge):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_an_error_of_another_database_is_none_on_the_first_connection_of_a_thread():
+def test_an_error_of_another_database_is_not_an_outage_on_a_threads_first_connection():
     def judge():
         connections["default"].ensure_connection()
         return is_outage(AWAY, "default")
@@ -103,7 +103,7 @@ def test_an_error_of_another_database_is_none_on_the_first_connection_of_a_threa
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_connection_that_was_replaced_is_one_and_once():
+def test_a_replaced_connection_counts_as_an_outage_once():
     def judge():
         for _ in range(2):
             connections["default"].close()
@@ -151,7 +151,7 @@ def end_backend(pid):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_what_a_full_disk_refused_is_done_when_there_is_room(monkeypatch):
+def test_a_write_that_a_full_disk_refused_is_tried_until_it_succeeds(monkeypatch):
     Queue.objects.create(name="mail")
     monkeypatch.setattr(outages, "SHORTEST_PAUSE", 0.0)
     with fault("53100", times=2, table="durable_queue"):
@@ -188,7 +188,7 @@ def refused_by(**where):
     return caused_by_the_driver(OperationalError, refused.value)
 
 
-def test_a_connection_that_another_server_refused_is_none_although_this_thread_has_none_of_ours():
+def test_a_refusal_by_another_database_is_not_an_outage_even_if_the_thread_is_not_connected():
     assert not judged_by_a_thread_without_a_connection(refused_by(host="127.0.0.1", port=1))
     assert not judged_by_a_thread_without_a_connection(refused_by(dbname="no_such_database"))
 
@@ -202,7 +202,7 @@ def test_a_connection_that_another_server_refused_is_none_although_this_thread_h
         (None, False),
     ],
 )
-def test_a_conflict_is_what_postgres_wants_tried_again(cause, is_one):
+def test_only_serialization_failures_and_deadlocks_are_conflicts(cause, is_one):
     assert is_conflict(caused_by_the_driver(OperationalError, cause)) is is_one
 
 
@@ -222,7 +222,7 @@ class Deadlocked:
 
 @pytest.fixture
 def _without_pauses(monkeypatch):
-    monkeypatch.setattr(transactions, "LONGEST", 0.0)
+    monkeypatch.setattr(transactions, "LONGEST_PAUSE", 0.0)
 
 
 @pytest.mark.usefixtures("_without_pauses")
@@ -232,10 +232,10 @@ def test_a_transaction_that_conflicts_is_tried_until_it_does_not(db, caplog):
 
 
 @pytest.mark.usefixtures("_without_pauses")
-def test_one_that_conflicts_for_ever_is_reported_of_and_given_up(db, caplog):
+def test_a_transaction_that_always_conflicts_is_logged_and_given_up(db, caplog):
     endless = Deadlocked(float("inf"))
     with pytest.raises(OperationalError):
         through_outages(endless, "default")
-    assert endless.tries == transactions.MOST + 1
+    assert endless.tries == transactions.MOST_CONFLICTS + 1
     assert [record.levelname for record in caplog.records] == ["WARNING", "ERROR"]
     assert "as the driver said" in caplog.text

@@ -46,7 +46,7 @@ def test_a_short_limit_is_longer_for_the_packages_own_statements_alone(own, of_u
         assert of_users() == "5200ms"
 
 
-def test_in_a_transaction_of_the_user_it_is_his_again_behind_them(own, of_users):
+def test_the_users_limit_is_restored_after_a_package_statement_in_a_transaction(own, of_users):
     with transaction.atomic():
         of_users("5200ms")
         assert own() in ("10s", "1min")
@@ -54,7 +54,7 @@ def test_in_a_transaction_of_the_user_it_is_his_again_behind_them(own, of_users)
 
 
 @pytest.mark.parametrize("value", ["0", "5min"])
-def test_no_limit_and_a_long_one_stay(own, of_users, value):
+def test_a_disabled_or_long_limit_is_not_changed(own, of_users, value):
     of_users(value)
     assert own() == value
 
@@ -85,7 +85,7 @@ def test_a_statement_of_the_package_that_took_too_long_is_tried_again(drain, cap
     assert "took too long and is tried again" in caplog.text
 
 
-def test_the_same_in_a_statement_of_a_users_step_is_its_failure(drain):
+def test_a_lock_timeout_in_a_users_step_fails_the_step_without_another_try(drain):
     tries = []
 
     @step(atomic=True)
@@ -103,7 +103,7 @@ def test_the_same_in_a_statement_of_a_users_step_is_its_failure(drain):
     assert (run.status, len(tries)) == (Status.ERROR, 1)
 
 
-def test_whoever_cancels_a_run_gets_the_error_rather_than_wait_for_ever(transactional_db):
+def test_cancel_raises_a_lock_timeout_to_its_caller(transactional_db):
     run = echo.enqueue()
     with fault("55P03", times=1), pytest.raises(OperationalError, match="a fault"):
         run.cancel()

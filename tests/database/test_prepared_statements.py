@@ -63,13 +63,13 @@ def limits_of(queue: str) -> list[tuple[Any, ...]]:
 
 @pytest.mark.django_db(transaction=True)
 class TestPlansAreKept:
-    def test_for_a_statement_that_is_sent_again_and_one_that_is_not_is_sent_whole(self, clock):
+    def test_a_statement_is_prepared_only_when_it_is_sent_again(self, clock):
         Queue.objects.create(name="mail", concurrency=3)
         assert [limits_of(name)[0][0] for name in ("mail", "mail", "mail")] == [3, 3, 3]
         assert kept() == {"select_queue_limits_0": (2, 0)}
         assert limits_of("none") == []
 
-    def test_for_some_seconds_after_which_a_table_may_have_grown(self, clock):
+    def test_a_plan_is_dropped_after_its_lifetime_and_made_again(self, clock):
         limits_of("mail"), limits_of("mail")
         clock[0] += LIFETIME
         limits_of("mail")
@@ -78,7 +78,7 @@ class TestPlansAreKept:
         assert kept() == {"select_queue_limits_0": (1, 0)}
 
     @pytest.mark.parametrize("scope", ["SESSION", "LOCAL"])
-    def test_and_what_was_set_for_them_ends_with_the_round_trip(self, clock, scope):
+    def test_planner_settings_are_restored_after_each_statement(self, clock, scope):
         with transaction.atomic(), connection.cursor() as cursor:
             before = planning()
             limits_of("mail"), limits_of("mail")
@@ -92,27 +92,27 @@ class TestPlansAreKept:
         limits_of("mail")
         assert planning() == before
 
-    def test_in_a_transaction_that_only_reads(self, clock):
+    def test_a_plan_is_kept_in_a_read_only_transaction(self, clock):
         with transaction.atomic(), connection.cursor() as cursor:
             cursor.execute("SET TRANSACTION READ ONLY")
             limits_of("mail"), limits_of("mail")
         assert kept() == {"select_queue_limits_0": (1, 0)}
 
-    def test_for_good_where_a_caller_waits_for_each_enqueue(self, clock):
+    def test_the_plan_of_an_enqueue_does_not_expire(self, clock):
         for _ in range(4):
             echo.enqueue(1)
             clock[0] += LIFETIME
         assert sum(kept()["insert_run_0"]) == 3
 
     @pytest.mark.parametrize("limit", ["lock_timeout", "statement_timeout"])
-    def test_and_an_enqueue_still_raises_the_short_time_limits_of_its_session(self, clock, limit):
+    def test_an_enqueue_in_a_session_with_short_time_limits_still_sets_the_planner(self, clock, limit):
         run(f"SET {limit} = '5s'")
         with closing(connection), CaptureQueriesContext(connection) as sent:
             for _ in range(3):
                 echo.enqueue(1)
         assert "set_plans_general" in sent[-1]["sql"]
 
-    def test_and_a_claim_sets_the_planner_once_and_leaves_nothing_behind(self, clock):
+    def test_a_claim_sets_the_planner_once_and_restores_its_settings(self, clock):
         Queue.objects.set("default", concurrency=5)
         echo.enqueue(1)
         claimer, before = Claimer(uuid4(), "default"), planning()
@@ -122,21 +122,21 @@ class TestPlansAreKept:
         assert sum("force_generic_plan" in text for text in texts(sent)) == 2 < len(sent) - 2
         assert planning() == before
 
-    def test_without_keeping_a_closed_connection_in_memory(self, clock):
+    def test_plans_do_not_keep_a_closed_connection_in_memory(self, clock):
         limits_of("mail"), limits_of("mail")
         closed = weakref.ref(connection.connection)
         connection.close()
         gc.collect()
         assert closed() is None
 
-    def test_over_a_rollback(self, clock):
+    def test_a_plan_survives_a_rollback(self, clock):
         with transaction.atomic():
             limits_of("mail"), limits_of("mail")
             transaction.set_rollback(True)
         assert limits_of("mail") == []
         assert kept() == {"select_queue_limits_0": (2, 0)}
 
-    def test_each_answer_its_own_where_statements_travel_together(self, clock):
+    def test_statements_that_are_sent_together_each_get_their_own_rows(self, clock):
         Queue.objects.create(name="mail")
         Limit.objects.create(key="k", max_running=2)
         asked = [
@@ -148,16 +148,16 @@ class TestPlansAreKept:
             keys, nothing, queue = statements.fetch_all(asked, "default")
             assert (keys, nothing, len(queue)) == ([("k",)], [], 1)
 
-    def test_and_changed_rows_are_counted_the_same(self, clock):
+    def test_a_prepared_statement_returns_the_number_of_changed_rows(self, clock):
         for buckets in (["a", "b"], ["c"], ["d", "e", "f"]):
             assert statements.change("insert_starts", {"buckets": buckets}, "default") == len(buckets)
 
 
 @pytest.mark.django_db(transaction=True)
-class TestWhereTheSessionLostThem:
+class TestLostPlans:
     @pytest.mark.parametrize("lose", ["DEALLOCATE ALL", "DISCARD ALL"])
     @pytest.mark.parametrize("age", [0, LIFETIME])
-    def test_what_was_sent_on_its_own_is_sent_again_whole(self, clock, lose, age):
+    def test_a_statement_outside_a_transaction_is_sent_again_if_its_plan_is_lost(self, clock, lose, age):
         limits_of("mail"), limits_of("mail")
         run(lose)
         clock[0] += age
@@ -165,7 +165,7 @@ class TestWhereTheSessionLostThem:
         assert kept() == {"select_queue_limits_1": (2, 0)}
 
     @pytest.mark.parametrize("age", [0, LIFETIME])
-    def test_a_transaction_fails_once_and_the_next_statement_begins_anew(self, clock, age):
+    def test_a_lost_plan_fails_one_transaction_and_is_then_prepared_again(self, clock, age):
         limits_of("mail"), limits_of("mail")
         run("DEALLOCATE ALL")
         clock[0] += age
@@ -186,13 +186,13 @@ class TestWhereTheSessionLostThem:
             run("ALTER TABLE durable_queue ALTER concurrency TYPE integer")
         assert limits_of("mail") == []
 
-    def test_a_new_connection_begins_anew(self, clock):
+    def test_a_new_connection_starts_without_plans(self, clock):
         limits_of("mail"), limits_of("mail")
         connection.close()
         assert limits_of("mail") == []
         assert kept() == {}
 
-    def test_a_transaction_in_error_neither_makes_nor_drops_any(self, clock):
+    def test_a_failed_transaction_neither_makes_nor_drops_plans(self, clock):
         limits_of("mail"), limits_of("mail"), statements.fetch("select_snapshot", {}, "default")
         clock[0] += LIFETIME
         with transaction.atomic():
@@ -205,7 +205,7 @@ class TestWhereTheSessionLostThem:
         assert [limits_of("mail") for _ in range(3)] == [[], [], []]
         assert kept() == {"select_queue_limits_0": (2, 0)}
 
-    def test_a_plan_that_is_there_already_costs_nothing_but_its_name(self, clock):
+    def test_a_plan_gets_another_name_if_its_name_is_taken(self, clock):
         limits_of("mail")
         run("PREPARE durable_select_queue_limits_0 AS SELECT 1")
         assert [limits_of("mail") for _ in range(3)] == [[], [], []]
@@ -213,7 +213,7 @@ class TestWhereTheSessionLostThem:
 
 
 @pytest.mark.django_db(transaction=True)
-def test_nothing_is_prepared_where_another_process_answers_than_the_one_that_was_met(clock, monkeypatch):
+def test_nothing_is_prepared_if_the_server_process_differs_from_the_one_that_connected(clock, monkeypatch):
     in_sql("select_server_process", "pg_backend_pid()", "pg_backend_pid() + 1")(monkeypatch)
     assert [limits_of("mail") for _ in range(3)] == [[], [], []]
     assert kept() == {}
@@ -233,7 +233,7 @@ def test_nothing_is_prepared_where_a_pool_resets_its_sessions(clock, monkeypatch
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_plan_that_was_made_while_there_was_nothing_reads_no_table_from_end_to_end():
+def test_a_plan_that_was_made_on_empty_tables_scans_no_whole_table():
     run(f"TRUNCATE {', '.join(BIG)}")
     run(f"VACUUM ANALYZE {', '.join(BIG)}")
     read = {name: tables_read(name) for name in EXPECTED}
@@ -262,7 +262,7 @@ def tables_read(name: str) -> list[str]:
     return scans + re.findall(rf"Seq Scan on (?:{tables})", plan)
 
 
-def test_no_name_of_a_plan_is_longer_than_the_server_tells_apart():
+def test_no_plan_name_exceeds_the_identifier_length_of_postgres():
     assert [name for name in sql.statements() if len(f"durable_{name}_{10**9}") > 63] == []
 
 

@@ -58,11 +58,11 @@ def test_a_server_that_takes_no_writes_is_an_outage(told: Callable[[str], None])
     assert judged()
 
 
-def test_a_session_that_made_itself_read_only_is_none(transactional_db):
+def test_a_session_that_made_itself_read_only_is_not_an_outage(transactional_db):
     assert not judged(f"SET {PARAMETER} = on")
 
 
-def test_a_transaction_of_the_users_own_is_none(transactional_db):
+def test_a_read_only_transaction_of_the_user_is_not_an_outage(transactional_db):
     def refused():
         with transaction.atomic():
             execute("SET TRANSACTION READ ONLY")
@@ -73,7 +73,7 @@ def test_a_transaction_of_the_users_own_is_none(transactional_db):
     assert not is_outage(caught.value, "default")
 
 
-def test_a_connection_from_when_nothing_could_be_written_is_replaced(told: Callable[[str], None]):
+def test_a_connection_that_was_opened_while_the_server_was_read_only_is_replaced(told: Callable[[str], None]):
     def write() -> None:
         try:
             execute("SELECT 1")

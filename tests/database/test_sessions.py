@@ -48,7 +48,7 @@ def test_limits_are_read_and_held_whatever_the_style_of_intervals():
 
 
 @pytest.mark.usefixtures("style")
-def test_a_rollback_leaves_the_style():
+def test_a_rollback_does_not_reset_the_interval_style():
     connection.settings_dict["AUTOCOMMIT"] = False
     try:
         connection.ensure_connection()

@@ -46,24 +46,24 @@ def defaults_of(function):
 
 
 @pytest.mark.parametrize("name", ["step", "workflow", "schedule"])
-def test_each_option_of_a_decorator_stands_there_with_its_default(name):
+def test_the_reference_lists_each_option_of_a_decorator_with_its_default(name):
     function = getattr(decorators, name, None) or getattr(django_durable, name)
     assert with_defaults(f"`@{name}`") == defaults_of(function)
 
 
-def test_each_option_of_using_stands_there_with_its_default():
+def test_the_reference_lists_each_option_of_using_with_its_default():
     own = {f.name: f.default_factory() if f.default is MISSING else f.default for f in fields(Options)}
     assert with_defaults("`using()`") == {name: own[name] for name in NAMES}
 
 
-def test_each_limit_of_a_queue_stands_there_with_its_default():
+def test_the_reference_lists_each_limit_of_a_queue_with_its_default():
     own = {
         name: column.default if column.has_default() else None for name, column in DECLARABLE_FIELDS.items()
     }
     assert with_defaults("Limits of a queue") == own
 
 
-def test_each_limit_of_a_key_stands_there():
+def test_the_reference_lists_each_limit_of_a_key():
     columns = {field.name for field in Limit._meta.concrete_fields if field.help_text}
     assert names("Limits of a key") == columns - {"window"} | {"per"}
 
@@ -76,13 +76,13 @@ def without_twins(found):
     return {name for name in found if not (name[0] == "a" and name[1:] in found)}
 
 
-def test_each_member_of_a_handle_and_of_a_workflow_function_stands_there():
+def test_the_reference_lists_each_member_of_a_handle_and_of_a_workflow_function():
     assert names("A handle") - {"id"} == without_twins(public(Handle)) - {"seen", "using"}
     own = {name for name in public(Workflow) if inspect.isfunction(getattr(Workflow, name))}
     assert names("A workflow function") - {"fulfil"} == without_twins(own) - {"acall"}
 
 
-def test_each_function_stands_there():
+def test_the_reference_lists_each_function():
     own = {name for name in django_durable.__all__ if inspect.isfunction(getattr(django_durable, name))}
     assert names("Functions") == without_twins(own) - {"step", "workflow", "schedule"}
     doors = {name for name in public(control) if inspect.isfunction(getattr(control, name))}
@@ -99,7 +99,7 @@ def test_each_function_stands_there():
         ("`django_durable.control`", control),
     ],
 )
-def test_each_async_twin_stands_beside_its_call(section, place):
+def test_the_reference_lists_each_async_twin_beside_its_call(section, place):
     for name, twin, *_ in rows(section):
         call = re.findall(r"\w+", name)[0]
         exists = call == "fulfil" or (hasattr(place, f"a{call}") and call != "call")
@@ -126,7 +126,7 @@ def test_each_function_is_shown_with_its_signature(section, place):
             assert shown == str(inspect.Signature(plain)).replace("'", '"'), name
 
 
-def test_each_signal_exception_command_and_test_helper_stands_there():
+def test_the_docs_list_each_signal_exception_command_and_test_helper():
     assert names("Signals") == {name for name, each in vars(signals).items() if isinstance(each, Signal)}
     errors = {name: each for name, each in vars(exceptions).items() if isinstance(each, type)}
     kinds = {name for name, each in errors.items() if issubclass(each, DurableError) and name[0] != "_"}

@@ -32,3 +32,7 @@ def test_an_explained_message_is_in_the_code(code, head):
 
 def test_messages_are_explained():
     assert len(HEADS) > 20
+
+
+def test_each_system_check_is_listed(code):
+    assert set(re.findall(r"`(durable\.[EW]\d+)`", PAGE)) == set(re.findall(r'id="(durable\.[EW]\d+)"', code))

@@ -29,7 +29,7 @@ def test_a_worker_that_was_frozen_past_its_lease_writes_nothing_any_more(start, 
     token = run.record.claim_token
     steps = StepOutput.objects.count()
     zombie.send(signal.SIGCONT)
-    zombie.says("taken for lost")
+    zombie.says("lost its lease")
     open_gate("g")
     zombie.says("superseded: it was cancelled or taken over")
     until(are_all(Status.SUCCESS))
@@ -50,7 +50,7 @@ def test_a_frozen_worker_goes_on_as_a_new_executor(start):
     start("--slots=1")
     until(lambda: entered() == 2)
     zombie.send(signal.SIGCONT)
-    zombie.says("taken for lost")
+    zombie.says("lost its lease")
     assert zombie.executor().id != former
     second = gated.enqueue("g")
     until(lambda: WorkflowStatus.objects.filter(pk=second.id, executor__pid=zombie.pid).exists())

@@ -15,7 +15,7 @@ from tests.testapp.lifecycle_workflows import six_steps
 pytest.importorskip("prometheus_client")
 
 
-def test_a_worker_tells_how_many_runs_it_completed(start: Any) -> None:
+def test_the_metrics_port_reports_the_number_of_completed_runs(start: Any) -> None:
     with socket.socket() as found:
         found.bind(("127.0.0.1", 0))
         port = found.getsockname()[1]

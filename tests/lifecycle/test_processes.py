@@ -35,15 +35,15 @@ def test_a_killed_child_is_replaced_and_its_work_taken_over(start):
     assert not Executor.objects.exists()
 
 
-def test_children_that_took_as_much_as_they_may_are_replaced(start):
+def test_child_processes_that_reach_max_tasks_are_replaced(start):
     six_steps.enqueue_many([((), {})] * 12)
     parent = start("--processes=2", "--slots=1", "--max-tasks=3")
     until(are_all(Status.SUCCESS))
-    parent.says("ended as it should")
+    parent.says("exited normally")
     assert parent.stop() == 0
 
 
-def test_a_burst_of_several_ends_when_all_have_ended(start):
+def test_a_burst_with_several_processes_ends_when_all_runs_have_ended(start):
     six_steps.enqueue_many([((), {})] * 12)
     assert start("--processes=2", "--burst").wait() == 0
     assert are_all(Status.SUCCESS)()
@@ -57,12 +57,12 @@ def test_children_end_when_their_parent_is_gone(start):
     until(lambda: not parent.backends())
 
 
-def test_a_second_signal_ends_all_at_once(start):
+def test_a_second_signal_ends_all_processes_at_once_and_releases_their_runs(start):
     gated.enqueue_many([(("g",), {})] * 2)
     parent = start("--processes=2", "--slots=1", "--shutdown-timeout=60")
     until(lambda: Probe.objects.filter(ev="enter").count() == 2)
     parent.send(signal.SIGTERM)
-    until(lambda: parent.lines.count("stopping: 1 workflows") == 2)
+    until(lambda: parent.lines.count("stopping: 1 runs") == 2)
     parent.send(signal.SIGTERM)
     assert parent.wait() == 143
     assert set(WorkflowStatus.objects.values_list("status", "claims")) == {(Status.ENQUEUED, 0)}

@@ -25,12 +25,12 @@ def columns(*names: str) -> list[tuple[object, ...]]:
     return list(WorkflowStatus.objects.order_by("seq").values_list(*names))
 
 
-def test_term_lets_what_runs_run_to_its_end_and_claims_no_more(start):
+def test_sigterm_lets_running_runs_finish_and_stops_further_claims(start):
     gated.enqueue_many([(("g",), {})] * 5)
     worker = start("--slots=2")
     until(lambda: entered() == 2)
     worker.send(signal.SIGTERM)
-    worker.says("stopping: 2 workflows")
+    worker.says("stopping: 2 runs")
     open_gate("g")
     assert worker.wait() == 0
     assert [status for (status,) in columns("status")] == [Status.SUCCESS] * 2 + [Status.ENQUEUED] * 3
@@ -40,7 +40,7 @@ def test_term_lets_what_runs_run_to_its_end_and_claims_no_more(start):
     assert "2 claimed, 2 succeeded, 0 released" in worker.lines
 
 
-def test_what_is_not_done_in_time_goes_back_to_its_place_and_its_claim_does_not_count(start):
+def test_unfinished_runs_are_released_to_their_positions_and_their_claim_does_not_count(start):
     gated.enqueue_many([(("g",), {})] * 4)
     places = columns("id", "seq", "line")
     worker = start("--slots=2", "--shutdown-timeout=0.5")
@@ -58,12 +58,12 @@ def test_what_is_not_done_in_time_goes_back_to_its_place_and_its_claim_does_not_
 
 
 @pytest.mark.parametrize(("number", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 143)])
-def test_a_second_signal_gives_back_at_once(start, number, code):
+def test_a_second_signal_releases_the_runs_at_once(start, number, code):
     gated.enqueue("g")
     worker = start("--shutdown-timeout=60")
     until(lambda: entered() == 1)
     worker.send(number)
-    worker.says("stopping: 1 workflows")
+    worker.says("stopping: 1 runs")
     began = time.monotonic()
     worker.send(number)
     assert worker.wait() == code
@@ -102,7 +102,7 @@ def test_a_burst_ends_when_every_queue_is_paused(start):
     assert run.status == Status.ENQUEUED
 
 
-def test_quit_tells_where_every_thread_is_and_ends_nothing(start):
+def test_sigquit_logs_the_stack_of_every_thread_and_stops_nothing(start):
     gated.enqueue("g")
     worker = start()
     until(lambda: entered() == 1)
@@ -115,7 +115,7 @@ def test_quit_tells_where_every_thread_is_and_ends_nothing(start):
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP], ids=lambda s: s.name)
-def test_a_stop_asked_for_at_any_moment_of_the_start_is_heard(start, number):
+def test_a_stop_signal_at_any_moment_of_the_start_ends_the_worker(start, number):
     """Before the command runs, the signal ends the interpreter by its default; then it is the worker's."""
     gated.enqueue("g")
     workers = []

@@ -25,7 +25,7 @@ def nothing_can_be_written() -> Iterator[None]:
             cursor.execute(f"ALTER {database} RESET default_transaction_read_only")
 
 
-def test_runs_under_way_go_on_once_it_stores_again(start):
+def test_running_runs_continue_once_the_database_accepts_writes_again(start):
     worker = start()
     gated_books.enqueue("g")
     until(lambda: Probe.objects.filter(ev="enter").exists())
@@ -39,7 +39,7 @@ def test_runs_under_way_go_on_once_it_stores_again(start):
     assert "Traceback" not in worker.lines
 
 
-def test_a_worker_that_is_started_meanwhile_works_then(start):
+def test_a_worker_started_on_a_read_only_database_works_once_it_accepts_writes(start):
     with nothing_can_be_written():
         worker = start().says("takes no writes")
     six_steps.enqueue()

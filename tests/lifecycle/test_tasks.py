@@ -12,7 +12,7 @@ from tests.testapp.models import Probe
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 
 
-def test_a_killed_worker_s_task_goes_on_behind_its_steps(start: Any, settings: Any) -> None:
+def test_the_task_of_a_killed_worker_continues_after_its_recorded_steps(start: Any, settings: Any) -> None:
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.testapp.jobs import pass_gate_by_steps
 

@@ -30,9 +30,9 @@ def entered() -> int:
     return Probe.objects.filter(ev="enter").count()
 
 
-def test_a_worker_without_a_database_waits_for_it_and_ends_when_it_is_told_to(start, tmp_path):
+def test_a_worker_without_a_database_waits_for_it_and_can_be_stopped(start, tmp_path):
     nowhere = f"postgresql://postgres@/nowhere?host={tmp_path}&port=1"
-    worker = start(DATABASE_URL=nowhere).says("lost the database 'default', everything waits for it")
+    worker = start(DATABASE_URL=nowhere).says("lost the database 'default'; all work waits for it")
     began = time.monotonic()
     assert worker.stop() == 0
     assert time.monotonic() - began < 10
@@ -53,7 +53,7 @@ def test_a_worker_that_found_no_database_works_when_it_comes(start, tmp_path):
         proxy.close()
 
 
-@pytest.mark.parametrize("processes", ["1", "2"])
+@pytest.mark.parametrize("processes", [[], ["--processes=2"]], ids=["one process", "two"])
 @pytest.mark.parametrize(
     ("change", "told"),
     [
@@ -63,16 +63,16 @@ def test_a_worker_that_found_no_database_works_when_it_comes(start, tmp_path):
     ],
     ids=["no database", "no role", "no name"],
 )
-def test_a_database_that_no_waiting_will_bring_ends_the_start_in_one_line(start, change, told, processes):
+def test_a_permanent_connection_error_ends_the_start_with_one_line(start, change, told, processes):
     wrong = urlsplit(database_url())._replace(**change).geturl()
-    worker = start("--processes", processes, DATABASE_URL=wrong, DURABLE_LEASE="5")
+    worker = start(*processes, DATABASE_URL=wrong, DURABLE_LEASE="5")
     assert worker.wait() == 1
     (line,) = worker.lines.splitlines()
     assert line.startswith("CommandError: ")
     assert line.endswith(told)
 
 
-def test_a_worker_that_once_had_its_database_waits_for_it_whatever_it_is_told(start, proxy):
+def test_a_worker_that_was_connected_once_waits_even_after_a_permanent_connection_error(start, proxy):
     with connection.cursor() as cursor:
         cursor.execute("CREATE ROLE durable_passing LOGIN SUPERUSER")
     try:
@@ -93,7 +93,7 @@ def test_a_worker_that_once_had_its_database_waits_for_it_whatever_it_is_told(st
             cursor.execute("DROP ROLE IF EXISTS durable_passing, durable_passing_away")
 
 
-def test_lines_that_went_dead_are_cut_and_opened_anew(start, proxy):
+def test_unresponsive_connections_are_cut_and_reopened(start, proxy):
     worker = start(DATABASE_URL=proxy.url).says("registered")
     first = six_steps.enqueue()
     until(lambda: first.status == Status.SUCCESS)
@@ -104,7 +104,7 @@ def test_lines_that_went_dead_are_cut_and_opened_anew(start, proxy):
     assert worker.stop() == 0
 
 
-def test_over_dead_lines_it_still_ends_and_another_takes_over(start, proxy):
+def test_a_worker_with_unresponsive_connections_still_stops_and_another_takes_over(start, proxy):
     run = gated.enqueue("g")
     worker = start("--shutdown-timeout=1", DATABASE_URL=proxy.url)
     until(lambda: entered() == 1)

@@ -50,7 +50,7 @@ def running(count: int, executor: Executor) -> list[WorkflowStatus]:
     return list(WorkflowStatus.objects.filter(executor=executor).order_by("seq"))
 
 
-def test_what_a_lost_executor_ran_is_back_at_its_place_and_its_row_is_gone(recovery):
+def test_recovery_requeues_a_lost_executors_runs_at_their_positions_and_deletes_its_row(recovery):
     before = running(3, ExecutorFactory.create(lost=True))
     done = recovery.run_once()
     assert (len(done.executors), done.returned, done.parked) == (1, 3, 0)
@@ -62,7 +62,7 @@ def test_what_a_lost_executor_ran_is_back_at_its_place_and_its_row_is_gone(recov
         assert (run.claim_token, run.executor_id, run.claim_seq, run.started_at) == (None, None, None, None)
 
 
-def test_what_a_living_executor_runs_is_left_alone(recovery):
+def test_recovery_leaves_the_runs_of_a_live_executor_alone(recovery):
     living = ExecutorFactory.create()
     before = running(2, living)
     assert recovery.run_once().runs == 0
@@ -72,8 +72,10 @@ def test_what_a_living_executor_runs_is_left_alone(recovery):
     assert Executor.objects.get() == living
 
 
-def test_it_goes_on_in_batches_until_none_is_left(db, monkeypatch):
-    monkeypatch.setattr("django_durable.maintenance.crashed_workers.LONGEST", 60.0)  # no pass is cut short
+def test_recovery_continues_in_batches_until_no_run_is_left(db, monkeypatch):
+    monkeypatch.setattr(
+        "django_durable.maintenance.crashed_workers.LONGEST_PASS", 60.0
+    )  # no pass is cut short
     lost = [ExecutorFactory.create(lost=True), ExecutorFactory.create(lost=True)]
     for executor in lost:
         running(5, executor)
@@ -82,7 +84,7 @@ def test_it_goes_on_in_batches_until_none_is_left(db, monkeypatch):
     assert done.returned == 10
 
 
-def test_one_dispatched_too_often_is_parked_and_tells_who_waits_for_it(recovery, settings):
+def test_recovery_parks_a_run_that_was_claimed_too_often(recovery, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 2}
     executor = ExecutorFactory.create(lost=True)
     worn, fresh = running(2, executor)
@@ -97,7 +99,7 @@ def test_one_dispatched_too_often_is_parked_and_tells_who_waits_for_it(recovery,
     assert fresh.status == Status.ENQUEUED
 
 
-def test_one_that_is_parked_says_why_and_what_to_do(recovery, settings):
+def test_the_error_of_a_parked_run_says_why_and_what_to_do(recovery, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 2}
     executor = ExecutorFactory.create(lost=True, hostname="kiln", pid=77)
     (worn,) = running(1, executor)
@@ -110,7 +112,7 @@ def test_one_that_is_parked_says_why_and_what_to_do(recovery, settings):
         assert part in told.message
 
 
-def test_one_that_nobody_known_owned_is_parked_with_a_reason_too(db, settings):
+def test_the_error_of_a_parked_run_names_its_executor_even_if_that_row_is_gone(db, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 2}
     clock = Clock()
     recovery = Recovery("default", LEASE, clock=clock)
@@ -125,7 +127,7 @@ def test_one_that_nobody_known_owned_is_parked_with_a_reason_too(db, settings):
     assert str(executor.id) in summary(worn.error).message
 
 
-def test_an_executor_that_is_known_no_more_has_one_lease_to_turn_out_to_be_alive(db):
+def test_runs_of_an_executor_without_a_row_are_recovered_after_one_lease(db):
     clock = Clock()
     recovery = Recovery("default", LEASE, clock=clock)
     executor = ExecutorFactory.create()
@@ -136,7 +138,7 @@ def test_an_executor_that_is_known_no_more_has_one_lease_to_turn_out_to_be_alive
     assert clock.go_on(1, recovery) == 1
 
 
-def test_an_owner_that_registers_again_is_no_orphan_any_more(db):
+def test_an_executor_that_registers_again_keeps_its_runs(db):
     clock = Clock()
     recovery = Recovery("default", LEASE, clock=clock)
     executor = ExecutorFactory.create()
@@ -169,7 +171,7 @@ def test_a_run_that_another_transaction_holds_is_left_to_the_next_pass(transacti
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.ENQUEUED}
 
 
-def test_who_was_lost_is_reported_by_a_signal(recovery):
+def test_recovery_sends_executor_lost_for_a_lost_executor(recovery):
     heard = []
 
     def hear(sender: object, **facts: object) -> None:
@@ -196,7 +198,7 @@ def test_a_receiver_that_raises_stops_nothing(recovery):
         executor_lost.disconnect(complain)
 
 
-def test_one_claimed_by_somebody_else_meanwhile_is_not_his_to_lose(recovery):
+def test_recovery_leaves_a_run_that_another_executor_has_claimed_since(recovery):
     """The condition is asked again where it is written."""
     lost = ExecutorFactory.create(lost=True)
     (run,) = running(1, lost)
@@ -217,7 +219,7 @@ def patient(transactional_db):
     return Recovery("default", LEASE, grace=HEARTBEAT, clock=clock), clock
 
 
-def test_one_that_was_never_cut_off_recovers_at_once(patient):
+def test_a_worker_that_had_no_outage_recovers_runs_at_once(patient):
     recovery, _ = patient
     assert recovery.run_once().runs == 1
 
@@ -233,7 +235,7 @@ def test_after_an_outage_others_get_a_heartbeat_to_renew_their_leases(patient, m
     assert clock.go_on(1, recovery) == 1
 
 
-def test_one_that_stood_still_itself_gives_them_as_long(transactional_db):
+def test_a_worker_that_was_frozen_waits_one_heartbeat_before_it_recovers_runs(transactional_db):
     clock = Clock()
     recovery = Recovery("default", LEASE, grace=HEARTBEAT, clock=clock)
     recovery.run_once()
@@ -243,7 +245,7 @@ def test_one_that_stood_still_itself_gives_them_as_long(transactional_db):
     assert clock.go_on(HEARTBEAT, recovery) == 1
 
 
-def test_an_owner_without_a_row_has_its_lease_anew_after_an_outage(db):
+def test_an_executor_without_a_row_gets_another_full_lease_after_an_outage(db):
     clock = Clock()
     recovery = Recovery("default", LEASE, clock=clock)
     running(1, ExecutorFactory.create())

@@ -14,7 +14,7 @@ from django_durable import Status
 from django_durable.database.transactions import bounded
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.maintenance import retention as pruner
-from django_durable.maintenance.deadlines import Deadlines
+from django_durable.maintenance.deadlines import cancel_overdue
 from django_durable.maintenance.release import release
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import (
@@ -45,7 +45,7 @@ class TestDeadlines:
     @pytest.mark.parametrize("status", sorted(ACTIVE))
     def test_a_run_past_its_deadline_is_cancelled_whatever_it_does(self, db, status):
         run = WorkflowFactory.create(status=status, deadline=ago(1), deduplication_id="k")
-        assert Deadlines("default").run_once().timed_out == (run.id,)
+        assert cancel_overdue("default").timed_out == (run.id,)
         run.refresh_from_db()
         assert run.status == Status.CANCELLED
         assert run.completed_at is not None
@@ -55,45 +55,44 @@ class TestDeadlines:
         assert kept == [status == Status.PENDING] * 2
 
     @pytest.mark.parametrize("status", sorted(FINAL))
-    def test_one_that_ended_is_left_as_it_is(self, db, status):
+    def test_an_ended_run_is_not_changed_by_its_deadline_or_expiry(self, db, status):
         run = WorkflowFactory.create(status=status, deadline=ago(1), expires_at=ago(1))
-        assert Deadlines("default").run_once().total == 0
+        assert cancel_overdue("default").total == 0
         run.refresh_from_db()
         assert run.status == status
 
-    def test_one_with_time_left_runs_on(self, db):
+    def test_a_run_is_not_cancelled_before_its_deadline(self, db):
         WorkflowFactory.create(status=Status.PENDING, deadline=Now() + timedelta(seconds=60))
-        assert Deadlines("default").run_once().total == 0
+        assert cancel_overdue("default").total == 0
 
     @pytest.mark.parametrize("status", [Status.DELAYED, Status.ENQUEUED])
-    def test_one_not_started_in_time_expires(self, db, status):
+    def test_a_run_that_does_not_start_in_time_expires(self, db, status):
         run = WorkflowFactory.create(status=status, expires_at=ago(1))
-        assert Deadlines("default").run_once().expired == (run.id,)
+        assert cancel_overdue("default").expired == (run.id,)
         run.refresh_from_db()
         assert (run.status, run.line, run.delay_until) == (Status.CANCELLED, None, None)
 
     @pytest.mark.parametrize("status", [Status.PENDING, Status.WAITING])
-    def test_one_that_started_does_not_expire(self, db, status):
+    def test_a_started_run_does_not_expire(self, db, status):
         WorkflowFactory.create(status=status, expires_at=ago(1))
-        assert Deadlines("default").run_once().total == 0
+        assert cancel_overdue("default").total == 0
 
     @pytest.mark.parametrize(("column", "reason"), [("deadline", "deadline"), ("expires_at", "expired")])
-    def test_the_row_says_why(self, db, column, reason):
+    def test_the_error_of_the_cancelled_run_gives_the_reason(self, db, column, reason):
         run = WorkflowFactory.create(status=Status.ENQUEUED, **{column: ago(1)})
-        Deadlines("default").run_once()
+        cancel_overdue("default")
         run.refresh_from_db()
         error = decode_error(run.error)
         assert isinstance(error, WorkflowCancelled)
         assert reason in str(error)
 
-    def test_a_batch_is_no_more_than_it_says(self, db):
+    def test_a_pass_cancels_at_most_one_batch_of_runs(self, db):
         for _ in range(5):
             WorkflowFactory.create(status=Status.ENQUEUED, deadline=ago(1))
-        deadlines = Deadlines("default", batch=2)
-        assert [len(deadlines.run_once().timed_out) for _ in range(4)] == [2, 2, 1, 0]
+        assert [len(cancel_overdue("default", batch=2).timed_out) for _ in range(4)] == [2, 2, 1, 0]
 
-    def test_a_transaction_of_the_callers_may_rest_as_long_as_it_likes(self, db):
-        Deadlines("default").run_once()
+    def test_a_pass_sets_no_idle_timeout_on_the_callers_transaction(self, db):
+        cancel_overdue("default")
         with connection.cursor() as cursor:
             cursor.execute("SHOW idle_in_transaction_session_timeout")
             assert cursor.fetchone() == ("0",)
@@ -105,7 +104,7 @@ class TestDeadlines:
 
 
 class TestPruner:
-    def test_what_ended_long_enough_ago_goes_with_all_that_hangs_on_it(self, db):
+    def test_a_run_past_its_retention_is_deleted_with_all_its_related_rows(self, db):
         old = WorkflowFactory.create(completed_at=ago(8 * DAY))
         young = WorkflowFactory.create(completed_at=ago(6 * DAY))
         for run in (old, young):
@@ -122,31 +121,31 @@ class TestPruner:
         kept = set(WorkflowStatus.objects.values_list("id", flat=True))
         assert kept == {run.id for status, run in runs.items() if status != Status.SUCCESS}
 
-    def test_by_default_nothing_goes(self, db, settings):
+    def test_nothing_is_deleted_by_default(self, db, settings):
         WorkflowFactory.create(completed_at=ago(10_000 * DAY))
         assert Pruner("default", {}).run_once().total == 0
 
     @pytest.mark.parametrize("status", sorted(ACTIVE))
     @pytest.mark.parametrize("age", [0.0, DAY])
-    def test_one_that_has_not_ended_never_goes_however_old(self, db, status, age):
+    def test_a_run_that_has_not_ended_is_never_deleted(self, db, status, age):
         """B038"""
         run = WorkflowFactory.create(status=status, created_at="2020-01-01T00:00:00Z")
         retention = dict.fromkeys((*FINAL, *ACTIVE), age)
         assert Pruner("default", retention).run_once().total == 0
         assert WorkflowStatus.objects.filter(pk=run.pk).exists()
 
-    def test_age_counts_from_the_end(self, db):
+    def test_retention_counts_from_the_end_of_the_run(self, db):
         """B039: a run that took longer than the retention is kept for it."""
         WorkflowFactory.create(created_at="2020-01-01T00:00:00Z", completed_at=ago(60))
         assert Pruner("default", {"SUCCESS": DAY}).run_once().total == 0
 
-    def test_children_of_one_that_goes_stay_with_their_own_age(self, db):
+    def test_a_running_child_is_kept_when_its_parent_is_deleted(self, db):
         parent = WorkflowFactory.create(completed_at=ago(2 * DAY))
         child = WorkflowFactory.create(status=Status.PENDING, parent_id=parent.id)
         Pruner("default", {"SUCCESS": DAY}).run_once()
         assert list(WorkflowStatus.objects.values_list("id", flat=True)) == [child.id]
 
-    def test_a_new_run_under_the_id_of_one_that_went_finds_no_step_of_it(self, db, drain):
+    def test_a_new_run_with_the_id_of_a_deleted_run_finds_none_of_its_steps(self, db, drain):
         """B004"""
         run = echo.using(id="order-1").enqueue(1)
         drain()
@@ -158,7 +157,7 @@ class TestPruner:
         assert again.result() == 2
         assert not StepOutput.objects.exists()
 
-    def test_a_pass_is_a_batch_and_goes_on_behind_what_it_kept(self, db):
+    def test_each_pass_deletes_one_batch_and_skips_the_runs_that_are_kept(self, db):
         for age in range(20, 10, -1):
             WorkflowFactory.create(completed_at=ago(age * DAY))
             WorkflowFactory.create(status=Status.ERROR, completed_at=ago(age * DAY))
@@ -169,7 +168,7 @@ class TestPruner:
         WorkflowFactory.create(completed_at=ago(30 * DAY))  # older than where the last pass ended
         assert pruner.run_once().total == 1
 
-    def test_one_that_is_being_changed_waits_for_the_next_pass(self, transactional_db):
+    def test_a_locked_run_is_left_for_the_next_pass(self, transactional_db):
         from tests.race import Side
 
         run = WorkflowFactory.create(completed_at=ago(2 * DAY))
@@ -184,7 +183,7 @@ class TestPruner:
         finally:
             other.close()
 
-    def test_counted_starts_go_when_no_rate_looks_back_at_them(self, db):
+    def test_counted_starts_are_deleted_when_no_rate_limit_needs_them(self, db):
         LimitFactory.create(key="k", max_starts=1, window=timedelta(hours=2))
         RateStart.objects.bulk_create(
             [RateStart(bucket="limit\x1fk", started_at=ago(hours * 3600)) for hours in (9, 5, 3, 1)]
@@ -194,7 +193,7 @@ class TestPruner:
         Limit.objects.all().delete()
         assert Pruner("default", {}).run_once().starts == 1
 
-    def test_each_rate_keeps_its_own_starts_however_long_others_look_back(self, db):
+    def test_each_rate_limit_keeps_its_starts_for_its_own_window(self, db):
         LimitFactory.create(key="k", max_starts=1, window=timedelta(days=30))
         QueueFactory.create(
             name="q",
@@ -214,7 +213,7 @@ class TestPruner:
         assert [left[bucket] for bucket in buckets] == [3, 1, 2, 1]
 
     @pytest.mark.parametrize("batch", [1, 3, 100])
-    def test_batches_come_to_all_buckets_and_to_an_end(self, db, monkeypatch, batch):
+    def test_repeated_passes_prune_the_starts_of_all_buckets_and_then_stop(self, db, monkeypatch, batch):
         monkeypatch.setattr(pruner, "BUCKETS", 2)
         RateStart.objects.bulk_create(
             RateStart(bucket=limit_bucket(f"k{number % 5}"), started_at=ago(hours * 3600))
@@ -229,7 +228,7 @@ class TestPruner:
 
 
 class TestRelease:
-    def test_runs_given_back_stand_where_they_stood_and_their_claim_does_not_count(self, db):
+    def test_released_runs_keep_their_positions_and_their_claim_does_not_count(self, db):
         echo.enqueue_many([((number,), {}) for number in range(3)])
         before = list(WorkflowStatus.objects.order_by("seq").values("id", "seq", "line", "claims", "attempt"))
         runs = claim_ready(2)
@@ -237,7 +236,7 @@ class TestRelease:
         after = list(WorkflowStatus.objects.order_by("seq").values("id", "seq", "line", "claims", "attempt"))
         assert after == before
 
-    def test_one_that_is_somebody_elses_by_now_is_not_given_back(self, db):
+    def test_a_release_with_an_old_token_changes_nothing(self, db):
         echo.enqueue(1)
         (mine,) = claim_ready(1)
         release([mine], "default")
@@ -245,7 +244,7 @@ class TestRelease:
         assert release([mine], "default") == set()
         assert WorkflowStatus.objects.get().claim_token == theirs.token
 
-    def test_nothing_to_release_asks_nothing(self, db, django_assert_num_queries):
+    def test_releasing_no_runs_makes_no_query(self, db, django_assert_num_queries):
         with django_assert_num_queries(0):
             assert release([], "default") == set()
 

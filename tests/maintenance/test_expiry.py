@@ -8,7 +8,7 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import Snooze, Status, enqueue_by_name, sleep, step, workflow
-from django_durable.maintenance.deadlines import Deadlines
+from django_durable.maintenance.deadlines import cancel_overdue
 from django_durable.maintenance.release import release
 from django_durable.models import WorkflowStatus
 from django_durable.testing import shift
@@ -22,7 +22,7 @@ def let_expire():
     """The instant by which runs had to start passes; then overdue ones are ended."""
     past = Now() - timedelta(seconds=1)
     WorkflowStatus.objects.filter(expires_at__isnull=False).update(expires_at=past)
-    Deadlines("default").run_once()
+    cancel_overdue("default")
 
 
 def test_a_run_whose_worker_died_goes_on_after_its_expiry(drain, die_once):
@@ -75,7 +75,7 @@ def test_a_run_that_waited_and_was_recovered_goes_on_after_its_expiry(drain):
     assert run.result() == "done"
 
 
-def test_a_run_given_back_at_a_stop_goes_on_if_anything_of_it_is_recorded(drain):
+def test_a_released_run_expires_only_if_it_has_no_checkpoint(drain):
     @step
     def first():
         return 1

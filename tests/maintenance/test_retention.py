@@ -62,7 +62,7 @@ def test_a_child_is_kept_until_its_parent_has_ended(drain):
 
 
 @pytest.mark.django_db
-def test_a_backlog_is_deleted_without_a_rest_and_then_it_is_looked_at_now_and_then():
+def test_the_prune_job_deletes_a_backlog_without_pausing_and_then_waits_its_interval():
     for _ in range(5):
         ended(8)
     pruning = Prune(Pruner("default", {"SUCCESS": DAY}, batch=2))

@@ -59,12 +59,12 @@ def test_a_failed_run_that_is_kept_can_be_retried_with_the_children_that_it_star
     assert failed.result() == 8
 
 
-def test_children_go_once_nobody_can_ask_for_them(failed):
+def test_children_are_deleted_once_their_failed_parent_is_deleted(failed):
     prune("SUCCESS", "ERROR")
     assert not WorkflowStatus.objects.exists()
 
 
-def test_children_of_a_run_that_succeeded_go_before_it(drain):
+def test_children_of_a_successful_run_can_be_deleted_before_their_parent(drain):
     run = parent.enqueue()
     drain()
     WorkflowStatus.objects.filter(parent=run.id).update(completed_at=Now() - timedelta(days=9))

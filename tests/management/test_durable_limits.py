@@ -78,7 +78,7 @@ def test_without_limits_the_list_says_so():
     assert durable_limits("list", "--format", "json") == "[]\n"
 
 
-def test_colours_are_for_terminals(in_use, monkeypatch):
+def test_output_is_coloured_only_on_a_terminal(in_use, monkeypatch):
     monkeypatch.setenv("DJANGO_COLORS", "dark")
     assert "\x1b" not in durable_limits("list")
     with monkeypatch.context() as patch:
@@ -107,20 +107,20 @@ def test_a_limit_is_set_edited_and_cleared():
         (["stripe", "--running="], "--running takes a whole number"),
         (["stripe", "--running", "9" * 5000], "--running takes a whole number"),
         (["stripe", "--starts=5"], "A rate needs both"),
-        (["stripe", "--starts=5", "--per=soon"], "'soon' is no length of time; write 30s, 1m"),
+        (["stripe", "--starts=5", "--per=soon"], "'soon' is not a length of time; write 30s, 1m"),
         (["stripe", "--starts=5", "--per=0"], "must be longer than zero"),
         (
             ["stripe", "--starts=5", "--per=99999999d"],
             "'99999999d' is too long; a length of time is 36525 days",
         ),
-        (["stripe", "--starts=5", "--per=0.0000001s"], "'0.0000001s' is no whole number of microseconds"),
+        (["stripe", "--starts=5", "--per=0.0000001s"], "'0.0000001s' is not a whole number of microseconds"),
         (["stripe", "--running=none"], "Give max running, or max starts with a window"),
         ([" ", "--running=1"], "limit key"),
         (["stripe", "--running=1", "--database=nowhere"], "DATABASES has no 'nowhere'; it has default"),
     ],
     ids=str,
 )
-def test_what_makes_no_sense_is_refused_in_words(arguments, words):
+def test_set_refuses_invalid_limits_with_the_reason(arguments, words):
     with pytest.raises(CommandError) as refused:
         durable_limits("set", *arguments)
     assert words in str(refused.value)
@@ -133,7 +133,7 @@ def test_a_database_without_the_tables_is_reported_in_one_line():
         cursor.execute("ALTER TABLE durable_limit RENAME TO elsewhere")
     with pytest.raises(
         CommandError,
-        match=r"^the database did not do it: relation .* does not exist; run `manage\.py migrate`$",
+        match=r"^database error: relation .* does not exist; run `manage\.py migrate`$",
     ):
         durable_limits("list")
 
@@ -152,7 +152,7 @@ execute_from_command_line(["manage.py", "durable_limits", "list", "--format", %r
 
 @pytest.mark.parametrize("form", ["text", "json"])
 @pytest.mark.parametrize("count", [5, 5000], ids=["one buffer", "many"])
-def test_a_reader_that_leaves_is_no_error(form, count):
+def test_a_closed_output_pipe_ends_the_command_silently(form, count):
     reads, writes = os.pipe()
     os.close(reads)
     environ = {**os.environ, "DJANGO_SETTINGS_MODULE": "tests.settings"}
@@ -162,7 +162,7 @@ def test_a_reader_that_leaves_is_no_error(form, count):
     assert (done.stderr, done.returncode) == (b"", 141)
 
 
-def test_a_table_is_straight_whatever_is_in_it():
+def test_table_columns_stay_aligned_with_wide_and_control_characters():
     lines = table(["key", "n"], [["日本", 5], ["e\u0301", None], ["\x1b[2J\n", 100]])
     assert lines == [
         f"key{' ' * 10}n",

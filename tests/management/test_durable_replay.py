@@ -63,14 +63,14 @@ def whole():
     return first() + second()
 
 
-def test_a_run_that_fits_is_told_so_and_nothing_runs_or_is_written():
+def test_a_replay_that_fits_counts_its_calls_and_runs_and_writes_nothing():
     run = recorded(whole)
     before = snapshot()
     assert "4 of 4 calls replayed" in replay(run)
     assert (ran, snapshot()) == ([], before)
 
 
-def test_a_run_under_way_is_told_where_it_would_go_on():
+def test_the_replay_of_an_unfinished_run_names_its_next_call():
     def waits():
         first()
         return recv("m")
@@ -100,7 +100,7 @@ def test_the_first_divergence_is_reported(changed, told):
     assert ran == []
 
 
-def test_what_does_not_exist_is_reported():
+def test_an_unknown_id_is_reported():
     for workflow_id in ("nobody", "no\0body", "\udcff", ""):
         with pytest.raises(CommandError, match="no workflow") as refused:
             call_command("durable_replay", workflow_id)
@@ -112,6 +112,6 @@ def test_a_database_without_the_tables_is_reported_in_one_line():
         cursor.execute("ALTER TABLE durable_workflow_status RENAME TO elsewhere")
     with pytest.raises(
         CommandError,
-        match=r"^the database did not do it: relation .* does not exist; run `manage\.py migrate`$",
+        match=r"^database error: relation .* does not exist; run `manage\.py migrate`$",
     ):
         call_command("durable_replay", "nobody")

@@ -62,7 +62,7 @@ def test_a_run_shows_its_steps_and_its_error(bill):
     assert told.rstrip().endswith("ValueError: too dear")
 
 
-def test_verbs_change_what_the_filters_choose_and_a_dry_run_nothing(bill):
+def test_verbs_change_the_filtered_runs_and_a_dry_run_changes_nothing(bill):
     runs = [bill.enqueue(amount) for amount in (1, 9, 9)]
     drain()
     assert command("retry", "--name", "shop.bill", "--dry-run") == "2 would be retried\n"
@@ -74,12 +74,12 @@ def test_verbs_change_what_the_filters_choose_and_a_dry_run_nothing(bill):
 
 
 def test_more_runs_than_fit_in_a_transaction_are_changed(bill, monkeypatch):
-    monkeypatch.setattr("django_durable.management.choosing.BATCH", 2)
+    monkeypatch.setattr("django_durable.management.run_filters.BATCH", 2)
     bill.enqueue_many([((1,), {})] * 5)
     assert command("cancel", "--queue", "default") == "5 cancelled\n"
 
 
-def test_a_cascade_that_reaches_more_than_was_chosen_leaves_none(bill):
+def test_a_cascade_counts_the_children_and_reports_no_skipped_runs(bill):
     @workflow
     def parent():
         bill.using(delay=3600).enqueue(1)
@@ -90,7 +90,7 @@ def test_a_cascade_that_reaches_more_than_was_chosen_leaves_none(bill):
     assert command("cancel", run.id, "--cascade") == "2 cancelled\n"
 
 
-def test_a_verb_needs_to_know_which_runs_and_one_alone_says_why_not(bill):
+def test_a_verb_needs_an_id_or_a_filter_and_fails_if_its_only_run_is_refused(bill):
     with pytest.raises(CommandError, match="say which runs to cancel"):
         command("cancel")
     run = bill.enqueue(1)
@@ -101,7 +101,7 @@ def test_a_verb_needs_to_know_which_runs_and_one_alone_says_why_not(bill):
         control.cancel(run.id)
 
 
-def test_a_copy_goes_on_from_a_step(bill):
+def test_fork_copies_the_steps_before_the_given_one(bill):
     run = bill.enqueue(1)
     drain()
     copy, count = command("fork", run.id, "--from-step", "2").splitlines()
@@ -151,14 +151,14 @@ def test_a_run_that_had_not_ended_comes_back_cancelled_and_may_go_on(bill, tmp_p
 @pytest.mark.parametrize(
     ("text", "why"),
     [
-        ("", "no JSON"),
-        ("[]", "no exported run"),
-        ('{"django_durable_run": 99}', "later release"),
-        ('{"django_durable_run": 1, "run": {"id": "x"}}', "not whole"),
+        ("", "not a JSON"),
+        ("[]", "not an exported run"),
+        ('{"django_durable_run": 99}', "newer version"),
+        ('{"django_durable_run": 1, "run": {"id": "x"}}', "incomplete"),
         ('{"django_durable_run": 1, "run": {"id": "x", "created_at": "soon"}}', "cannot be read"),
     ],
 )
-def test_what_is_no_document_of_a_run_is_refused_in_words(tmp_path, text, why):
+def test_import_refuses_an_invalid_or_missing_file_with_the_reason(tmp_path, text, why):
     path = tmp_path / "run.json"
     path.write_text(text)
     with pytest.raises(CommandError, match=why):

@@ -45,7 +45,7 @@ def test_the_next_times_are_in_the_zone_of_the_schedule():
     assert [line.split()[2] for line in lines] == ["02:00:00"] * 3
 
 
-def test_it_is_paused_run_and_resumed():
+def test_the_command_pauses_runs_and_resumes_a_schedule():
     assert command("pause", "nightly") == "nightly: paused\n"
     assert "paused" in command("list")
     assert "started sched-nightly-" in command("run", "nightly")
@@ -62,7 +62,7 @@ def test_a_backfill_starts_what_has_no_run():
     assert command("backfill", "nightly", "--since", "5d") == "0 started, 5 were there before\n"
 
 
-def test_one_that_no_worker_starts_any_more_is_marked():
+def test_a_schedule_that_the_code_no_longer_declares_is_marked():
     Schedule.objects.update(code_owned=True, next_at=timezone.now())
     assert "not in the code" in command("list")
     out = StringIO()
@@ -70,7 +70,7 @@ def test_one_that_no_worker_starts_any_more_is_marked():
     assert "next schedule" not in out.getvalue()
 
 
-def test_one_that_is_new_in_the_code_is_there_before_a_worker_starts():
+def test_a_newly_declared_schedule_is_available_before_a_worker_starts():
     @schedule(every=60)
     @workflow(name="shop.count")
     def count(): ...
@@ -80,17 +80,17 @@ def test_one_that_is_new_in_the_code_is_there_before_a_worker_starts():
     assert "Every 1 min" in command("list")
 
 
-def test_a_schedule_that_rests_says_why():
+def test_the_list_shows_why_a_schedule_cannot_run():
     Schedule.objects.update(problem="no such workflow")
     assert "nightly rests: no such workflow" in command("list")
 
 
-def test_what_is_misspelt_is_answered_with_what_was_meant():
+def test_a_misspelt_name_gets_a_suggestion_and_other_bad_input_gets_a_reason():
     with pytest.raises(CommandError, match="did you mean 'nightly'"):
         command("pause", "nightli")
     with pytest.raises(CommandError, match="did you mean 'nightly'"):
         command("backfill", "nightli", "--since", "1d")
-    with pytest.raises(CommandError, match="no time"):
+    with pytest.raises(CommandError, match="not a time"):
         command("backfill", "nightly", "--since", "yesterday")
     with pytest.raises(CommandError, match="INSTALLED_APPS"):
         command("import-beat")

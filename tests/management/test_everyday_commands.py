@@ -84,22 +84,33 @@ def test_a_workflow_is_enqueued_with_arguments_as_a_shell_gives_them(add):
 @pytest.mark.parametrize(
     ("arguments", "why"),
     [
-        (["shop.add", "7"], "no NAME=VALUE"),
-        (["shop.add", "numbr=7"], "cannot be called so"),
+        (["shop.add", "7"], "neither NAME=VALUE"),
+        (["shop.add", "numbr=7"], "cannot be called with these arguments"),
         (["add", "number=7"], "did you mean 'shop.add'"),
         (["shop.add", "number=7", "--priority", "99999999"], "priority"),
     ],
 )
-def test_what_cannot_be_enqueued_is_answered_in_words(add, arguments, why):
+def test_durable_enqueue_refuses_invalid_input_with_the_reason(add, arguments, why):
     with pytest.raises(CommandError, match=why):
         command("durable_enqueue", *arguments)
 
 
-def test_who_waits_for_a_run_that_fails_reads_its_traceback_alone(add, monkeypatch):
+def test_durable_enqueue_with_wait_shows_the_traceback_of_a_failed_run(add, monkeypatch):
     result = Handle.result
     monkeypatch.setattr(Handle, "result", lambda run, timeout: drain() and result(run, timeout))
     with pytest.raises(CommandError, match=r"it failed:\nTraceback (?s:.*)\nLookupError: gone$"):
         command("durable_enqueue", "shop.add", "number=1", "text=gone", "fails=true", "--wait")
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_wait_of_no_time_ends_at_once(add):
+    with pytest.raises(CommandError, match="0 s"):
+        command("durable_enqueue", "shop.add", "number=1", "--wait", "0")
+
+
+def test_pruning_names_the_statuses_that_it_takes(db):
+    with pytest.raises(CommandError, match=r"only runs that have ended .* succeeded"):
+        command("durable_prune", "--status", "queued", "--older-than", "7d")
 
 
 def test_old_runs_are_deleted_at_once(add):
@@ -125,7 +136,7 @@ def test_times_are_read_as_people_write_them(settings):
     assert str(instant("2027-03-01T09:30Z")) == "2027-03-01 09:30:00+00:00"
     assert abs(timezone.now() - instant("7d") - timedelta(days=7)) < timedelta(minutes=1)
     for text in ("soon", "2027-13-01", "2027-02-30T10:00", ""):
-        with pytest.raises(ArgumentTypeError, match="no time"):
+        with pytest.raises(ArgumentTypeError, match="not a time"):
             instant(text)
     lengths = (0, 59, 60, 3 * 3600 + 1, 50 * 3600)
     assert [ago(timedelta(seconds=each)) for each in lengths] == ["0 s", "59 s", "1 min", "3 h", "2 d"]
@@ -149,7 +160,7 @@ def test_a_long_command_shows_how_far_it_is_and_wipes_that_at_its_end():
     assert screen.getvalue() == ""
 
 
-def test_health_is_said_in_words_and_by_the_exit_code(add):
+def test_durable_health_fails_with_the_reason_or_prints_healthy(add):
     add.enqueue(1)
     with pytest.raises(CommandError, match="no worker is alive"):
         command("durable_health")

@@ -93,7 +93,7 @@ def test_a_set_that_is_written_in_another_order_fits():
 
 
 @pytest.mark.parametrize("now", [{"other"}, {"text", "more"}, None])
-def test_another_set_is_still_another_value(now):
+def test_a_set_with_other_members_is_reported_as_another_value(now):
     run = recorded(lambda: {"text"})
     deploy(lambda: now)
     with pytest.raises(CommandError, match="another value"):
@@ -145,7 +145,7 @@ def locks():
 
 
 @pytest.mark.parametrize("body", [writes, writes_and_goes_on, locks])
-def test_a_body_that_writes_itself_is_told_so_and_changes_nothing(body):
+def test_a_write_outside_a_step_is_reported_and_changes_nothing(body):
     run = recorded(body)
     before = list(Group.objects.values())
     with pytest.raises(CommandError, match="after call 1 the body itself writes"):
@@ -170,7 +170,7 @@ def test_a_body_that_reads_the_database_is_replayed(django_capture_on_commit_cal
 
 
 @pytest.mark.django_db(transaction=True)
-def test_an_async_body_that_writes_itself_is_told_so():
+def test_a_write_outside_a_step_is_reported_in_an_async_body():
     @workflow(name="replayed")
     async def writes():
         await Group.objects.acreate(name=f"group {await Group.objects.acount()}")

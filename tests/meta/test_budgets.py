@@ -42,7 +42,7 @@ def _complaints_of_function(place: str, function: ast.FunctionDef | ast.AsyncFun
         yield f"{place}: {asked} positional parameters, {POSITIONAL} allowed; make the rest keyword-only"
 
 
-def test_the_house_keeps_its_budgets():
+def test_no_module_or_function_exceeds_its_size_budget():
     assert over_budget(ROOT) == []
 
 

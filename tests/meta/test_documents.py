@@ -27,7 +27,7 @@ def test_the_two_commands_stand_alone_on_the_first_screen():
     assert commands_not_alone((ROOT / "README.md").read_text()) == []
 
 
-def test_ci_runs_the_very_command_that_the_readme_gives():
+def test_ci_runs_the_same_command_as_the_readme():
     lines = [line.strip() for line in (ROOT / ".ci/run").read_text().splitlines()]
     assert COMMANDS[1] in lines
 

@@ -47,7 +47,7 @@ def test_one_statement_inserts_runs():
     assert files == ["sql/fragments/insert_new_runs.sql"]
 
 
-def test_only_the_insert_of_checkpoints_and_the_fork_list_every_column_of_a_step():
+def test_only_one_insert_lists_every_column_of_a_step():
     columns = {field.column for field in StepOutput._meta.concrete_fields}
     complete = {
         file
@@ -55,4 +55,9 @@ def test_only_the_insert_of_checkpoints_and_the_fork_list_every_column_of_a_step
         for listed in re.findall(r"INSERT INTO durable_step_output[^(]*\(([^)]*)\)", text)
         if set(re.findall(r"\w+", listed)) == columns
     }
-    assert complete == {"sql/fragments/insert_owned_steps.sql", "sql/runs/insert_forks.sql"}
+    assert complete == {"sql/fragments/insert_owned_steps.sql"}
+
+
+def test_only_one_fragment_lists_what_a_replay_reads_of_a_step():
+    files = [file for file, text in sources().items() if re.search(r"s\.serialization,\s+s\.child", text)]
+    assert files == ["sql/fragments/step_facts.sql"]

@@ -10,7 +10,7 @@ import pytest
 
 
 @pytest.mark.parametrize("module", ["django_durable", "django_durable.testing.plugin"])
-def test_it_is_imported_without_settings(module):
+def test_the_package_and_its_pytest_plugin_can_be_imported_without_settings(module):
     environ = {name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"}
     done = subprocess.run(
         [sys.executable, "-W", "error", "-c", f"import {module}"],
@@ -21,7 +21,7 @@ def test_it_is_imported_without_settings(module):
     assert (done.returncode, done.stderr) == (0, "")
 
 
-def test_every_tool_for_tests_has_a_home():
+def test_every_test_helper_is_mapped_to_a_module_and_can_be_imported():
     from django_durable import testing
 
     assert sorted(name for names in testing.HOMES.values() for name in names) == sorted(testing.__all__)

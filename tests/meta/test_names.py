@@ -81,7 +81,7 @@ def test_exported_names_are_sorted_and_named_once():
     assert unsorted_exports(_public_module()) == []
 
 
-def test_every_exported_name_can_be_had():
+def test_every_exported_name_exists():
     import django_durable
 
     missing = [name for name in _exports(ast.parse(_public_module())) if not hasattr(django_durable, name)]

@@ -102,15 +102,15 @@ def _bare(text: str) -> str:
     )
 
 
-def test_sql_stands_in_its_own_rooms():
+def test_sql_appears_only_in_the_folders_meant_for_it():
     assert misplaced_sql(ROOT) == []
 
 
-def test_every_statement_says_what_it_rides_on_locks_and_returns():
+def test_every_statement_documents_its_indexes_locks_and_result():
     assert mute_statements(ROOT) == []
 
 
-def test_every_fragment_is_taken_by_a_statement():
+def test_every_fragment_is_used_by_a_statement():
     assert loose_fragments(ROOT) == []
 
 
@@ -125,7 +125,7 @@ def test_every_fragment_is_taken_by_a_statement():
         "q = 'set local lock_timeout = 1'",
     ],
 )
-def test_a_statement_in_python_text_is_told_even_where_sql_is_run(tmp_path, line):
+def test_sql_in_a_python_string_is_reported_even_in_packages_that_run_sql(tmp_path, line):
     plant(tmp_path, "django_durable/database/a.py", line)
     assert len(misplaced_sql(tmp_path)) == 1
 
@@ -133,7 +133,7 @@ def test_a_statement_in_python_text_is_told_even_where_sql_is_run(tmp_path, line
 @pytest.mark.parametrize(
     "call", ["connection.cursor()", "W.objects.raw(q)", "RawSQL(q, [])", "rows.extra(q)"]
 )
-def test_a_cursor_is_told_outside_the_rooms_that_run_sql(tmp_path, call):
+def test_raw_database_access_is_reported_outside_the_packages_that_run_sql(tmp_path, call):
     plant(tmp_path, "django_durable/database/a.py", call)
     plant(tmp_path, "django_durable/models/a.py", call)
     assert misplaced_sql(tmp_path) == []
@@ -142,7 +142,7 @@ def test_a_cursor_is_told_outside_the_rooms_that_run_sql(tmp_path, call):
 
 
 @pytest.mark.parametrize("line", ['"""SELECT is what this module does."""', "e = 'select the rows you want'"])
-def test_prose_is_no_statement(tmp_path, line):
+def test_prose_is_not_mistaken_for_sql(tmp_path, line):
     plant(tmp_path, "django_durable/a.py", line)
     assert misplaced_sql(tmp_path) == []
 
@@ -170,7 +170,7 @@ SELECT id FROM t WHERE note <> 'a;b' -- or;
         ("SELECT 1\n" + GOOD.split("SELECT")[0], 4),
     ],
 )
-def test_a_mute_statement_is_reported(tmp_path, text, told):
+def test_a_statement_with_an_incomplete_header_is_reported(tmp_path, text, told):
     plant(tmp_path, "django_durable/sql/line/wake.sql", text)
     assert len(mute_statements(tmp_path)) == told
 
@@ -183,7 +183,7 @@ def test_a_part_of_statements_or_of_the_schema_needs_only_its_purpose(tmp_path, 
     assert len(mute_statements(tmp_path)) == 1
 
 
-def test_a_fragment_nobody_takes_and_one_that_is_missing_are_reported(tmp_path):
+def test_unused_and_missing_fragments_are_reported(tmp_path):
     plant(tmp_path, "django_durable/sql/fragments/marks.sql", "")
     plant(tmp_path, "django_durable/sql/wake.sql", "SELECT {{marks}}")
     assert loose_fragments(tmp_path) == []

@@ -42,7 +42,7 @@ def test_the_wheel_says_that_it_is_typed_and_how_it_is_licensed(wheel):
     assert any(name.endswith(".dist-info/licenses/LICENSE") for name in names)
 
 
-def test_a_file_left_behind_and_a_stowaway_are_reported(tmp_path):
+def test_a_missing_file_and_an_extra_file_in_the_wheel_are_reported(tmp_path):
     plant(tmp_path, "django_durable/sql/wake.sql", "")
     plant(tmp_path, "tests/a.py", "")
     with zipfile.ZipFile(tmp_path / "a.whl", "w") as archive:

@@ -33,7 +33,7 @@ def _told(text: str) -> list[str]:
     return [f"{what}: {match[0]!r}" for what, match in matches.items() if match]
 
 
-def test_no_tracked_file_holds_what_belongs_elsewhere():
+def test_no_tracked_file_contains_a_forbidden_word():
     assert forbidden_words(ROOT) == []
 
 
@@ -56,6 +56,6 @@ def test_a_forbidden_word_is_reported(tmp_path, line):
 @pytest.mark.parametrize(
     "line", ["a path like ~/work/x or docs/work/y", 'Path("/tmp") / name', "{{ root }}/tmp/"]
 )
-def test_what_only_looks_like_one_is_not_reported(tmp_path, line):
+def test_text_that_only_resembles_a_forbidden_word_is_not_reported(tmp_path, line):
     plant(tmp_path, "docs/a.md", line)
     assert forbidden_words(tmp_path) == []

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.db import IntegrityError, connection
 
-from django_durable.options import LATEST, LONGEST
+from django_durable.options import LATEST, LONGEST_DURATION
 from django_durable import Status
 from django_durable.models import Message, RateStart, StepOutput, WorkflowStatus
 from tests.drain import Drain
@@ -38,7 +38,7 @@ def sequences() -> list[str]:
 
 
 @pytest.mark.parametrize("start", [PAST_32_BITS, PAST_JAVASCRIPT])
-def test_a_sequence_may_count_on_past_any_width(start):
+def test_runs_work_with_sequence_values_beyond_32_bits_and_javascript_integers(start):
     for name in sequences():
         execute(f"ALTER SEQUENCE {name} RESTART WITH {start}")
     LimitFactory(key="rate", max_running=None, max_starts=100, window="1 hour")
@@ -88,15 +88,15 @@ def test_an_instant_that_python_cannot_read_back_is_kept_out_by_the_table(column
 
 
 @pytest.mark.parametrize("timeout", ["-1 second", "1000000 years", "178000000 years"])
-def test_a_timeout_that_no_clock_can_reach_is_kept_out_too(timeout):
+def test_the_table_refuses_a_negative_or_huge_timeout(timeout):
     run = WorkflowFactory.create(status=Status.DELAYED)
     with pytest.raises(IntegrityError, match="durable_times_readable"):
         execute("UPDATE durable_workflow_status SET timeout = %s::interval WHERE id = %s", timeout, run.pk)
 
 
-def test_the_widest_times_that_can_be_given_are_taken_and_claimed():
-    run = echo.using(timeout=LONGEST, expires_at=LATEST).enqueue()
-    late = echo.using(deadline=LATEST, delay=LONGEST).enqueue()
+def test_the_longest_timeout_and_the_latest_deadline_are_accepted():
+    run = echo.using(timeout=LONGEST_DURATION, expires_at=LATEST).enqueue()
+    late = echo.using(deadline=LATEST, delay=LONGEST_DURATION).enqueue()
     Drain()()
     assert run.status == Status.SUCCESS
     assert late.record.deadline == LATEST

@@ -10,7 +10,7 @@ from django.db import IntegrityError, transaction
 
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.models.queues_from_settings import keep_queues
+from django_durable.models.queues_from_settings import sync_queues
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo
 
@@ -24,7 +24,7 @@ def in_line(count, **options):
 
 
 class TestTheLimitOfAKey:
-    def test_one_is_made_edited_and_taken_away(self):
+    def test_a_limit_can_be_set_edited_and_cleared(self):
         made = Limit.objects.set("stripe", max_running=3)
         assert (made.key, made.max_running, made.max_starts, made.window) == ("stripe", 3, None, None)
         Limit.objects.set("stripe", max_starts=100, per=MINUTE)
@@ -53,7 +53,7 @@ class TestTheLimitOfAKey:
             ({"max_starts": 5, "per": -1}, "window must lie between 0 and 36525 days"),
             ({"max_starts": 5, "per": float("nan")}, "window must be a finite length of time"),
             ({"max_starts": 5, "per": "1m"}, "window must be a timedelta or a number of seconds"),
-            ({"max_starts": 5, "window": 5, "per": 60}, "per and window say the same thing twice"),
+            ({"max_starts": 5, "window": 5, "per": 60}, "per and window exclude each other"),
             ({"max_starts": 5, "per": 10**400}, "window must be a finite length of time"),
             ({"max_runing": 5}, "nothing is called 'max_runing' here; did you mean 'max_running'?"),
             ({"key": "other"}, "known names: max_running, max_starts, window"),
@@ -77,7 +77,7 @@ class TestTheLimitOfAKey:
             Limit.objects.clear(key)
 
     @pytest.mark.parametrize("key", ["é", "e\u0301", "None", "0", "A", "a", "%s", "x'; DROP TABLE t;--"])
-    def test_keys_of_any_look_are_told_apart(self, key):
+    def test_a_key_with_special_characters_is_matched_exactly(self, key):
         Limit.objects.set(key, max_running=1)
         assert Limit.objects.clear(key + "x") is False
         assert Limit.objects.clear(key) is True
@@ -92,7 +92,7 @@ class TestTheLimitOfAKey:
         ],
         ids=str,
     )
-    def test_what_is_in_use_is_reported_of_keys_that_there_can_be(self, keys, words):
+    def test_in_use_refuses_invalid_keys(self, keys, words):
         with pytest.raises(InvalidIdentifier) as refused:
             Limit.objects.in_use(keys)
         assert words in str(refused.value)
@@ -128,7 +128,7 @@ class TestTheLimitOfAKey:
         Limit.objects.set("stripe", max_starts=3)
         assert len(drain()) == 1
 
-    def test_one_that_comes_while_others_run_counts_them(self, drain):
+    def test_a_new_limit_counts_the_runs_that_are_already_in_flight(self, drain):
         in_line(3, limit_key="stripe")
         in_line(3, limit_key="stripe", queue="mail")
         QueueFactory(name="mail")
@@ -138,7 +138,7 @@ class TestTheLimitOfAKey:
 
 
 class TestTheLimitsOfAQueue:
-    def test_one_is_made_edited_and_its_limits_taken_away(self):
+    def test_the_limits_of_a_queue_can_be_set_edited_and_cleared(self):
         Queue.objects.set("mail", concurrency=5, fair=True)
         queue = Queue.objects.set("mail", rate_limit=10, rate_period=60, polling_interval=2)
         queue.refresh_from_db()
@@ -208,9 +208,9 @@ class TestTheLimitsOfAQueue:
         with pytest.raises(InvalidLimit, match=r"\(100 in 1 min\) cannot be above .* \(1 in 1 s\)"):
             Queue.objects.set("mail", partition_rate_limit=100)
 
-    def test_the_code_keeps_what_it_declared(self, settings):
+    def test_the_limits_of_a_queue_declared_in_the_settings_cannot_be_changed(self, settings):
         settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 5}}}
-        keep_queues(using="default")
+        sync_queues(using="default")
         for change in (lambda: Queue.objects.set("mail", concurrency=6), lambda: Queue.objects.clear("mail")):
             with pytest.raises(InvalidLimit, match=r"declared in DURABLE\['QUEUES'\]"):
                 change()
@@ -220,7 +220,7 @@ class TestTheLimitsOfAQueue:
         rates = {"rate_limit": 1, "rate_period": 1, "partition_rate_limit": 100, "partition_rate_period": 60}
         settings.DURABLE = {"QUEUES": {"mail": rates}}
         with pytest.raises(Exception, match=r"\(100 in 1 min\) cannot be above the rate of its queue"):
-            keep_queues(using="default")
+            sync_queues(using="default")
 
     def test_an_edit_holds_from_the_next_claim_while_others_run(self, drain):
         Queue.objects.set("default", concurrency=2)
@@ -241,7 +241,7 @@ class TestTheLimitsOfAQueue:
         assert list(WorkflowStatus.objects.order_by("pk").values()) == before
 
 
-class TestDoorsWithoutWords:
+class TestCheckConstraints:
     """Bulk writes ask no form: what no claim could count the table keeps out."""
 
     @pytest.mark.parametrize(
@@ -256,7 +256,7 @@ class TestDoorsWithoutWords:
         ],
         ids=str,
     )
-    def test_a_limit_that_cannot_be_counted(self, limits):
+    def test_the_table_refuses_an_invalid_limit(self, limits):
         with pytest.raises(IntegrityError, match="durable_limit"), transaction.atomic():
             Limit.objects.bulk_create([Limit(key="k", **limits)])
         Limit.objects.set("k", max_running=1)
@@ -280,7 +280,7 @@ class TestDoorsWithoutWords:
         ],
         ids=str,
     )
-    def test_a_queue_that_cannot_be_counted(self, limits):
+    def test_the_table_refuses_a_queue_with_invalid_limits(self, limits):
         with pytest.raises(IntegrityError, match="durable_queue"), transaction.atomic():
             Queue.objects.bulk_create([Queue(name="mail", **limits)])
         with pytest.raises(IntegrityError, match="durable_queue"):

@@ -28,14 +28,14 @@ def dump(tmp_path):
     return file, runs
 
 
-def test_what_is_enqueued_later_starts_later(dump):
+def test_a_run_enqueued_after_loaddata_starts_after_the_loaded_runs(dump):
     file, loaded = dump
     call_command("loaddata", str(file), verbosity=0)
     later = echo.enqueue()
     assert [run.id for run in claim_ready(10)] == [*loaded, later.id]
 
 
-def test_a_worker_that_was_there_before_finds_them(dump, settings):
+def test_a_worker_that_started_before_loaddata_finds_the_loaded_runs(dump, settings):
     settings.DURABLE = {"CURSORS": "always"}
     file, loaded = dump
     claimer = Claimer(ExecutorFactory.create().id, "default")

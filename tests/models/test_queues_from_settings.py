@@ -9,7 +9,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.checks import check_settings
 from django_durable.models import Queue
-from django_durable.models.queues_from_settings import keep_queues
+from django_durable.models.queues_from_settings import sync_queues
 
 pytestmark = pytest.mark.django_db
 
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.django_db
 def declare(settings):
     def declare(**queues):
         settings.DURABLE = {"QUEUES": queues}
-        keep_queues(using="default")
+        sync_queues(using="default")
 
     return declare
 
@@ -116,7 +116,7 @@ def test_what_was_edited_in_the_default_queue_stays(declare):
 def test_a_wrong_declaration_is_refused_with_its_place_and_leaves_the_table_alone(settings, queues, told):
     settings.DURABLE = {"QUEUES": queues}
     with pytest.raises(ImproperlyConfigured) as refused:
-        keep_queues(using="default")
+        sync_queues(using="default")
     assert told in str(refused.value)
     assert f"DURABLE['QUEUES'][{next(iter(queues))!r}]" in str(refused.value)
     assert [(fault.id, fault.msg) for fault in check_settings()] == [("durable.E003", str(refused.value))]

@@ -37,7 +37,7 @@ def test_a_limit_that_is_saved_is_there(routed):
     assert keys() == ["k"]
 
 
-def test_so_it_is_with_the_limits_of_a_queue(routed):
+def test_a_queue_is_saved_and_deleted_in_the_database_that_workers_read(routed):
     queue = Queue.objects.set("mail", concurrency=1)
     queue.concurrency = 2
     queue.save()

@@ -108,12 +108,12 @@ CONTROL: dict[str, tuple[Made, Callable[[list[str]], object]]] = {
 OF_EXECUTIONS = {"claim", "defer", "suspend", "complete", "fail"}  # told as claim, defer, suspend and settle
 
 
-def test_every_verb_of_the_table_is_among_these():
+def test_these_tests_cover_every_verb_of_the_transition_table():
     assert MAINTENANCE.keys() | CONTROL.keys() | OF_EXECUTIONS == TRANSITIONS.keys()
 
 
 @pytest.mark.parametrize("verb", sorted(MAINTENANCE.keys() | CONTROL.keys()))
-def test_each_run_that_a_verb_changes_is_reported_of_once_as_it_is_then(verb, ear):
+def test_each_run_that_a_verb_changes_is_reported_once_with_its_new_status(verb, ear):
     made, act = {**MAINTENANCE, **CONTROL}[verb]
     ids = made()
     transition.connect(ear)
@@ -121,7 +121,7 @@ def test_each_run_that_a_verb_changes_is_reported_of_once_as_it_is_then(verb, ea
     assert ear.heard == [(verb, each, TRANSITIONS[verb][1]) for each in sorted(ids)]
 
 
-def test_what_ends_or_leaves_an_execution_is_reported(desk, ear):
+def test_a_suspend_and_a_defer_are_reported(desk, ear):
     sleeping, deferred = claimed(2)
     transition.connect(ear)
     desk.end(sleeping, Waiting(Wait(until=None)))
@@ -148,8 +148,10 @@ def test_a_receiver_that_raises_undoes_the_verb_and_its_caller_learns_why(verb, 
 
 
 @pytest.mark.parametrize("verb", MAINTENANCE)
-def test_a_run_that_a_receiver_keeps_as_it_is_holds_up_no_other_one(verb, ear, caplog, monkeypatch):
-    monkeypatch.setattr("django_durable.maintenance.crashed_workers.LONGEST", 60.0)  # no pass is cut short
+def test_a_receiver_that_refuses_some_runs_does_not_block_the_others(verb, ear, caplog, monkeypatch):
+    monkeypatch.setattr(
+        "django_durable.maintenance.crashed_workers.LONGEST_PASS", 60.0
+    )  # no pass is cut short
     made, act = MAINTENANCE[verb]
     ids = [*made(), *made()]
     before = statuses(ids)
@@ -165,7 +167,7 @@ def test_a_run_that_a_receiver_keeps_as_it_is_holds_up_no_other_one(verb, ear, c
     assert statuses(ids) == [TRANSITIONS[verb][1]] * 4
 
 
-def test_one_that_refuses_without_end_ends_the_pass(ear):
+def test_a_receiver_that_refuses_every_run_ends_the_maintenance_pass_with_its_error(ear):
     for _ in range(15):
         two(Status.DELAYED, delay_until=PAST)
     transition.connect(ear)
@@ -175,7 +177,7 @@ def test_one_that_refuses_without_end_ends_the_pass(ear):
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.DELAYED}
 
 
-def test_an_execution_that_may_not_leave_holds_up_no_other_one(desk, ear):
+def test_a_refused_suspend_or_defer_does_not_block_other_outcomes(desk, ear):
     sleeping, deferred, other = claimed(3)
     transition.connect(ear)
     ear.refused = {sleeping.id, deferred.id}
@@ -191,7 +193,7 @@ def test_an_execution_that_may_not_leave_holds_up_no_other_one(desk, ear):
     assert statuses([sleeping.id, deferred.id]) == [Status.WAITING, Status.DELAYED]
 
 
-def test_a_body_that_may_not_leave_to_wait_begins_again_later(drain, ear):
+def test_a_run_whose_suspend_is_refused_is_deferred_and_suspends_later(drain, ear):
     @workflow(name="listens")
     def listens():
         return recv()
@@ -228,7 +230,7 @@ def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_verb():
     assert statuses(ids) == [Status.WAITING] * 2
 
 
-def test_a_child_that_goes_on_with_its_parent_is_reported_of_too(drain, ear):
+def test_a_child_that_is_retried_with_its_parent_is_reported_too(drain, ear):
     @workflow(name="breaks")
     def breaks():
         raise ValueError("always")
@@ -245,7 +247,7 @@ def test_a_child_that_goes_on_with_its_parent_is_reported_of_too(drain, ear):
     assert ear.heard == [("retry", run.id, Status.ENQUEUED), ("retry", child, Status.ENQUEUED)]
 
 
-def test_a_child_that_goes_on_with_a_retry_of_its_parent_is_reported_of_twice(drain, ear):
+def test_an_automatic_retry_of_a_parent_reports_its_child_as_retried_and_postponed(drain, ear):
     @workflow(name="breaks")
     def breaks():
         raise ValueError("always")
@@ -266,7 +268,7 @@ def test_a_child_that_goes_on_with_a_retry_of_its_parent_is_reported_of_twice(dr
     ]
 
 
-def test_a_cascade_tells_of_each_run_once(ear):
+def test_a_cascade_reports_each_run_once(ear):
     parent, _ = two(Status.WAITING)
     children = two(Status.DELAYED, parent_id=parent)
     grandchildren = two(Status.ENQUEUED, parent_id=children[0])
@@ -277,7 +279,7 @@ def test_a_cascade_tells_of_each_run_once(ear):
 
 
 @pytest.mark.parametrize("verb", sorted(MAINTENANCE.keys() | CONTROL.keys()))
-def test_where_nobody_listens_no_statement_is_sent_for_it(verb, ear):
+def test_runs_are_loaded_for_the_signal_only_if_it_has_a_receiver(verb, ear):
     made, act = {**MAINTENANCE, **CONTROL}[verb]
     counts = []
     for listens in (False, True):
@@ -300,7 +302,7 @@ def test_a_claim_by_start_is_reported(ear):
     assert ear.heard == [("claim", held.id, Status.PENDING)]
 
 
-def test_a_woken_run_is_reported_of_as_a_claim(ear):
+def test_a_woken_run_is_reported_as_a_claim(ear):
     Queue.objects.get_or_create(name="default")
     ids = two(Status.WAITING, wake_at=PAST)
     transition.connect(ear)

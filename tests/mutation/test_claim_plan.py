@@ -1,7 +1,7 @@
 """Every rule of the planner, broken on purpose: the random worlds must notice each.
 
 Not here is what only changes how much is read: leaving out too little, or too much as long as it is asked
-about again before the plan is settled; seeking too shallow; settling too late.
+about again before the plan is final; seeking too shallow; becoming final too late.
 """
 
 from __future__ import annotations
@@ -36,27 +36,27 @@ def breaks(owner, name):
     return register
 
 
-# When a plan is settled
+# When a plan is final
 
 
 @breaks(plan_is_final, "any_may_win")
-def settled_as_soon_as_full(_, ranking, behind):
+def final_as_soon_as_full(_, ranking, behind):
     return behind != END and not ranking.is_full
 
 
 @breaks(plan_is_final, "any_may_win")
-def settled_at_two_turns(_, ranking, behind):
+def final_at_two_turns(_, ranking, behind):
     """T <= 2 in place of T <= 1: a group nobody has met is taken to have a row in flight."""
     return behind != END and ranking.turn_at(1, behind) < ranking.ledger.closed
 
 
 @breaks(plan_is_final, "any_may_win")
-def settled_though_there_is_room_left(_, ranking, behind):
+def final_though_there_is_room_left(_, ranking, behind):
     return behind != END and ranking.turn_at(0, behind) < len(ranking.turns)
 
 
 @breaks(plan_is_final, "failing")
-def settled_without_asking_again_about_what_was_left_out(*_):
+def final_without_asking_again_about_what_was_left_out(*_):
     return Exclusions([], [], [])
 
 

@@ -29,6 +29,6 @@ MUTANTS = [
 
 @pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: mutant.rule)
 def test_a_broken_rule_is_noticed(mutant, monkeypatch):
-    monkeypatch.setattr(count_from_oldest, "EVERY", 0.0)
+    monkeypatch.setattr(count_from_oldest, "POLL_INTERVAL", 0.0)
     mutant.break_it(monkeypatch)
     assert missed(range(200))

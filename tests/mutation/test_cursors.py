@@ -28,14 +28,16 @@ pytestmark = pytest.mark.django_db(transaction=True)
         ("a limit of any key is a limit", "NOT EXISTS (SELECT FROM durable_limit)", "true"),
     ],
 )
-def test_plain_claims_die_without_a_rule(
+def test_the_histories_notice_a_broken_rule_of_plain_claims(
     rule: str, old: str, new: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     in_sql("update_claimed_after_cursor", old, new)(monkeypatch)
     assert differences(range(120), kind=PlainHistory)
 
 
-def test_cursors_die_when_the_floor_follows_what_was_claimed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_histories_notice_a_cursor_that_moves_to_the_last_claimed_run(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     def follow(self: QueueCursors, cursor: Any, seen: Any, taken: Any) -> None:
         lines = [row.line for row in seen if row.id in taken]
         if lines and cursor.rank in self._cursors.get(cursor.group, {}):
@@ -45,13 +47,17 @@ def test_cursors_die_when_the_floor_follows_what_was_claimed(monkeypatch: pytest
     assert differences(range(120))
 
 
-def test_cursors_die_when_the_tail_ignores_running_transactions(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_histories_notice_a_poll_for_arrivals_that_ignores_running_transactions(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     parse = Snapshot.parse
     monkeypatch.setattr(Snapshot, "parse", lambda text: parse(text)._replace(running=()))
     assert differences(range(120))
 
 
-def test_cursors_die_when_a_group_that_gave_nothing_is_forgotten(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_histories_notice_a_group_that_is_forgotten_because_no_run_of_it_was_claimed(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     rise = QueueCursors.advance
 
     def forget_blocked(self: QueueCursors, cursor: Any, seen: Any, taken: Any) -> None:
@@ -65,7 +71,7 @@ def test_cursors_die_when_a_group_that_gave_nothing_is_forgotten(monkeypatch: py
     assert differences(range(120))
 
 
-def test_cursors_die_when_a_failed_claim_lets_them_rise(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_histories_notice_a_failed_claim_that_advances_cursors(monkeypatch: pytest.MonkeyPatch) -> None:
     from django_durable.claims.read_from_cursor import CursorReader
 
     take = CursorReader._take
@@ -81,7 +87,9 @@ def test_cursors_die_when_a_failed_claim_lets_them_rise(monkeypatch: pytest.Monk
     assert differences(range(120))
 
 
-def test_cursors_die_when_a_look_serves_more_than_one_claim(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_histories_notice_a_poll_that_is_reused_for_several_claims(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     right = when_to_use_cursors.Cursors._poll_unless_fresh
 
     def look_once(self: when_to_use_cursors.Cursors, queue: str) -> None:
@@ -92,7 +100,9 @@ def test_cursors_die_when_a_look_serves_more_than_one_claim(monkeypatch: pytest.
     assert differences(range(120))
 
 
-def test_cursors_die_when_a_requeue_keeps_its_old_stamp(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_histories_notice_a_requeue_that_keeps_an_old_transaction_id(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     def requeue(self: History) -> None:
         for run in self._running(2):
             with connection.cursor() as cursor:
@@ -105,7 +115,9 @@ def test_cursors_die_when_a_requeue_keeps_its_old_stamp(monkeypatch: pytest.Monk
     assert differences(range(120))
 
 
-def test_cursors_die_when_the_tail_starts_after_the_full_pass(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_histories_notice_arrivals_that_are_tracked_only_after_the_full_pass(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     walk = when_to_use_cursors.Cursors._read_whole_queue
 
     def late_start(self: when_to_use_cursors.Cursors, queue: str, by_group: bool) -> Any:
@@ -122,7 +134,7 @@ def test_cursors_die_when_the_tail_starts_after_the_full_pass(monkeypatch: pytes
     assert differences(range(120))
 
 
-def test_cursors_die_when_a_window_is_said_to_reach_past_floors_it_did_not_ask(
+def test_the_histories_notice_a_window_that_claims_to_reach_past_unread_cursors(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     next_cursors = QueueCursors.next_cursors
@@ -134,7 +146,7 @@ def test_cursors_die_when_a_window_is_said_to_reach_past_floors_it_did_not_ask(
     assert differences(range(120))
 
 
-def test_cursors_die_when_rows_passed_over_for_their_key_count_as_seen(
+def test_the_histories_notice_rows_that_are_skipped_for_their_key_but_count_as_seen(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(History, "PARTITIONS", ["p"])  # keys differ within a partition alone

@@ -73,7 +73,7 @@ MUTANTS_OF_MEETINGS = {
 
 
 @pytest.mark.parametrize("meeting", MUTANTS_OF_MEETINGS)
-def test_a_meeting_notices_its_broken_rule(meeting, stages, monkeypatch):
+def test_a_race_test_fails_when_its_locking_rule_is_broken(meeting, stages, monkeypatch):
     MUTANTS_OF_MEETINGS[meeting](monkeypatch)
     empty_tables()
     stages.append(Stage())

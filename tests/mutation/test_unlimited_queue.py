@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
     ("test", "old", "new"),
     [
         (
-            claims.test_more_rows_than_are_looked_at_may_be_held_by_peers,
+            claims.test_a_claim_finds_free_rows_even_if_peers_hold_more_rows_than_it_has_slots,
             "(SELECT count(*) FROM free) = least((SELECT count(*) FROM seen), %(slots)s)",
             "true",
         ),

@@ -30,7 +30,7 @@ def test_an_instance_comes_back_as_its_row_is_by_then() -> None:
     assert (back.pk, back.amount) == (row.pk, 7)
 
 
-def test_an_instance_is_not_fetched_before_it_is_looked_at(django_assert_num_queries) -> None:
+def test_an_instance_is_not_fetched_before_its_first_use(django_assert_num_queries) -> None:
     row = Ledger.objects.create(run_id="r", step="s")
     with django_assert_num_queries(0):
         back = passed({"row": row})
@@ -39,7 +39,7 @@ def test_an_instance_is_not_fetched_before_it_is_looked_at(django_assert_num_que
         assert again["row"].run_id == "r"
 
 
-def test_a_deleted_row_is_missed_by_name_at_first_use() -> None:
+def test_a_deleted_row_raises_reference_lost_at_first_use() -> None:
     row = Ledger.objects.create(run_id="r", step="s")
     back = passed([row])
     row.delete()
@@ -47,7 +47,7 @@ def test_a_deleted_row_is_missed_by_name_at_first_use() -> None:
         _ = back[0].amount
 
 
-def test_an_instance_that_was_never_saved_is_refused_in_words() -> None:
+def test_an_unsaved_instance_is_refused_with_a_hint_to_save_it() -> None:
     with pytest.raises(NotSerializable, match=r"save this testapp\.Ledger first"):
         passed(Ledger(run_id="r", step="s"))
 

@@ -22,10 +22,10 @@ from django_durable.exceptions import Fail, StepFailed, StepRetriesExhausted, Un
 from django_durable.payloads.recorded_exceptions import (
     DEPTH,
     FRAMES,
+    LISTED_TEXT_DIVISOR,
     MESSAGE,
     NOTES,
     RECORDED_TRACEBACK,
-    SHORTER,
     SIZE_BUDGET,
     TRACEBACK,
     Failure,
@@ -270,8 +270,8 @@ def test_errors_held_by_an_error_are_described_shorter():
     long = broken.Renamed()
     long.add_note("a" * 10**6)
     (back,) = again(StepRetriesExhausted("charge", [caught(long)])).errors
-    assert len(vars(back)[RECORDED_TRACEBACK]) < TRACEBACK // SHORTER + 100
-    assert len(back.__notes__[0]) < MESSAGE // SHORTER + 100
+    assert len(vars(back)[RECORDED_TRACEBACK]) < TRACEBACK // LISTED_TEXT_DIVISOR + 100
+    assert len(back.__notes__[0]) < MESSAGE // LISTED_TEXT_DIVISOR + 100
 
 
 def test_all_relatives_together_have_room_for_so_much():

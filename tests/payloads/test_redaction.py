@@ -81,7 +81,7 @@ def test_no_page_shows_what_is_redacted(admin_client, redacting, fails):
         assert "break_down raised KeyError" in html
 
 
-def test_what_is_stored_and_given_to_code_stays_whole(redacting):
+def test_stored_values_and_values_given_to_code_are_not_redacted(redacting):
     run = pays(SECRET)
     assert run.result() == [{"charged": SECRET}, SECRET]
     assert SECRET in WorkflowStatus.objects.get().input
@@ -90,8 +90,8 @@ def test_what_is_stored_and_given_to_code_stays_whole(redacting):
         pays(SECRET, "fails").result()
 
 
-def test_what_is_too_long_to_be_read_as_a_whole_is_not_shown(admin_client, redacting, monkeypatch):
-    monkeypatch.setattr(payloads, "LONGEST", 100)
+def test_a_payload_that_is_too_long_to_redact_is_not_shown(admin_client, redacting, monkeypatch):
+    monkeypatch.setattr(payloads, "PAYLOAD_CHARACTERS", 100)
     run = pays(SECRET)
     WorkflowStatus.objects.update(input=f'{{"args": ["{SECRET * 2000}"], "kwargs": {{}}}}')
     html = page(admin_client, run)
@@ -99,13 +99,13 @@ def test_what_is_too_long_to_be_read_as_a_whole_is_not_shown(admin_client, redac
     assert "too many to be redacted" in html
 
 
-def test_what_is_no_json_is_redacted_as_text(admin_client, redacting):
+def test_a_payload_that_is_not_json_is_redacted_as_text(admin_client, redacting):
     run = pays("none")
     WorkflowStatus.objects.update(input=f"not JSON: {SECRET}", error=f"nor this: {SECRET}")
     assert SECRET not in page(admin_client, run)
 
 
-def test_no_log_line_shows_it(redacting, caplog):
+def test_no_log_line_shows_a_redacted_value(redacting, caplog):
     undo = logs.connect()
     try:
         with caplog.at_level(logging.DEBUG, "django_durable"):
@@ -118,7 +118,7 @@ def test_no_log_line_shows_it(redacting, caplog):
     assert not any(SECRET in line for line in lines)
 
 
-def test_a_replay_that_diverges_does_not_show_it(redacting):
+def test_a_replay_that_diverges_does_not_show_a_redacted_value(redacting):
     run = pays(SECRET, "fails")
     undeclare("redacted.pay")
 

@@ -47,7 +47,7 @@ def test_a_replay_gives_the_rows_of_a_step_as_the_first_execution_did(die_once, 
     assert (run.status, seen) == (Status.SUCCESS, [4, 4])
 
 
-def test_a_row_held_by_a_recorded_error_is_there_too(die_once, entry):
+def test_an_async_body_can_read_a_row_that_a_recorded_error_holds(die_once, entry):
     seen = []
 
     @step
@@ -66,7 +66,7 @@ def test_a_row_held_by_a_recorded_error_is_there_too(die_once, entry):
     assert seen == [4, 4]
 
 
-def test_a_row_that_is_gone_is_missed_at_its_first_use_alone(drain, entry):
+def test_a_deleted_row_raises_reference_lost_only_at_its_first_use(drain, entry):
     @workflow(name="rows.gone")
     async def body(entry):
         try:
@@ -80,7 +80,7 @@ def test_a_row_that_is_gone_is_missed_at_its_first_use_alone(drain, entry):
     assert run.result() == "testapp.Ledger"
 
 
-def test_a_message_brings_its_row(drain, entry):
+def test_an_async_body_can_read_a_row_that_it_received_in_a_message(drain, entry):
     @workflow(name="rows.message")
     async def body():
         return (await arecv()).amount
@@ -106,7 +106,7 @@ def test_async_code_outside_of_runs_reads_results_and_streams_with_their_rows(dr
     assert async_to_sync(read)() == ([4], 4)
 
 
-def test_a_plain_body_still_fetches_no_row_before_it_looks_at_it(drain, entry):
+def test_a_sync_body_fetches_no_row_before_its_first_use(drain, entry):
     seen = []
 
     @workflow(name="rows.plain")

@@ -62,7 +62,7 @@ def test_a_dataclass_made_through_its_generic_alias_comes_back():
     ("kind", "moment"),
     [("FakeDatetime", datetime(2030, 1, 1, 12, tzinfo=UTC)), ("FakeDate", date(2030, 1, 1))],
 )
-def test_a_moment_that_a_held_clock_made_comes_back_as_what_it_stands_for(kind, moment):
+def test_a_freezegun_date_or_datetime_comes_back_as_the_real_type(kind, moment):
     held = type(kind, (type(moment),), {"__module__": "freezegun.api"})
     parts = moment.timetuple()[:3] if kind == "FakeDate" else (*moment.timetuple()[:6], 0, UTC)
     back = decode(write({"at": [held(*parts)]}), "json")["at"][0]
@@ -147,7 +147,7 @@ def test_a_member_made_up_at_run_time_is_refused():
 
     member = object.__new__(Colour)
     member._name_, member._value_ = "MADE_UP", 7
-    assert "no listed member" in refusal(member)
+    assert "not a named member" in refusal(member)
 
 
 def test_a_composed_flag_comes_back():
@@ -250,7 +250,7 @@ def test_a_registered_codec_comes_before_what_the_package_makes_of_a_class(regis
     assert decode(write(Colour.RED), "json") is Colour.RED
 
 
-def test_what_a_codec_raises_otherwise_is_reported_with_the_serializer(registry):
+def test_an_unexpected_codec_error_is_reported_with_the_name_of_the_serializer(registry):
     register_codec("reference", Reference, lambda reference: reference.key.missing, load_reference)
     assert "serializer 'json' refuses it" in refusal(Reference(1))
     with pytest.raises(AttributeError):

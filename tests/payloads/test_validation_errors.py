@@ -43,7 +43,7 @@ def told(error):
     ],
     ids=repr,
 )
-def test_it_comes_back_with_all_that_django_asks_of_it(error):
+def test_a_validation_error_comes_back_with_its_messages_codes_and_parameters(error):
     back = again(error)
     if isinstance(error, StepRetriesExhausted):
         (back,), (error,) = back.errors, error.errors

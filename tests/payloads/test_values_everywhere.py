@@ -98,7 +98,7 @@ DOORS = ["a step", "an event", "a message", "a stream", "a child", "the result"]
 
 @pytest.mark.parametrize("door", DOORS)
 @pytest.mark.parametrize("what", REFUSED)
-def test_what_cannot_be_stored_fails_the_run_once_and_in_words(drain, door, what):
+def test_an_unstorable_value_fails_the_run_once_with_not_serializable(drain, door, what):
     calls = []
 
     @step(name="make")
@@ -120,7 +120,7 @@ def test_what_cannot_be_stored_fails_the_run_once_and_in_words(drain, door, what
 
 
 @pytest.mark.parametrize("what", REFUSED)
-def test_as_an_argument_it_is_refused_in_the_caller(what):
+def test_an_unstorable_argument_is_refused_in_the_caller(what):
     for call in (echo.enqueue, echo.start, lambda value: echo.enqueue_many([((value,), {})])):
         with pytest.raises(NotSerializable, match="args"):
             call(REFUSED[what]())
@@ -128,7 +128,7 @@ def test_as_an_argument_it_is_refused_in_the_caller(what):
 
 @pytest.mark.parametrize("door", DOORS)
 @pytest.mark.parametrize("what", STORED)
-def test_what_can_be_stored_passes_every_door_unchanged(drain, die_once, door, what):
+def test_a_storable_value_passes_through_every_durable_call_unchanged(drain, die_once, door, what):
     value = STORED[what]
 
     @workflow(name="passes")

@@ -24,45 +24,45 @@ def planned(planner: Planner) -> list[str]:
 class TestSettling:
     def test_nothing_is_settled_before_the_first_window(self):
         planner = Planner(FreeCapacity(1))
-        assert (planner.settled, planner.plan, planner.cursor) == (False, [], HEAD)
+        assert (planner.is_final, planner.plan, planner.cursor) == (False, [], HEAD)
 
     @pytest.mark.parametrize(
         "capacity", [FreeCapacity(0), FreeCapacity(3, queue=0), FreeCapacity(3, queue=-2)]
     )
     def test_without_any_room_there_is_nothing_to_read(self, capacity):
-        assert Planner(capacity).settled
+        assert Planner(capacity).is_final
 
     def test_partitions_that_all_have_no_room_leave_nothing_to_read(self):
         assert Planner(
             FreeCapacity(3, partition=PartitionCapacity(worker=0), partitions={"a": PartitionCapacity(0)})
-        ).settled
+        ).is_final
 
     def test_a_full_plan_in_default_order_is_settled(self):
         planner = Planner(FreeCapacity(2))
         planner.read(rows_of("a", "a", "b"), ended=False)
-        assert (planner.settled, planned(planner)) == (True, ["w0", "w1"])
+        assert (planner.is_final, planned(planner)) == (True, ["w0", "w1"])
 
     def test_a_full_plan_in_fair_order_is_settled_if_nobody_has_a_second_turn(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a", "b"), ended=False)
-        assert (planner.settled, planned(planner)) == (True, ["w0", "w2"])
+        assert (planner.is_final, planned(planner)) == (True, ["w0", "w2"])
 
     def test_a_full_plan_in_fair_order_waits_for_a_group_that_may_have_no_load(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a"), ended=False)
-        assert not planner.settled
+        assert not planner.is_final
         planner.read([row(9, "b")], ended=False)
-        assert (planner.settled, planned(planner)) == (True, ["w0", "w9"])
+        assert (planner.is_final, planned(planner)) == (True, ["w0", "w9"])
 
     def test_a_plan_above_the_rank_of_the_cursor_is_settled(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read([row(1, "a", rank=-1), row(2, "a", rank=-1), row(3, "a")], ended=False)
-        assert planner.settled
+        assert planner.is_final
 
     def test_a_window_may_have_looked_further_than_its_last_row(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(1, "b")], ended=False, reached=(0, 9))
-        assert (planner.settled, planner.cursor) == (False, (0, 9))
+        assert (planner.is_final, planner.cursor) == (False, (0, 9))
 
     def test_each_window_is_twice_as_large_as_the_one_before(self):
         planner = Planner(FreeCapacity(20))
@@ -102,24 +102,24 @@ class TestLeavingOut:
     def test_groups_too_loaded_to_win_are_left_out_whether_met_or_not(self):
         planner = Planner(FreeCapacity(2), fair=True, busy={"k:a": 1, "k:b": 1, "k:unmet": 1, "k:far": 5})
         planner.read(rows_of("a", "b", "a"), ended=False)
-        assert not planner.settled
+        assert not planner.is_final
         assert set(planner.exclusions.groups) == {"k:a", "k:b", "k:unmet", "k:far"}
 
     def test_a_key_that_finds_room_in_a_new_count_is_read_again_from_where_it_was_left_out(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read(rows_of("b", "c"), ended=False)
-        assert planner.settled
+        assert planner.is_final
         planner.recount(FreeCapacity(2, keys={"a": 1}))
-        assert (planner.settled, planner.cursor, planner.exclusions.keys) == (False, HEAD, [])
+        assert (planner.is_final, planner.cursor, planner.exclusions.keys) == (False, HEAD, [])
         planner.read([row(-1, "a"), *rows_of("b", "c")], ended=False)
-        assert (planner.settled, planned(planner), planner.passes) == (True, ["w-1", "w0"], 2)
+        assert (planner.is_final, planned(planner), planner.passes) == (True, ["w-1", "w0"], 2)
 
     def test_a_window_asked_for_before_reading_started_again_does_not_move_the_cursor(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(5, "b")], ended=False)
         assert planner.cursor == (0, 5)
         planner.recount(FreeCapacity(1, keys={"a": 1}))
-        assert not planner.settled
+        assert not planner.is_final
         planner.read([row(6, "b")], ended=False)
         assert planner.cursor == HEAD
 
@@ -159,7 +159,7 @@ class TestLocking:
         planner.taken(["w0"])
         assert (planned(planner), planner.to_lock) == (["w0", "w1"], ["w1"])
 
-    def test_a_taken_row_is_planned_no_more_when_a_gone_one_lets_another_to_its_limit_key(self):
+    def test_a_taken_row_leaves_the_plan_when_a_gone_row_lets_an_earlier_one_use_its_limit_key(self):
         planner = Planner(FreeCapacity(3, keys={"j": 1}, partition=PartitionCapacity(1)))
         planner.read([row(1, "k", "a"), row(2, "j", "a"), row(3, "j", "b")], ended=True)
         assert planned(planner) == ["w1", "w3"]
@@ -167,43 +167,43 @@ class TestLocking:
         planner.gone(["w1"])
         assert planned(planner) == ["w2"]
 
-    def test_rows_held_reopen_what_was_left_out_for_coming_too_late(self):
+    def test_a_held_row_makes_the_planner_read_excluded_groups_again(self):
         planner = Planner(FreeCapacity(2), fair=True, busy={"k:a": 0, "k:b": 1})
         planner.read([row(1, "a"), row(2, "b")], ended=False)
         assert set(planner.exclusions.groups) >= {"k:a", "k:b"}
         planner.read([], ended=True)
-        assert (planner.settled, planned(planner)) == (True, ["w1", "w2"])
+        assert (planner.is_final, planned(planner)) == (True, ["w1", "w2"])
         planner.held(["w2"])
-        assert (planner.settled, planner.cursor) == (False, (0, 2))
+        assert (planner.is_final, planner.cursor) == (False, (0, 2))
         planner.read([row(3, "b")], ended=True)
-        assert (planner.settled, planned(planner)) == (True, ["w1", "w3"])
+        assert (planner.is_final, planned(planner)) == (True, ["w1", "w3"])
 
 
 class TestDirectory:
     def test_a_queue_whose_every_group_has_no_room_is_settled_without_reading_a_row(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
         planner.directory({"k:a": (0, 1), "k:b": (0, 2)}, complete=True)
-        assert (planner.settled, planner.next_groups) == (True, [])
+        assert (planner.is_final, planner.next_groups) == (True, [])
 
     def test_a_part_of_the_directory_settles_nothing(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
         planner.directory({"k:a": (0, 1)}, complete=False)
-        assert not planner.settled
+        assert not planner.is_final
         planner.directory({"k:b": (0, 2)}, complete=True)
-        assert planner.settled
+        assert planner.is_final
 
     def test_an_empty_directory_is_an_empty_queue(self):
         planner = Planner(FreeCapacity(5))
         planner.directory({}, complete=True)
-        assert planner.settled
+        assert planner.is_final
 
     def test_groups_that_all_have_rows_in_flight_are_settled_by_knowing_them(self):
         keys = [f"t{number}" for number in range(400)]
         planner = Planner(FreeCapacity(20), fair=True, busy={f"k:{key}": 1 for key in keys})
         planner.read(rows_of(*keys[:80]), ended=False)
-        assert not planner.settled
+        assert not planner.is_final
         planner.directory({f"k:{key}": (0, line) for line, key in enumerate(keys)}, complete=True)
-        assert (planner.settled, len(planner.plan)) == (True, 20)
+        assert (planner.is_final, len(planner.plan)) == (True, 20)
 
     def test_only_groups_that_can_still_win_are_named_the_least_loaded_first(self):
         planner = Planner(FreeCapacity(3), fair=True, busy={"k:b": 1, "k:c": 2, "k:d": 3})
@@ -225,14 +225,14 @@ class TestDirectory:
         planner.read_group("", [row(1), row(2)], ended=False)
         assert planner.next_groups[0].after == (0, 2)
         planner.read_group("", [row(3)], ended=True)
-        assert (planner.settled, planned(planner)) == (True, ["w1", "w2", "w3"])
+        assert (planner.is_final, planned(planner)) == (True, ["w1", "w2", "w3"])
 
     def test_an_answer_to_an_earlier_seek_does_not_move_a_group_that_is_read_again(self):
         planner = Planner(FreeCapacity(2, keys={"k": 0}))
         planner.directory({"p:a": (0, 1)}, complete=True)
         seek = planner.next_groups[0]
         planner.recount(FreeCapacity(2, keys={"k": 1}))
-        assert not planner.settled
+        assert not planner.is_final
         planner.read_group(seek.group, [row(7, None, "a")], ended=True)
         assert [seek.after for seek in planner.next_groups] == [(0, 0)]
         planner.read_group(seek.group, [], ended=False)
@@ -256,7 +256,7 @@ class TestDirectory:
         assert [(seek.group, seek.after) for seek in planner.next_groups] == [("p:a", (0, 3))]
         assert planner.exclusions.keys == ["k"]
         planner.read_group("p:a", [row(5, None, "a")], ended=True)
-        assert (planner.settled, planned(planner)) == (True, ["w5"])
+        assert (planner.is_final, planned(planner)) == (True, ["w5"])
         planner.recount(FreeCapacity(4, queue=2, keys={"k": 1}))
         assert next(seek.after for seek in planner.next_groups if seek.group == "p:a") <= (0, 3)
 
@@ -270,10 +270,10 @@ class TestStoppedBy:
     def test_an_empty_line_stops_a_claim_with_room_to_spare(self):
         assert self.stop(FreeCapacity(3), rows_of("a")) == {"queue_ended": True}
 
-    def test_a_worker_without_a_free_slot(self):
+    def test_a_claim_stops_when_the_worker_has_no_free_slot(self):
         assert self.stop(FreeCapacity(1), rows_of("a", "b")) == {"slots": True}
 
-    def test_a_queue_without_room(self):
+    def test_a_claim_stops_when_the_queue_has_no_capacity(self):
         assert self.stop(FreeCapacity(3, queue=1), rows_of("a", "b")) == {"queue": True}
 
     def test_limit_keys_are_named_in_the_order_in_which_rows_wait_for_them(self):
@@ -294,4 +294,4 @@ class TestStoppedBy:
     def test_a_line_of_which_a_part_was_left_out_has_not_ended(self):
         planner = Planner(FreeCapacity(9, keys={"a": 0}))
         planner.read([], ended=True)
-        assert (planner.settled, planner.cursor, planner.stopped_by.queue_ended) == (True, END, False)
+        assert (planner.is_final, planner.cursor, planner.stopped_by.queue_ended) == (True, END, False)

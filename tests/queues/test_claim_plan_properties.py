@@ -84,7 +84,7 @@ def test_an_unsettled_plan_is_one_that_some_next_row_would_change(block):
         size = random.Random(seed).randint(0, 9)
         read, ended, _ = Reader(world).window(planner.cursor, planner.exclusions, size)
         planner.read(read, ended)
-        if not planner.settled:
+        if not planner.is_final:
             plan = [row.id for row in planner.plan]
             assert any(ranked(world, [*read, row]) != plan for row in newcomers(read)), seed
 

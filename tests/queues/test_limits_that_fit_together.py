@@ -88,7 +88,7 @@ def test_limits_that_can_be_met_together_are_left_alone(limits):
     ],
     ids=str,
 )
-def test_limits_that_cannot_are_reported(limits, at, words):
+def test_conflicting_limits_are_reported_at_the_wrong_column(limits, at, words):
     assert faults_of_queue(QueueLimits(**limits))[at] == words
 
 
@@ -114,7 +114,7 @@ def test_equal_rates_of_unlike_periods_are_equal():
     ],
     ids=str,
 )
-def test_the_limit_of_a_key_limits_something_and_whole(limit, at):
+def test_the_limit_of_a_key_needs_a_concurrency_or_a_complete_rate(limit, at):
     row = Limit("key", *limit)
     with nullcontext() if at is None else pytest.raises(ValidationError, match=f"^{{'{at}'"):
         assert row.clean() is None

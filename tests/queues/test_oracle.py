@@ -42,7 +42,7 @@ def test_a_partition_and_a_limit_key_of_one_name_are_two_groups():
     assert oracle.rank(rows, FreeCapacity(1), {"p:a": 1}, fair=True) == ["k"]
 
 
-def test_a_held_row_uses_the_rooms_of_the_fleet_and_not_those_of_the_worker():
+def test_a_held_row_uses_the_capacity_of_the_fleet_but_not_that_of_the_worker():
     rows = [Candidate(f"w{at}", 0, at, "p") for at in range(4)]
     capacity = FreeCapacity(2, queue=3, partition=PartitionCapacity(fleet=3, worker=2))
     assert oracle.rank(rows, capacity, {}, fair=False, held={"w0"}) == ["w1", "w2"]

@@ -107,10 +107,10 @@ class Claim:
 
     def take(self, patience: int = 1000) -> list[str]:
         planner = self.planner
-        while not planner.settled or self._lock():
+        while not planner.is_final or self._lock():
             patience -= 1
             assert patience, "the claim does not come to an end"
-            if not planner.settled:
+            if not planner.is_final:
                 self._read()
         return [row.id for row in planner.plan]
 
@@ -266,7 +266,7 @@ def random_ids(rng: random.Random, rows: list[Candidate]) -> set[str]:
     return {row.id for row in rows if rng.random() < share}
 
 
-def test_a_window_leaves_out_what_it_is_told_to():
+def test_a_window_skips_excluded_keys_partitions_and_groups():
     rows = [
         Candidate("key", 0, 1, None, "a"),
         Candidate("partition", 0, 2, "a", "b"),

@@ -9,7 +9,7 @@ from django_durable import control
 from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run
 from django_durable.database import statements
 from django_durable.models import Queue, StepOutput, WorkflowStatus
-from django_durable.runs.save_results import write_checkpoints, write_endings
+from django_durable.runs.save_results import write_checkpoints, write_ending
 from django_durable.runs.step_record import Checkpoint, Ending
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready
@@ -45,7 +45,7 @@ def running(workflow_id: str = "w", queue: str = "default") -> Run:
 
 
 def end(run: Run, how: str) -> bool:
-    return bool(write_endings([Ending(run.fence, ENDINGS[how])], USING))
+    return write_ending(Ending(run.fence, ENDINGS[how]), USING)
 
 
 def checkpoint(run: Run, step: int = 1) -> bool:

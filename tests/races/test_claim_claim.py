@@ -56,14 +56,14 @@ def test_a_claim_takes_none_of_the_rows_that_another_holds(race, limits):
     assert not set(ids(first.result())) & set(ids(second))
 
 
-def test_the_last_row_goes_to_one(race):
+def test_only_one_of_two_claims_gets_the_last_row(race):
     echo.enqueue()
     with race.holding(claim_the_head) as first:
         second = race.side().do(claim_the_head)
     assert (len(first), len(second)) == (1, 0)
 
 
-def test_a_claim_that_was_taken_back_leaves_its_rows_to_the_next(race):
+def test_a_rolled_back_claim_leaves_its_rows_to_the_next_claim(race):
     run = echo.enqueue()
     with race.holding(claim_the_head, commits=False):
         assert race.side().do(claim_the_head) == []

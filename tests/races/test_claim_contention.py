@@ -34,7 +34,7 @@ def keyed_line(transactional_db) -> None:
 
 @pytest.fixture(autouse=True)
 def _no_wait_ends_by_itself(monkeypatch) -> None:
-    StillClock(monkeypatch, "claims.meeting_peers")
+    StillClock(monkeypatch, "claims.contention")
     monkeypatch.setattr(claiming, "PEER_TIMEOUT", 30.0)
 
 
@@ -104,7 +104,7 @@ def test_waiting_leaves_the_users_own_lock_timeout_in_force(transactional_db):
         assert cursor.fetchone()[0] == "7s"
 
 
-def test_a_lock_timeout_that_is_not_the_waits_is_raised(monkeypatch):
+def test_a_lock_timeout_outside_the_wait_for_a_peer_is_raised(monkeypatch):
     line("k", queue="there", first=9)
     QueueFactory(name="there")
     claimer = Claimer(uuid4(), "default")

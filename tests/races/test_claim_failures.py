@@ -145,7 +145,7 @@ CHANGES = {
 
 
 @pytest.mark.parametrize(("change", "expected"), CHANGES.values(), ids=CHANGES)
-def test_a_claimer_that_knows_a_queue_sees_that_it_is_now(claimer, change, expected):
+def test_a_claimer_notices_a_new_pause_limit_or_fairness_on_a_known_queue(claimer, change, expected):
     QueueFactory(name=HERE)
     assert ids(claimer, slots=1) == ["w1"]
     Queue.objects.filter(name=HERE).update(**change)
@@ -153,7 +153,7 @@ def test_a_claimer_that_knows_a_queue_sees_that_it_is_now(claimer, change, expec
 
 
 @pytest.mark.parametrize(("change", "expected"), CHANGES.values(), ids=CHANGES)
-def test_a_claimer_that_knows_a_queue_sees_that_it_is_no_more(claimer, change, expected):
+def test_a_claimer_notices_a_removed_pause_limit_or_fairness_on_a_known_queue(claimer, change, expected):
     QueueFactory(name=HERE, **change)
     claimer.claim(HERE, 1)
     Queue.objects.filter(name=HERE).update(**{name: False if name == "fair" else None for name in change})

@@ -160,7 +160,7 @@ def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
     monkeypatch.setattr(claim_plan, "FIRST_WINDOW", rng.choice([1, 2, 4]))
     monkeypatch.setattr(read_from_front, "STRETCH", rng.choice([1, 10, 500]))
     monkeypatch.setattr(read_from_front, "GROUPS_A_STEP", rng.choice([1, 5, 128]))
-    monkeypatch.setattr(count_running, "MANY", rng.choice([1, 2, 20]))
+    monkeypatch.setattr(count_running, "MANY_FULL", rng.choice([1, 2, 20]))
 
 
 def claim(world: QueueWorld, executor: int = 1) -> Account:

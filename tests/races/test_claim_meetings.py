@@ -50,7 +50,7 @@ def stage(transactional_db) -> Iterator[Stage]:
     stage.close()
 
 
-def test_a_peer_between_count_and_lock_does_not_carry_a_limit_beyond_itself(stage):
+def test_a_peer_that_claims_between_count_and_lock_does_not_cause_a_limit_to_be_exceeded(stage):
     QueueFactory(name=HERE)
     LimitFactory(key="k", max_running=2)
     line("k", "k", "k", "k")
@@ -62,7 +62,7 @@ def test_a_peer_between_count_and_lock_does_not_carry_a_limit_beyond_itself(stag
     assert running(limit_key="k") == 2
 
 
-def test_a_rate_counted_before_a_peer_claimed_is_counted_again_behind_the_lock(stage):
+def test_a_rate_counted_before_a_peer_claimed_is_counted_again_under_the_lock(stage):
     QueueFactory(name=HERE)
     LimitFactory(key="k", max_running=None, max_starts=3, window=timedelta(minutes=1))
     line(*"kkkkkk")
@@ -97,7 +97,7 @@ def test_a_queue_that_a_peer_holds_ends_the_claim_and_says_so(stage):
     assert ids(claimer.claim(HERE, 2)) == ["w1", "w2"]
 
 
-def test_a_queue_that_was_deleted_is_not_taken_for_held_for_ever():
+def test_a_deleted_queue_is_not_mistaken_for_one_that_a_peer_holds():
     QueueFactory(name=HERE, concurrency=5)
     claimer = Claimer(uuid4(), "default")
     claimer.claim(HERE, 1)
@@ -162,7 +162,7 @@ def test_a_held_row_keeps_its_place_and_its_share_of_the_limits():
     assert ids(claim(slots=4)) == ["w1"]
 
 
-def test_a_held_row_keeps_its_turn(stage):
+def test_a_locked_row_keeps_its_partitions_turn_in_a_fair_queue(stage):
     QueueFactory(name=HERE, fair=True)
     line("a", "a", "b", "b")
     with held(LOCK_ROWS, ["w1"]):
@@ -202,7 +202,7 @@ def test_two_claims_of_one_fair_queue_share_it_without_gaps(stage):
     assert ids(stage.results["late"]) == ["w5", "w2"]
 
 
-def test_what_a_claim_does_not_take_is_not_locked(stage):
+def test_a_claim_locks_only_the_rows_that_it_takes(stage):
     QueueFactory(name=HERE, rate_limit=2, rate_period=timedelta(minutes=1))
     line(*[None] * 50)
     stage.enter("claimer", lambda: claim(slots=20))

@@ -15,7 +15,7 @@ from tests.factories import WorkflowFactory
 from tests.races.stage import Stage
 
 
-def test_a_message_under_way_to_a_run_that_is_deleted_goes_with_it(race):
+def test_a_message_that_is_being_sent_to_a_run_is_deleted_with_the_run(race):
     run = WorkflowFactory.create(status=Status.ERROR).id
     with race.holding(send, run, "late"):
         deletion = race.blocked(control.delete, [run])
@@ -24,7 +24,7 @@ def test_a_message_under_way_to_a_run_that_is_deleted_goes_with_it(race):
     assert not Message.objects.exists()
 
 
-def test_who_sends_to_a_run_that_is_being_deleted_is_told_that_it_is_gone(race):
+def test_a_send_to_a_run_that_is_being_deleted_raises_workflow_not_found(race):
     run = WorkflowFactory.create(status=Status.ERROR).id
     with race.holding(control.delete, [run]):
         sending = race.blocked(send, run, "late")
@@ -33,7 +33,7 @@ def test_who_sends_to_a_run_that_is_being_deleted_is_told_that_it_is_gone(race):
     assert not Message.objects.exists()
 
 
-def test_a_run_that_went_on_before_its_deletion_came_to_it_goes_whole_or_stays(race):
+def test_a_delete_that_waits_for_a_retry_leaves_the_run_alone(race):
     run = WorkflowFactory.create(status=Status.ERROR).id
     with race.holding(control.retry, [run]):
         deletion = race.blocked(control.delete, [run, "another"])
@@ -41,7 +41,7 @@ def test_a_run_that_went_on_before_its_deletion_came_to_it_goes_whole_or_stays(r
     assert WorkflowStatus.objects.get().status == Status.ENQUEUED
 
 
-def test_what_is_sent_to_a_run_that_is_pruned_finds_it_gone(race):
+def test_a_send_to_a_run_that_is_being_pruned_raises_workflow_not_found(race):
     run = WorkflowFactory.create(completed_at=Now() - timedelta(days=2)).id
     stage = Stage()
     try:

@@ -18,14 +18,14 @@ mine = echo.using(id="same")
 keyed = echo.using(deduplication_id="k")
 
 
-def test_the_second_waits_for_the_first_and_gets_its_run(race):
+def test_a_second_enqueue_with_the_same_id_waits_for_the_first_and_gets_its_run(race):
     with race.holding(mine.enqueue, "first") as first:
         late = race.blocked(mine.enqueue, "second")
     assert late.result(30) == first
     assert '"first"' in WorkflowStatus.objects.get().input
 
 
-def test_if_the_first_takes_it_back_the_second_has_its_own(race):
+def test_a_second_enqueue_with_the_same_id_creates_the_run_if_the_first_rolls_back(race):
     with race.holding(mine.enqueue, "first", commits=False):
         late = race.blocked(mine.enqueue, "second")
     assert late.result(30).id == "same"
@@ -39,7 +39,7 @@ def test_a_run_of_another_function_is_refused_once_the_first_committed(race):
         late.result(30)
 
 
-def test_a_deduplication_id_is_waited_for_and_then_taken(race):
+def test_a_second_enqueue_with_the_same_deduplication_id_waits_and_is_refused(race):
     with race.holding(keyed.enqueue) as first:
         late = race.blocked(keyed.enqueue)
     with pytest.raises(Deduplicated, match=first.id):
@@ -47,7 +47,7 @@ def test_a_deduplication_id_is_waited_for_and_then_taken(race):
     assert WorkflowStatus.objects.count() == 1
 
 
-def test_a_deduplication_id_that_is_being_let_go_is_waited_for_and_had(race):
+def test_an_enqueue_waits_for_a_deduplication_id_that_is_being_freed_and_gets_it(race):
     run = keyed.enqueue()
     (claimed,) = claim()
     with race.holding(end, claimed, "complete"):
@@ -55,7 +55,7 @@ def test_a_deduplication_id_that_is_being_let_go_is_waited_for_and_had(race):
     assert late.result(30).id != run.id
 
 
-def test_the_callers_transaction_goes_on_after_it_lost(race):
+def test_the_callers_transaction_stays_usable_after_its_enqueue_loses_the_race(race):
     def lose_and_go_on():
         with transaction.atomic():
             lost = mine.enqueue("second")
@@ -84,7 +84,7 @@ def test_twenty_callers_at_once_make_one_run_and_all_hold_it(race):
     assert len(claim()) == 1
 
 
-def test_twenty_callers_with_one_key_make_one_run_and_the_others_are_told_which(race):
+def test_twenty_callers_with_one_key_make_one_run_and_the_others_get_its_id_in_an_error(race):
     gate = threading.Barrier(20)
 
     def enqueue():
@@ -97,7 +97,7 @@ def test_twenty_callers_with_one_key_make_one_run_and_the_others_are_told_which(
     assert {getattr(each, "workflow_id", run) for each in told} == {run}
 
 
-def test_of_many_runs_all_are_put_in_line_or_none(transactional_db):
+def test_enqueue_many_enqueues_all_runs_or_none(transactional_db):
     last = "NEW.input LIKE '%\"last\"%'"
     calls = [((number,), {}) for number in range(ROWS_A_STATEMENT)]
     with fault("22000", times=1, verb="INSERT", condition=last), pytest.raises(DataError):

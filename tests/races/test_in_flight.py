@@ -126,7 +126,7 @@ def test_a_body_goes_on_before_the_commit_and_its_next_step_begins_after_it(slot
 
 
 @pytest.mark.parametrize("call", [lambda: set_event("stage", 1), lambda: sleep(0)])
-def test_whatever_durable_call_comes_next_waits_for_it(slot, call):
+def test_every_kind_of_durable_call_waits_for_the_previous_checkpoint(slot, call):
     called = threading.Event()
 
     def body() -> None:
@@ -152,7 +152,7 @@ def test_the_last_checkpoint_and_the_outcome_are_one_transaction(slot, django_as
     assert (slot.told, status(), steps()) == ([True], Status.SUCCESS, [1])
 
 
-def test_who_loses_the_run_between_the_last_step_and_the_outcome_writes_neither(slot):
+def test_an_execution_superseded_before_its_last_step_and_outcome_are_written_writes_neither(slot):
     slot.begin(lambda: plain())
     slot.await_writes(2)
     take_over()
@@ -224,7 +224,7 @@ def test_an_outcome_whose_checkpoint_was_left_for_a_lock_is_not_written_without_
     assert status() == Status.SUCCESS
 
 
-def test_a_failed_step_is_recorded_before_a_retry_of_the_whole_drops_it(served):
+def test_a_failed_step_is_recorded_before_a_retry_of_the_run_drops_it(served):
     def body() -> None:
         plain()
         broken()
@@ -247,7 +247,7 @@ def test_a_body_whose_last_value_cannot_be_stored_did_not_succeed(slot):
     assert "a fault made for a test" in str(decode_error(error))
 
 
-def test_a_body_cannot_go_on_behind_a_value_that_could_not_be_stored(slot):
+def test_a_body_cannot_continue_after_a_value_that_could_not_be_stored(slot):
     def body() -> str:
         for number in range(3):
             try:
@@ -263,7 +263,7 @@ def test_a_body_cannot_go_on_behind_a_value_that_could_not_be_stored(slot):
     assert (status(), steps()) == (Status.ERROR, [])
 
 
-def test_an_outage_in_flight_is_waited_for(served):
+def test_a_checkpoint_is_written_after_an_outage_and_the_run_succeeds(served):
     went_on = threading.Event()
 
     def body() -> list[Any]:
@@ -324,7 +324,7 @@ async def _steps() -> list[int]:
     return [number async for number in StepOutput.objects.order_by("step").values_list("step", flat=True)]
 
 
-def test_a_fork_that_would_wait_for_what_is_in_flight_ends(slot):
+def test_a_forked_process_exits_instead_of_waiting_for_an_unwritten_checkpoint(slot):
     run = running()
     receipt = slot.recorder.hand_over(Checkpoint(run.id, run.token, 1, "step", "1", None, "json"))
     child = os.fork()

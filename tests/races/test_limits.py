@@ -12,7 +12,7 @@ from tests.race import Race
 from tests.testapp.workflows import echo
 
 
-def test_a_limit_that_two_make_at_once_is_one_with_what_both_said(race: Race) -> None:
+def test_two_concurrent_sets_of_a_new_limit_make_one_row_with_the_values_of_both(race: Race) -> None:
     with race.holding(Limit.objects.set, "k", max_running=3):
         second = race.blocked(Limit.objects.set, "k", max_starts=5, per=60)
     assert second.result().max_running == 3
@@ -21,7 +21,7 @@ def test_a_limit_that_two_make_at_once_is_one_with_what_both_said(race: Race) ->
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_an_edit_waits_for_another_and_stands_upon_it(race: Race, commits: bool) -> None:
+def test_an_edit_waits_for_another_edit_and_keeps_its_committed_values(race: Race, commits: bool) -> None:
     Queue.objects.set("q", concurrency=5)
     with race.holding(Queue.objects.set, "q", concurrency=2, commits=commits):
         second = race.blocked(Queue.objects.set, "q", fair=True)

@@ -91,7 +91,7 @@ def test_an_outage_between_a_step_and_its_record_is_no_error_of_the_step(execute
     assert (ran, result(), steps()) == (["done"], '"done"', [1])
 
 
-def test_nor_is_a_conflict(execute):
+def test_a_conflict_between_a_step_and_its_record_is_not_an_error_of_the_step(execute):
     with fault("40001", times=1, verb="INSERT", table="durable_step_output"):
         execute(compensated(done))
     assert (ran, result(), steps()) == (["done"], '"done"', [1])

@@ -19,7 +19,7 @@ def test_a_side_that_is_not_blocked_fails_its_test(race):
         race.blocked(cancel)
 
 
-def test_what_a_side_holds_is_seen_by_nobody_until_it_commits(race):
+def test_the_writes_of_a_side_are_invisible_until_it_commits(race):
     with race.holding(write):
         assert race.side().do(Ledger.objects.count) == 0
     assert Ledger.objects.count() == 1

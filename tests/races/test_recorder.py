@@ -95,7 +95,7 @@ def test_a_checkpoint_whose_row_is_locked_holds_up_no_other(race, desk):
 
 
 @pytest.mark.parametrize("outcome", OUTCOMES, ids=lambda outcome: type(outcome).__name__)
-def test_an_ending_whose_row_is_locked_holds_up_no_other(race, desk, outcome):
+def test_an_outcome_whose_row_is_locked_holds_up_no_other(race, desk, outcome):
     held, free = running("held"), running("free")
     with race.holding(lock, "held"):
         desk.end(held, outcome)
@@ -107,7 +107,7 @@ def test_an_ending_whose_row_is_locked_holds_up_no_other(race, desk, outcome):
     assert status("held") == status("free") != Status.PENDING
 
 
-def test_an_ending_that_wakes_a_run_whose_row_is_locked_holds_up_no_other(race, desk):
+def test_an_outcome_that_wakes_a_run_whose_row_is_locked_holds_up_no_other(race, desk):
     parent, held, free = running("parent"), running("held"), running("free")
     WorkflowStatus.objects.filter(pk__in=["held", "free"]).update(awaited=True)
     desk.end(parent, Waiting(Wait(runs=("held",))))
@@ -123,7 +123,7 @@ def test_an_ending_that_wakes_a_run_whose_row_is_locked_holds_up_no_other(race, 
     assert WorkflowStatus.objects.get(pk="parent").wake_at is not None
 
 
-def test_an_ending_does_not_overtake_the_checkpoint_that_waits_for_the_lock(race, desk):
+def test_an_outcome_does_not_overtake_a_checkpoint_that_waits_for_a_lock(race, desk):
     run = running()
     with race.holding(lock, run.id):
         waiting = desk.checkpoint(run)
@@ -134,7 +134,7 @@ def test_an_ending_does_not_overtake_the_checkpoint_that_waits_for_the_lock(race
     assert (desk.told, steps()) == ([(run.id, True)], [(run.id, 1)])
 
 
-def test_nor_does_a_later_checkpoint(race, desk):
+def test_a_later_checkpoint_does_not_overtake_one_that_waits_for_a_lock(race, desk):
     run = running()
     with race.holding(lock, run.id):
         first = desk.checkpoint(run, 1)
@@ -148,7 +148,7 @@ def test_nor_does_a_later_checkpoint(race, desk):
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_who_loses_the_run_while_its_row_is_locked_is_told_so(race, desk, commits):
+def test_writes_that_wait_for_a_locked_row_are_refused_if_the_run_is_lost_meanwhile(race, desk, commits):
     run, also = running("w"), running("also")
 
     def take_over() -> None:
@@ -166,7 +166,7 @@ def test_who_loses_the_run_while_its_row_is_locked_is_told_so(race, desk, commit
     assert desk.told == [("also", not commits)]
 
 
-def test_a_recorder_with_nothing_but_locked_rows_rests(race, desk):
+def test_the_writer_pauses_when_only_locked_rows_are_left(race, desk):
     run = running()
     with race.holding(lock, run.id):
         desk.end(run)
@@ -174,7 +174,7 @@ def test_a_recorder_with_nothing_but_locked_rows_rests(race, desk):
     desk.tick_until_all_is_written()
 
 
-def test_a_recorder_that_ends_gives_up_what_stays_locked_and_tells_its_callers(race, desk):
+def test_a_finishing_writer_refuses_the_writes_whose_rows_stay_locked(race, desk):
     held, late, free = running("held"), running("late"), running("free")
     with race.holding(lock, "held"), race.holding(lock, "late"):
         waiting = desk.checkpoint(held)
@@ -187,7 +187,7 @@ def test_a_recorder_that_ends_gives_up_what_stays_locked_and_tells_its_callers(r
     assert status("late") == Status.PENDING
 
 
-def test_a_service_writes_what_is_free_and_later_what_was_not(race):
+def test_the_writer_thread_writes_unlocked_rows_first_and_locked_rows_later(race):
     recorder = ResultWriter("default")
     job_thread = JobThread("recorder", recorder, using="default")
     recorder.wake = lambda: job_thread.wake(recorder)

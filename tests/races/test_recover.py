@@ -39,7 +39,7 @@ def test_a_run_that_is_just_ending_is_left_alone(race, how):
     assert as_it_stands() == before
 
 
-def test_one_whose_ending_was_taken_back_is_found_by_the_next_pass(race):
+def test_a_run_whose_outcome_was_rolled_back_is_recovered_by_the_next_pass(race):
     run = running()
     lost = owner(run)
     with race.holding(end, run, "complete", commits=False):
@@ -48,7 +48,7 @@ def test_one_whose_ending_was_taken_back_is_found_by_the_next_pass(race):
 
 
 @pytest.mark.parametrize("how", ENDINGS)
-def test_an_ending_that_waits_for_a_recovery_is_refused(race, how):
+def test_an_outcome_that_waits_for_a_recovery_is_refused(race, how):
     run = running()
     with race.holding(recover, owner(run)):
         late = race.blocked(end, run, how)
@@ -68,7 +68,7 @@ def test_a_run_that_was_claimed_again_is_not_recovered_for_its_first_owner(race)
     assert end(again, "complete") is True
 
 
-def test_a_run_being_recovered_is_claimed_only_once_it_is_in_line_again(race):
+def test_a_run_that_is_being_recovered_can_be_claimed_only_after_the_commit(race):
     run = running()
     with race.holding(recover, owner(run)):
         assert race.side().do(claim) == []
@@ -82,7 +82,7 @@ def test_a_recovered_run_stands_before_those_that_came_later(race):
     assert [run.id for run in claim()] == ["first", "second"]
 
 
-def test_a_checkpoint_being_written_keeps_the_recovery_off_and_stays(race):
+def test_recovery_skips_a_run_while_its_checkpoint_is_written_and_keeps_the_checkpoint(race):
     run = running()
     lost = owner(run)
     with race.holding(checkpoint, run):

@@ -19,7 +19,7 @@ LEFT_IN = {
 
 
 @pytest.mark.parametrize("how", ENDINGS)
-def test_an_ending_that_waits_for_a_cancel_is_refused(race, how):
+def test_an_outcome_that_waits_for_a_cancel_is_refused(race, how):
     run = running()
     with race.holding(cancel):
         late = race.blocked(end, run, how)
@@ -28,7 +28,7 @@ def test_an_ending_that_waits_for_a_cancel_is_refused(race, how):
 
 
 @pytest.mark.parametrize("how", ENDINGS)
-def test_an_ending_that_waits_for_a_cancel_that_is_taken_back_is_written(race, how):
+def test_an_outcome_that_waits_for_a_cancel_is_written_if_the_cancel_rolls_back(race, how):
     run = running()
     with race.holding(cancel, commits=False):
         late = race.blocked(end, run, how)
@@ -37,7 +37,7 @@ def test_an_ending_that_waits_for_a_cancel_that_is_taken_back_is_written(race, h
 
 
 @pytest.mark.parametrize("how", ["complete", "fail", "cancel"])
-def test_a_cancel_that_waits_for_an_ending_is_refused(race, how):
+def test_a_cancel_that_waits_for_a_final_outcome_is_refused(race, how):
     run = running()
     with race.holding(end, run, how):
         late = race.blocked(cancel)
@@ -55,7 +55,7 @@ def test_a_cancel_that_waits_for_a_run_that_may_still_be_cancelled_cancels_it(ra
     assert status() == Status.CANCELLED
 
 
-def test_a_cancel_that_waits_for_an_ending_that_is_taken_back_cancels(race):
+def test_a_cancel_that_waits_for_an_outcome_succeeds_if_the_outcome_rolls_back(race):
     run = running()
     with race.holding(end, run, "complete", commits=False):
         late = race.blocked(cancel)
@@ -88,7 +88,7 @@ def test_a_claim_passes_over_a_row_that_is_being_cancelled(race, commits):
     assert len(claim_the_head()) == (0 if commits else 1)
 
 
-def test_two_cancels_are_one_cancel(race):
+def test_the_second_of_two_concurrent_cancels_is_refused(race):
     running()
     with race.holding(cancel):
         late = race.blocked(cancel)

@@ -86,7 +86,7 @@ def test_nothing_starts_before_the_commit_or_after_a_rollback():
         "INSERT INTO durable_limit (key, max_running) VALUES ('k', 1)",
     ],
 )
-def test_what_is_held_back_by_the_commit_is_left_in_line(change):
+def test_a_started_run_stays_queued_if_its_queue_or_limit_changes_before_the_commit(change):
     peer = connection.copy()
     with transaction.atomic():
         run = echo.using(limit_key="k").start(1)
@@ -186,7 +186,7 @@ def test_a_lease_that_cannot_be_renewed_is_followed_by_another(frozen):
     assert not Executor.objects.exists()
 
 
-def test_a_process_whose_row_could_not_be_deleted_registers_anew(monkeypatch, caplog):
+def test_a_process_drops_its_executor_even_if_the_row_cannot_be_deleted(monkeypatch, caplog):
     @declare
     def returns():
         return 1
@@ -229,7 +229,7 @@ def test_a_body_gets_its_arguments_as_they_were_given_once_the_database_is_back(
     assert cuts == [1]
 
 
-def test_an_execution_that_breaks_is_told_and_its_run_left_to_a_worker(caplog, monkeypatch):
+def test_an_execution_that_crashes_is_logged_and_its_run_is_deferred_for_a_worker(caplog, monkeypatch):
     @declare
     def returns():
         return 1
@@ -244,7 +244,7 @@ def test_an_execution_that_breaks_is_told_and_its_run_left_to_a_worker(caplog, m
 
 
 @pytest.mark.parametrize("limits", [{"concurrency": 1}, {"worker_concurrency": 2}])
-def test_a_start_does_not_pass_by_limits(limits):
+def test_start_refuses_a_limited_or_missing_queue_a_limit_key_and_a_delay(limits):
     Queue.objects.create(name="tight", **limits)
     Limit.objects.create(key="limited", max_running=1)
     for options in ({"queue": "tight"}, {"queue": "not there"}, {"limit_key": "limited"}, {"delay": 1}):
@@ -254,12 +254,14 @@ def test_a_start_does_not_pass_by_limits(limits):
 
 
 @pytest.mark.parametrize(("options", "given"), [({}, object()), ({"delay": 1}, 1)])
-def test_what_cannot_be_started_is_refused_before_any_query(django_assert_num_queries, options, given):
+def test_start_refuses_invalid_options_and_arguments_before_any_query(
+    django_assert_num_queries, options, given
+):
     with django_assert_num_queries(0), pytest.raises((InvalidOption, NotSerializable)):
         echo.using(**options).start(given)
 
 
-def test_a_body_starts_nothing_beside_its_history():
+def test_start_is_refused_inside_a_body():
     @declare
     def wrong():
         echo.start(1)

@@ -26,7 +26,7 @@ from django_durable.claimed_run import Completed, NoLongerOwned
 from django_durable.models import Event, EventHistory, Message, Queue, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.runs import cancel
 from django_durable.runs.save_results import DirectRecorder
-from django_durable.workflows.ownership import guarded
+from django_durable.workflows.guarded_writes import guarded
 from django_durable.workflows.runner import Runner
 from tests.factories import WorkflowFactory
 from tests.races.executions import USING, claim, owner, recover

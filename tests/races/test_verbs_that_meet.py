@@ -39,7 +39,7 @@ def let_others_be_given_up():
     ],
     ids=["cancel", "resume", "set_priority", "set_delay"],
 )
-def test_a_verb_that_is_the_victim_of_a_deadlock_is_tried_again(race, verb):
+def test_a_control_call_that_is_the_victim_of_a_deadlock_is_tried_again(race, verb):
     first, second = (WorkflowFactory.create(status=Status.ENQUEUED, id=name).id for name in "ab")
     rival, ours = race.side(), race.side()
     rival.begin()
@@ -64,7 +64,7 @@ def test_a_copy_has_its_history_though_its_original_is_deleted_meanwhile(stage):
     assert StepOutput.objects.filter(workflow_id=copy).count() == 2
 
 
-def test_who_waits_for_the_result_of_a_run_that_goes_on_waits_on(stage):
+def test_result_reports_the_new_outcome_of_a_run_that_is_retried_and_ends_meanwhile(stage):
     run = WorkflowFactory.create(status=Status.ERROR).id
     stage.enter("reader", control.handle(run).result)
     stage.step("reader")
@@ -74,7 +74,7 @@ def test_who_waits_for_the_result_of_a_run_that_goes_on_waits_on(stage):
         stage.finish("reader")
 
 
-def test_who_read_an_end_that_was_taken_back_waits_for_the_next(stage):
+def test_result_keeps_waiting_if_the_failure_that_it_saw_is_undone_by_a_retry(stage):
     run = WorkflowFactory.create(status=Status.ERROR).id
     stage.enter("reader", control.handle(run).result)
     stage.step("reader")

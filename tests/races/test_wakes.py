@@ -52,7 +52,7 @@ def is_woken():
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_who_is_about_to_wait_waits_for_what_is_just_coming_and_stays(race, two, kind):
+def test_a_run_does_not_suspend_if_what_it_waits_for_commits_meanwhile(race, two, kind):
     waiter, other = two
     with race.holding(comes, kind, other):
         leaving = race.blocked(suspend, waiter.fence, WAITS[kind], USING)
@@ -61,7 +61,7 @@ def test_who_is_about_to_wait_waits_for_what_is_just_coming_and_stays(race, two,
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_who_is_about_to_wait_leaves_when_what_was_coming_is_taken_back(race, two, kind):
+def test_a_run_suspends_if_what_it_waits_for_is_rolled_back(race, two, kind):
     waiter, other = two
     with race.holding(comes, kind, other, commits=False):
         leaving = race.blocked(suspend, waiter.fence, WAITS[kind], USING)
@@ -70,7 +70,7 @@ def test_who_is_about_to_wait_leaves_when_what_was_coming_is_taken_back(race, tw
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_what_comes_while_somebody_leaves_waits_and_wakes_it(race, two, kind):
+def test_an_arrival_during_a_suspend_waits_for_the_commit_and_wakes_the_run(race, two, kind):
     waiter, other = two
     with race.holding(suspend, waiter.fence, WAITS[kind], USING):
         coming = race.blocked(comes, kind, other)
@@ -79,7 +79,7 @@ def test_what_comes_while_somebody_leaves_waits_and_wakes_it(race, two, kind):
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_what_comes_to_somebody_who_stayed_after_all_is_simply_there(race, two, kind):
+def test_an_arrival_during_a_rolled_back_suspend_is_found_by_the_next_suspend(race, two, kind):
     waiter, other = two
     with race.holding(suspend, waiter.fence, WAITS[kind], USING, commits=False):
         coming = race.blocked(comes, kind, other)
@@ -89,21 +89,21 @@ def test_what_comes_to_somebody_who_stayed_after_all_is_simply_there(race, two, 
 
 
 @pytest.mark.parametrize("how", [how for how in ENDINGS if how != "defer"])
-def test_every_end_of_a_run_wakes_who_waits_for_it(race, two, how):
+def test_every_end_of_a_run_wakes_the_run_that_waits_for_it(race, two, how):
     waiter, other = two
     assert suspend(waiter.fence, WAITS["run"], USING) is SuspendResult.WAITS
     assert end(other, how)
     assert is_woken()
 
 
-def test_a_cancel_from_outside_wakes_who_waits(race, two):
+def test_a_cancel_from_outside_wakes_the_run_that_waits_for_the_cancelled_run(race, two):
     waiter, _ = two
     suspend(waiter.fence, WAITS["run"], USING)
     cancel("other")
     assert is_woken()
 
 
-def test_a_cancel_that_meets_the_leaving_of_a_waiter_wakes_it(race, two):
+def test_cancelling_a_run_wakes_a_waiter_that_is_just_suspending(race, two):
     waiter, _ = two
     with race.holding(suspend, waiter.fence, WAITS["run"], USING):
         cancelling = race.blocked(cancel, "other")
@@ -111,7 +111,7 @@ def test_a_cancel_that_meets_the_leaving_of_a_waiter_wakes_it(race, two):
     assert is_woken()
 
 
-def test_a_waiter_that_is_cancelled_while_it_leaves_does_not_leave(race, two):
+def test_a_run_that_is_being_cancelled_cannot_suspend(race, two):
     waiter, _ = two
     with race.holding(cancel, "w"):
         leaving = race.blocked(suspend, waiter.fence, WAITS["message"], USING)
@@ -119,7 +119,7 @@ def test_a_waiter_that_is_cancelled_while_it_leaves_does_not_leave(race, two):
     assert status() == Status.CANCELLED
 
 
-def test_a_superseded_execution_cannot_leave(race, two):
+def test_a_superseded_execution_cannot_suspend(race, two):
     waiter, _ = two
     recover(owner(waiter))
     assert suspend(waiter.fence, WAITS["message"], USING) is SuspendResult.SUPERSEDED

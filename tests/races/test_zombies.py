@@ -11,7 +11,7 @@ from django.db.models.functions import Now
 
 from django_durable.database import statements
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.runs.save_results import write_checkpoints, write_endings
+from django_durable.runs.save_results import settle_waking, write_checkpoints
 from django_durable.runs.step_record import Checkpoint, Ending
 from tests.races.executions import (
     ENDINGS,
@@ -105,19 +105,19 @@ def test_no_write_of_a_superseded_execution_is_taken_and_none_changes_anything(r
     assert not Ledger.objects.exists()
 
 
-def test_the_owners_writes_are_taken_each(race):
+def test_every_kind_of_write_by_the_current_execution_is_accepted(race):
     side = race.side()
     assert {write: side.do(call, running(write, write)) for write, call in WRITES.items()} == dict.fromkeys(
         WRITES, True
     )
 
 
-def test_a_batch_writes_for_its_owners_and_refuses_only_the_lost(race):
+def test_a_batch_refuses_only_the_writes_of_superseded_executions(race):
     runs = [running(name) for name in "abc"]
     cancel("b")
     rows = [Checkpoint(run.id, run.token, 1, "step", "1", None, "json") for run in runs]
     assert len(write_checkpoints(rows, USING)) == 2
     assert set(StepOutput.objects.values_list("workflow_id", "step")) == {("a", 1), ("c", 1)}
     endings = [Ending(run.fence, ENDINGS["complete"]) for run in runs]
-    assert write_endings(endings, USING) == {runs[0].fence, runs[2].fence}
+    assert settle_waking(endings, "update_outcomes", USING) == {runs[0].fence, runs[2].fence}
     assert [status(name) for name in "abc"] == ["SUCCESS", "CANCELLED", "SUCCESS"]

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.django_db
     ],
     ids=["retry", "rewind", "fork"],
 )
-def test_a_deduplication_id_stays_with_who_holds_it_now(again):
+def test_a_retry_rewind_or_fork_leaves_the_deduplication_id_with_the_run_that_holds_it_now(again):
     failing = [True]
 
     @workflow
@@ -44,7 +44,7 @@ def test_a_deduplication_id_stays_with_who_holds_it_now(again):
     assert not control.list_workflows(status=[Status.ENQUEUED, Status.DELAYED])
 
 
-def test_a_step_that_a_cancel_met_at_work_is_called_again_with_its_key():
+def test_a_step_that_was_running_at_a_cancel_runs_again_with_the_same_idempotency_key():
     keys = []
 
     @step

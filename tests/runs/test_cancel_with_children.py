@@ -22,7 +22,7 @@ def status_of(run):
 
 
 @pytest.mark.parametrize("ended", sorted(FINAL - {Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED}))
-def test_what_was_started_by_a_child_that_has_ended_goes_too(ended):
+def test_a_cascade_cancels_the_children_of_a_child_that_has_ended(ended):
     root = WorkflowFactory.create(status=Status.PENDING)
     middle = started_by(root, ended)
     leaf = started_by(middle)
@@ -30,7 +30,7 @@ def test_what_was_started_by_a_child_that_has_ended_goes_too(ended):
     assert (status_of(middle), status_of(leaf)) == (ended, Status.CANCELLED)
 
 
-def test_a_cascade_that_broke_off_is_ended_by_saying_it_again():
+def test_a_second_cancel_finishes_an_interrupted_cascade():
     root = WorkflowFactory.create(status=Status.CANCELLED)
     child = started_by(root)
     assert control.cancel(root.id, cascade=True) == [child.id]
@@ -39,7 +39,7 @@ def test_a_cascade_that_broke_off_is_ended_by_saying_it_again():
         control.cancel(root.id, cascade=True)
 
 
-def test_a_tree_of_a_thousand_levels_goes_with_a_few_queries(django_assert_max_num_queries):
+def test_a_tree_of_a_thousand_levels_is_cancelled_with_a_few_queries(django_assert_max_num_queries):
     run = root = WorkflowFactory.create(status=Status.WAITING)
     runs = [root]
     for _ in range(1000):
@@ -50,7 +50,7 @@ def test_a_tree_of_a_thousand_levels_goes_with_a_few_queries(django_assert_max_n
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.CANCELLED}
 
 
-def test_a_tree_of_thousands_of_children_goes_with_a_few_queries(django_assert_max_num_queries):
+def test_a_tree_of_thousands_of_children_is_cancelled_with_a_few_queries(django_assert_max_num_queries):
     root = WorkflowFactory.create(status=Status.WAITING)
     WorkflowStatus.objects.bulk_create(
         WorkflowFactory.build(status=Status.DELAYED, parent_id=root.id, delay_until=root.created_at)
@@ -61,5 +61,5 @@ def test_a_tree_of_thousands_of_children_goes_with_a_few_queries(django_assert_m
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.CANCELLED}
 
 
-def test_ids_that_no_run_can_have_start_nothing():
+def test_a_cascade_from_invalid_or_unknown_ids_cancels_nothing():
     assert control.cancel(["a\0b", "nobody"], cascade=True) == []

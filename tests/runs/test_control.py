@@ -165,7 +165,7 @@ def test_each_verb_does_what_its_table_allows_and_refuses_the_rest(verb, status)
             act()
 
 
-def test_in_bulk_a_verb_changes_those_it_may_and_names_them():
+def test_a_bulk_verb_changes_the_runs_whose_status_allows_it_and_returns_their_ids():
     runs = {status: WorkflowFactory.create(status=status).id for status in Status}
     assert sorted(control.delete(runs.values())) == sorted(runs[status] for status in FINAL)
     assert sorted(control.cancel([*runs.values(), "nobody"])) == sorted(runs[status] for status in ACTIVE)
@@ -218,7 +218,7 @@ def family():
     return top
 
 
-def test_a_cancel_takes_the_children_only_if_told(drain, family):
+def test_a_cancel_includes_the_children_only_with_cascade(drain, family):
     lone, whole = family.enqueue(), family.enqueue()
     drain()
     lone.cancel()
@@ -288,7 +288,7 @@ def test_a_cancelled_body_runs_no_further_step_whatever_it_catches(drain, caught
     assert run.status == Status.CANCELLED
 
 
-def test_a_body_that_never_heeds_its_end_is_slowed_down_and_reported_of(drain, monkeypatch, caplog):
+def test_a_body_that_keeps_ignoring_its_cancel_is_slowed_down_and_logged(drain, monkeypatch, caplog):
     monkeypatch.setattr(refused_calls, "REFUSALS", 3)
 
     @step
@@ -322,7 +322,7 @@ def test_a_run_without_a_timeout_is_never_overdue(drain):
 
 
 @pytest.mark.parametrize("wait", ["sleep", "recv", "get_event"])
-def test_a_run_cancelled_while_it_waits_waits_on_once_it_is_resumed(drain, wait):
+def test_a_run_cancelled_while_it_waits_continues_to_wait_after_a_resume(drain, wait):
     @workflow(name="publisher")
     def publisher():
         set_event("news", "there")
@@ -479,7 +479,7 @@ def test_a_deadline_that_passed_stops_the_body_at_its_next_call(drain):
     assert "deadline" in run.record.error
 
 
-def test_a_filter_for_what_no_row_can_bear_finds_nothing(drain, three_steps):
+def test_a_filter_with_unstorable_text_finds_nothing(drain, three_steps):
     three_steps.enqueue()
     for filters in ({"ids": ["a\0", "\ud800"]}, {"id_prefix": "\0"}, {"queue": "\ud800"}, {"parent": "\0"}):
         assert control.list_workflows(**filters) == []

@@ -30,13 +30,13 @@ def test_a_second_run_is_refused_with_the_first_ones_id_and_the_transaction_stay
     echo.enqueue()
 
 
-def test_or_the_first_is_returned_to_who_asks_for_that():
+def test_return_existing_returns_the_first_run():
     first = once.enqueue("first")
     assert once.using(on_duplicate="return_existing").enqueue("second") == first
     assert WorkflowStatus.objects.count() == 1
 
 
-def test_the_key_binds_runs_of_other_functions_too():
+def test_the_key_also_blocks_runs_of_other_functions():
     first = once.enqueue()
     with pytest.raises(Deduplicated, match=first.id):
         two_steps.using(deduplication_id="k").enqueue()
@@ -53,13 +53,13 @@ def test_the_key_binds_runs_of_other_functions_too():
         (("default", "1"), ("default", "01")),
     ],
 )
-def test_keys_of_two_queues_never_meet(one, other):
+def test_keys_of_two_queues_never_conflict(one, other):
     for queue, key in (one, other):
         echo.using(queue=queue, deduplication_id=key).enqueue()
     assert WorkflowStatus.objects.count() == 2
 
 
-def test_runs_without_a_key_never_meet():
+def test_runs_without_a_key_never_conflict():
     echo.enqueue()
     echo.enqueue()
     assert WorkflowStatus.objects.count() == 2
@@ -220,7 +220,7 @@ def test_a_run_that_is_resumed_or_retried_comes_back_without_its_key(drain):
     assert (row(cancelled).status, row(other).status) == (Status.SUCCESS, Status.SUCCESS)
 
 
-def test_a_run_of_a_retired_version_answers_at_once_and_is_freed_by_its_cancel(drain):
+def test_a_run_of_a_retired_version_holds_its_key_until_it_is_cancelled(drain):
     QueueFactory(name="mail")
     retired = once.using(app_version="v1").enqueue()
     with pytest.raises(Deduplicated) as refused:

@@ -98,7 +98,7 @@ def test_an_instant_is_stored_exactly_whatever_zone_it_is_written_in(option, zon
     assert seconds == Decimal(int(INSTANT.timestamp())) + Decimal("0.123456")
 
 
-def test_the_second_of_an_hour_that_comes_twice_is_told_from_the_first():
+def test_run_at_distinguishes_the_two_occurrences_of_a_repeated_hour():
     twice = datetime(2099, 11, 1, 1, 30, tzinfo=ZoneInfo("America/New_York"))
     first, second = (row(echo.using(run_at=twice.replace(fold=fold)).enqueue()) for fold in (0, 1))
     assert second.delay_until - first.delay_until == timedelta(hours=1)
@@ -129,7 +129,7 @@ class TestTheCallersTransaction:
         echo.using(id=workflow_id).enqueue()
         raise ValueError("no")
 
-    def test_no_commit_no_run(self):
+    def test_a_rollback_discards_the_run(self):
         with pytest.raises(ValueError, match="no"):
             self.enqueue_and_fail("a")
         assert not WorkflowStatus.objects.exists()
@@ -155,18 +155,18 @@ class TestMany:
         assert list(rows) == [handle.id for handle in handles]
         assert [run.id for run in drain.claim(slots=2500)] == [handle.id for handle in handles]
 
-    def test_large_ones_are_fewer_a_statement(self):
+    def test_runs_with_large_arguments_are_split_over_several_statements(self):
         half = "x" * (CHARACTERS_A_STATEMENT // 2)
         with CaptureQueriesContext(connection) as queries:
             handles = echo.enqueue_many([((half,), {}), ((half,), {}), ((1,), {})])
         inserts = [query for query in queries if '"args' in query["sql"].replace("\\", "")]
         assert (len(handles), len(inserts)) == (3, 2)
 
-    def test_none_at_all_are_no_statement(self, django_assert_num_queries):
+    def test_an_empty_list_sends_no_statement(self, django_assert_num_queries):
         with django_assert_num_queries(0):
             assert echo.enqueue_many([]) == []
 
-    def test_one_that_cannot_be_stored_keeps_all_others_out(self):
+    def test_no_run_is_enqueued_if_one_of_them_cannot_be_stored(self):
         with pytest.raises(TypeError, match="argument 1"):
             echo.enqueue_many([((1,), {}), ((object(),), {})])
         assert not WorkflowStatus.objects.exists()
@@ -183,19 +183,19 @@ class TestUnknownQueues:
         drain()
         assert run.result() == "a"
 
-    def test_a_queue_that_exists_is_no_warning(self, caplog):
+    def test_an_existing_queue_causes_no_warning(self, caplog):
         QueueFactory(name="mail")
         echo.using(queue="mail").enqueue()
         assert caplog.text == ""
 
 
-def test_ids_that_nobody_gave_are_made_in_order():
+def test_generated_ids_are_unique_and_ascending():
     ids = [echo.enqueue().id for _ in range(100)]
     assert ids == sorted(ids)
     assert len(set(ids)) == 100
 
 
-def test_a_receiver_learns_of_runs_and_its_error_is_its_own(caplog):
+def test_a_receiver_gets_the_new_runs_and_its_error_does_not_fail_the_enqueue(caplog):
     told = []
 
     def listen(ids, name, queue, **_):
@@ -215,7 +215,7 @@ def test_calling_a_workflow_plainly_records_nothing():
     assert not WorkflowStatus.objects.exists()
 
 
-def test_the_async_doors_lead_to_the_same_rows():
+def test_aenqueue_and_aenqueue_many_enqueue_runs():
     async def enqueue():
         one = await echo.using(id="a", priority=2).aenqueue(1, a=2)
         more = await echo.aenqueue_many([((n,), {}) for n in range(3)])

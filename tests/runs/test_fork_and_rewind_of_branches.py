@@ -112,7 +112,7 @@ def test_a_fork_between_branches_takes_those_before_with_it(run, drain):
     assert hits == ["between", "c", "c 2", "last"]
 
 
-def test_the_event_of_a_branch_is_that_which_was_set_last(run):
+def test_a_fork_and_a_rewind_restore_the_event_value_that_was_set_last(run):
     """Its number is above each of the body, and it was not the last to set."""
 
     control.rewind([run.id], to_step=3)
@@ -120,7 +120,7 @@ def test_the_event_of_a_branch_is_that_which_was_set_last(run):
     assert get_event(run.fork(3), "who") == "c"
 
 
-def test_from_1_on_all_is_repeated(run, drain):
+def test_a_fork_or_rewind_from_step_1_keeps_no_steps(run, drain):
     assert numbers(run.fork(1)) == []
     control.rewind([run.id], to_step=1)
     assert numbers(run) == []

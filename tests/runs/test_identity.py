@@ -14,7 +14,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize("end", ["none", "success"])
-def test_the_same_function_under_the_same_id_is_the_run_that_is_there_unchanged(drain, end):
+def test_a_second_enqueue_with_the_same_id_returns_the_existing_run_unchanged(drain, end):
     first = echo.using(id="a", priority=3).enqueue("first")
     if end == "success":
         drain()
@@ -42,7 +42,7 @@ def test_another_function_under_the_id_is_refused_and_the_transaction_stays_usab
     assert WorkflowStatus.objects.count() == 2
 
 
-def test_a_caller_that_wants_a_new_run_or_none_is_told(db):
+def test_on_conflict_reject_raises_if_the_id_is_in_use(db):
     echo.using(id="a").enqueue()
     with pytest.raises(WorkflowIDInUse):
         echo.using(id="a", on_conflict="reject").enqueue()
@@ -58,7 +58,7 @@ def test_a_run_enqueued_by_an_alias_or_before_a_rename_is_a_run_of_the_function(
     assert body.using(id=old.id).enqueue() == old
 
 
-def test_a_run_enqueued_by_the_name_of_today_is_found_by_an_alias_and_by_no_other_name():
+def test_a_run_enqueued_by_the_current_name_is_found_by_an_alias_and_by_no_other_name():
     @workflow(name="after", aliases=["before"])
     def body():
         pass
@@ -81,19 +81,19 @@ def test_a_run_under_an_alias_is_run_by_the_function(drain):
     assert run.result() == 1
 
 
-def test_ids_are_told_apart_by_case_and_unicode_form():
+def test_ids_that_differ_in_case_or_unicode_form_are_different_runs():
     for workflow_id in ("a", "A", "\u00e9", "e\u0301", "\u00c9"):
         echo.using(id=workflow_id).enqueue()
     assert WorkflowStatus.objects.count() == 5
 
 
-def test_long_ids_that_begin_alike_are_two():
+def test_long_ids_that_differ_only_in_the_last_character_are_different_runs():
     for last in "ab":
         echo.using(id="x" * 254 + last).enqueue()
     assert WorkflowStatus.objects.count() == 2
 
 
-def test_a_handle_is_had_of_a_run_that_exists():
+def test_retrieve_returns_the_handle_of_an_existing_run():
     echo.using(id="a").enqueue()
     assert retrieve("a") == control.handle("a")
     assert row(retrieve("a")).name == "testapp.echo"

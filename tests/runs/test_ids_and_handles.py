@@ -43,7 +43,7 @@ NO_IDS = [None, 5, True, b"ab", [None], [1], ["a", 1], {"a": 1}.items(), [["a"]]
 
 @pytest.mark.parametrize("form", ["id", "handle", "ids", "handles"])
 @pytest.mark.parametrize("verb", VERBS)
-def test_a_verb_takes_one_alone_and_handles(verb, form):
+def test_a_verb_accepts_an_id_a_handle_or_a_list_of_either(verb, form):
     act, status = VERBS[verb]
     run = WorkflowFactory.create(status=status)
     one = run.id if form.startswith("id") else control.handle(run.id)
@@ -54,7 +54,7 @@ def test_a_verb_takes_one_alone_and_handles(verb, form):
 
 @pytest.mark.parametrize("given", NO_IDS, ids=repr)
 @pytest.mark.parametrize("verb", VERBS)
-def test_a_verb_refuses_what_is_no_id_in_words(verb, given):
+def test_a_verb_refuses_an_id_of_the_wrong_type(verb, given):
     with pytest.raises(InvalidIdentifier, match="workflow id must be a text"):
         VERBS[verb][0](given)
 
@@ -75,12 +75,12 @@ def test_a_verb_refuses_what_is_no_id_in_words(verb, given):
         lambda given: wait_first(given),
     ],
 )
-def test_a_door_for_one_run_refuses_what_is_no_id_in_words(door, given):
+def test_a_function_for_one_run_refuses_an_id_of_the_wrong_type(door, given):
     with pytest.raises(InvalidIdentifier, match="workflow id must be a text or a handle"):
         door(given)
 
 
-def test_a_door_for_one_run_takes_its_handle(drain):
+def test_a_function_for_one_run_accepts_its_handle(drain):
     @workflow(name="listens")
     def listens():
         return recv()
@@ -133,7 +133,7 @@ def test_a_filter_that_is_no_text_is_refused_by_its_name(filters):
 
 
 @pytest.mark.parametrize("count", ["limit", "offset"])
-def test_a_filter_beyond_what_can_be_counted_is_refused(count):
+def test_a_limit_or_offset_beyond_64_bits_is_refused(count):
     assert control.list_workflows(**{count: 10**18}) == []
     with pytest.raises(InvalidOption, match=count):
         control.list_workflows(**{count: 2**70})
@@ -146,14 +146,14 @@ def test_runs_are_counted_by_one_column_alone():
         control.counts(by=())
 
 
-def test_one_queue_alone_is_paused_and_let_go_on():
+def test_pause_and_unpause_accept_a_single_queue_name():
     assert (control.pause("default"), control.pause(["default"])) == (1, 0)
     assert Queue.objects.get(name="default").paused_at is not None
     assert (control.unpause("default"), control.unpause("default")) == (1, 0)
 
 
 @pytest.mark.parametrize("turn", [control.pause, control.unpause])
-def test_a_queue_that_is_not_there_is_told_and_the_others_stay_as_they_are(turn):
+def test_an_unknown_queue_raises_and_the_other_queues_stay_unchanged(turn):
     Queue.objects.create(name="paused")
     Queue.objects.filter(name="paused").pause()
     with pytest.raises(Queue.DoesNotExist, match="no queue 'nope'"):
@@ -163,7 +163,7 @@ def test_a_queue_that_is_not_there_is_told_and_the_others_stay_as_they_are(turn)
 
 
 @pytest.mark.parametrize("given", [None, 5, [None], [5]])
-def test_what_is_no_queue_name_is_refused_in_words(given):
+def test_a_queue_name_of_the_wrong_type_is_refused(given):
     with pytest.raises(InvalidIdentifier, match="queue name"):
         control.pause(given)
 
@@ -176,7 +176,7 @@ def test_a_version_that_is_not_there_is_reported_with_those_that_are(drain):
 
 
 @pytest.mark.parametrize("turn", ["pause", "unpause"])
-def test_a_queue_turned_by_a_body_is_turned_once(drain, turn):
+def test_a_pause_or_unpause_in_a_body_is_not_repeated_on_replay(drain, turn):
     Queue.objects.create(name="other")
 
     @workflow(name="turns")
@@ -219,7 +219,7 @@ def test_attributes_are_as_large_as_an_enqueue_takes_them_and_no_larger(settings
 
 
 @pytest.mark.parametrize("find", [control.list_workflows, control.counts])
-def test_what_is_no_set_of_filters_is_refused(find):
+def test_filters_must_be_either_keywords_or_one_filters_object(find):
     with pytest.raises(InvalidOption, match="filters are given by name, or as one Filters; it is 'default'"):
         find("default")
     with pytest.raises(InvalidOption, match=r"one Filters, or filters by name .queue., not both"):

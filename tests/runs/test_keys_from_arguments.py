@@ -28,13 +28,13 @@ def keys():
     return list(WorkflowStatus.objects.order_by("seq").values_list("limit_key", "partition_key"))
 
 
-def test_one_run_and_each_of_many_has_its_own(bill):
+def test_enqueue_and_enqueue_many_fill_the_keys_from_the_arguments_of_each_run(bill):
     bill.enqueue(7)
     bill.enqueue_many([((8,), {}), ((9,), {"region": "us"})])
     assert keys() == [("account:7", "eu"), ("account:8", "eu"), ("account:9", "us")]
 
 
-def test_a_child_and_many_children_have_theirs(bill):
+def test_children_get_keys_from_their_own_arguments(bill):
     @workflow
     def parent():
         bill.enqueue(1)
@@ -45,7 +45,7 @@ def test_a_child_and_many_children_have_theirs(bill):
     assert [limit for limit, _ in keys()] == [None, "account:1", "account:2", "account:3"]
 
 
-def test_a_scheduled_run_has_its_own_too(bill):
+def test_a_scheduled_run_gets_keys_from_its_arguments(bill):
     schedules.set("bills", bill, every=timedelta(hours=1), args=[5])
     schedules.run_now("bills")
     assert keys() == [("account:5", "eu")]
@@ -58,7 +58,8 @@ def test_a_key_that_a_call_gives_is_taken_as_it_is(bill):
 
 
 @pytest.mark.parametrize(
-    ("key", "why"), [("{account}", "no argument"), ("{account_id", "no format"), ("{}", "no argument")]
+    ("key", "why"),
+    [("{account}", "not an argument"), ("{account_id", "not a valid template"), ("{}", "not an argument")],
 )
 def test_a_key_that_names_no_argument_is_refused_where_it_is_declared(key, why):
     with pytest.raises(InvalidOption, match=why):

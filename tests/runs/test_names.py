@@ -39,7 +39,7 @@ NAMES = [
 @pytest.mark.parametrize(
     "limits", [{}, {"concurrency": 5, "partition_concurrency": 5}, {"fair": True}], ids=str
 )
-def test_a_name_of_any_look_is_only_a_name(drain, name, limits):
+def test_a_name_with_special_characters_is_stored_and_matched_unchanged(drain, name, limits):
     @step(name=name)
     def mark():
         return name
@@ -63,7 +63,7 @@ def test_a_name_of_any_look_is_only_a_name(drain, name, limits):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_verbs_take_an_id_of_any_look(drain, name):
+def test_verbs_accept_an_id_with_special_characters(drain, name):
     run = echo.using(id=name).enqueue()
     run.cancel(reason=name)
     assert row(run).status == Status.CANCELLED
@@ -78,7 +78,7 @@ def test_a_value_that_looks_like_a_placeholder_is_a_value(drain):
     assert run.result() == given
 
 
-def test_partitions_that_look_alike_are_three(drain):
+def test_partition_keys_that_look_alike_are_separate_partitions(drain):
     QueueFactory(name="q", partition_concurrency=1)
     for key in ("1", "01", "1 1"):
         echo.using(queue="q", partition_key=key).enqueue_many([((), {})] * 2)

@@ -62,7 +62,7 @@ def odd(db):
 
 @pytest.mark.parametrize("door", [enqueue, enqueue_many, by_name, aenqueue, aenqueue_many])
 @pytest.mark.parametrize("inside", [False, True])
-def test_an_option_is_stored_alike_through_every_door(drain, door, inside):
+def test_every_way_to_enqueue_stores_the_same_options(drain, door, inside):
     is_async = door in (aenqueue, aenqueue_many)
     if inside:
         made = []
@@ -83,7 +83,7 @@ def test_an_option_is_stored_alike_through_every_door(drain, door, inside):
     assert stored(run) == {**OPTIONS, "timeout": timedelta(minutes=1)}
 
 
-def test_a_function_may_say_what_it_can_say_of_itself(drain):
+def test_options_of_the_decorator_are_stored_and_using_can_clear_them(drain):
     said: Any = {
         name: OPTIONS[name] for name in ("queue", "priority", "limit_key", "timeout", "max_attempts")
     }

@@ -72,7 +72,7 @@ NAMES = {
 @pytest.mark.parametrize(
     "value", [*BLANK, *UNSTORABLE, *NO_TEXT, *TOO_LONG], ids=lambda value: ascii(value)[:20]
 )
-def test_a_name_that_could_not_be_stored_or_told_apart_is_refused_by_its_kind(option, value):
+def test_an_invalid_name_is_refused_with_an_error_that_says_which_kind_of_name_it_is(option, value):
     refused(InvalidIdentifier, lambda: echo.using(**{option: value}).enqueue(), NAMES[option])
 
 
@@ -84,7 +84,7 @@ def test_a_name_of_255_bytes_is_stored_whole(option, length):
 
 
 @pytest.mark.parametrize("value", BLANK)
-def test_a_blank_id_is_refused_at_every_door(value):
+def test_every_way_to_enqueue_refuses_a_blank_id_or_name(value):
     for call in (
         lambda: echo.using(id=value),
         lambda: Options(id=value),
@@ -177,7 +177,7 @@ def test_attributes_that_only_look_like_a_nul_are_stored_as_they_are():
 
 
 @pytest.mark.parametrize(("one", "other"), [("delay", "run_at"), ("expires_in", "expires_at")])
-def test_saying_one_thing_twice_is_refused(one, other):
+def test_a_duration_and_an_instant_for_the_same_option_are_refused_together(one, other):
     instant = datetime(2100, 1, 1, tzinfo=UTC)
     refused(InvalidOption, lambda: echo.using(**{one: 5, other: instant}).enqueue(), one, other)
 
@@ -218,7 +218,9 @@ def test_a_call_that_does_not_fit_the_function_is_refused_in_the_caller():
         lambda: two_steps.enqueue_many([((), {}), ((1,), {})]),
         lambda: async_to_sync(wrong.aenqueue)(1),
     ):
-        with pytest.raises(TypeError, match=re.escape("workflow 'testapp.two_steps' cannot be called so")):
+        with pytest.raises(
+            TypeError, match=re.escape("workflow 'testapp.two_steps' cannot be called with these arguments")
+        ):
             call()
     assert not WorkflowStatus.objects.exists()
 
@@ -238,7 +240,7 @@ def test_a_call_that_does_not_fit_the_function_is_refused_in_the_caller():
     ],
     ids=str,
 )
-def test_a_declaration_that_makes_no_sense_is_refused_where_it_stands(options):
+def test_the_workflow_decorator_refuses_invalid_options(options):
     with pytest.raises((InvalidOption, InvalidIdentifier)):
         workflow(**options)(lambda: None)
 
@@ -255,7 +257,7 @@ def test_a_declaration_that_makes_no_sense_is_refused_where_it_stands(options):
     ],
     ids=str,
 )
-def test_a_step_that_makes_no_sense_is_refused_where_it_stands(options):
+def test_the_step_decorator_refuses_invalid_options(options):
     with pytest.raises((InvalidOption, InvalidIdentifier)):
         step(**options)(lambda: None)
 
@@ -284,7 +286,7 @@ def test_calls_of_the_wrong_shape_are_reported_by_their_number(calls):
     assert not WorkflowStatus.objects.exists()
 
 
-def test_every_enqueue_on_a_queue_that_is_gone_says_so(caplog):
+def test_an_enqueue_on_a_deleted_queue_logs_a_warning(caplog):
     queue = Queue.objects.create(name="fleeting")
     echo.using(queue="fleeting").enqueue()
     assert not caplog.records

@@ -166,7 +166,7 @@ def test_failures_that_were_only_collected_are_done_again(again, shop):
     assert shop.calls == {"first": 1, "second": 2, "third": 2}
 
 
-def test_an_error_of_the_bodys_own_after_a_success_drops_nothing(again, shop):
+def test_a_retry_keeps_all_steps_if_the_body_itself_raised_after_a_successful_step(again, shop):
     card, invoice = map(shop, ("card", "invoice"))
     tries = []
 
@@ -199,7 +199,7 @@ def test_steps_that_ran_beside_the_failed_one_are_not_run_again(again, shop, gro
         else:
             results = await asyncio.gather(left(), middle(), right(), return_exceptions=True)
             if any(isinstance(result, Unpaid) for result in results):
-                raise RuntimeError("not whole")
+                raise RuntimeError("incomplete")
         return await last()
 
     shop.broken = {"left"}
@@ -238,7 +238,7 @@ def test_a_child_that_failed_goes_on_from_its_own_step_that_failed(again, shop, 
     assert WorkflowStatus.objects.filter(parent=run.id).count() == 1
 
 
-def test_a_childs_child_goes_on_too(again, shop, child):
+def test_a_retry_also_retries_a_failed_grandchild(again, shop, child):
     @workflow(name="again.middle")
     def middle():
         return child()
@@ -315,7 +315,7 @@ def test_a_child_that_was_cancelled_stays_so_until_it_is_resumed(drain, shop, ch
     assert run.result() == ("fire", 1)
 
 
-def test_a_run_of_somebody_else_is_not_begun_again(drain, shop, child):
+def test_a_retry_does_not_retry_an_awaited_run_that_is_not_a_child(drain, shop, child):
     shop.broken = {"fire"}
     other = child.enqueue()
     drain()
@@ -406,7 +406,7 @@ def test_a_failure_recorded_without_its_origin_is_dropped_where_no_success_follo
 
 
 @pytest.mark.parametrize("attempt", [400, 10_000, 2**31 - 3])
-def test_a_run_that_failed_countless_times_still_gets_a_next_time(drain, attempt):
+def test_a_run_with_a_huge_attempt_number_still_gets_a_bounded_retry_delay(drain, attempt):
     @workflow(max_attempts=1_000_000)
     def body():
         raise Unpaid

@@ -128,7 +128,7 @@ def test_a_message_sent_by_sql_wakes_its_receiver(drain):
 @pytest.mark.parametrize(
     "given", [{"workflow_id": "nobody", "message": "1"}, {"workflow_id": None, "message": "1"}]
 )
-def test_a_message_to_nobody_is_refused(given):
+def test_a_message_to_an_unknown_run_is_refused(given):
     with pytest.raises((DataError, InternalError, Error)), transaction.atomic():
         call("durable_send", **given)
 

@@ -42,7 +42,7 @@ def test_a_handle_does_what_the_table_allows_and_refuses_the_rest(verb, status):
 
 
 @pytest.mark.parametrize("verb", VERBS)
-def test_in_bulk_those_that_allow_it_are_changed_and_told_and_the_others_stay(verb):
+def test_a_bulk_verb_changes_and_returns_only_the_runs_whose_status_allows_it(verb):
     runs = {status: one(status) for status in Status}
     before = {status: columns_of(run.id) for status, run in runs.items()}
     changed = getattr(control, verb)([*(run.id for run in runs.values()), "nobody"])
@@ -54,7 +54,7 @@ def test_in_bulk_those_that_allow_it_are_changed_and_told_and_the_others_stay(ve
 
 
 @pytest.mark.parametrize("verb", VERBS)
-def test_nothing_at_all_and_nobody_are_no_change(verb):
+def test_a_verb_changes_nothing_for_no_ids_or_unknown_ids_and_raises_for_a_single_one(verb):
     assert getattr(control, verb)([]) == []
     assert getattr(control, verb)(["nobody", "no one"]) == []
     with pytest.raises(WorkflowNotFound):
@@ -115,7 +115,7 @@ def test_runs_put_back_together_stand_in_the_order_they_were_named():
     assert list(WorkflowStatus.objects.order_by("line").values_list("id", flat=True)) == named
 
 
-def test_the_table_of_verbs_is_whole():
+def test_the_verbs_reach_every_status_and_leave_every_active_one():
     """Every status but the first is reached by a verb, and every active one is left by one."""
     reached = {target for _, target in TRANSITIONS.values()}
     left = set().union(*(origins for origins, _ in TRANSITIONS.values()))

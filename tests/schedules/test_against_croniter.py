@@ -34,7 +34,7 @@ ZONES = (
 
 @pytest.mark.parametrize("expression", ["30 2 * * *", "0 0 * * *", "15 * * * *", "*/30 1-3 * * sun,mon"])
 @pytest.mark.parametrize("name", ZONES)
-def test_occurrences_are_those_of_croniter_but_for_the_second_of_two_equal_times(name, expression):
+def test_occurrences_match_croniter_except_that_a_repeated_time_occurs_once(name, expression):
     zone = ZoneInfo(name)
     for change in changes(zone):
         start, end = change - timedelta(days=1), change + timedelta(days=2)

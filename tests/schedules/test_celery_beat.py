@@ -44,7 +44,7 @@ def clean():
     return clean
 
 
-def test_a_crontab_and_an_interval_become_schedules_and_are_turned_off_there():
+def test_a_crontab_and_an_interval_become_schedules_and_are_disabled_in_beat():
     by_clock = Row(
         crontab=crontab(minute="30", hour="2", day_of_week="monday, friday"),
         kwargs='{"days": 3}',
@@ -79,15 +79,15 @@ def test_a_dry_run_changes_nothing_on_either_side():
         ({"task": "shop.tasks.unknown"}, "no workflow is called"),
         ({"task": "celery.backend_cleanup"}, "RETENTION"),
         ({"one_off": True}, "runs once"),
-        ({"solar": object()}, "follows the sun"),
-        ({"expires": object()}, "last day"),
+        ({"solar": object()}, "solar"),
+        ({"expires": object()}, "end date"),
         ({"crontab": crontab(day_of_month="1", day_of_week="mon")}, "where both fit"),
         ({"crontab": crontab(minute="90")}, "cannot be read"),
-        ({"crontab": crontab(), "args": "[1, 2]"}, "cannot be called so"),
+        ({"crontab": crontab(), "args": "[1, 2]"}, "cannot be called with these arguments"),
         ({"crontab": crontab(), "args": "[1,"}, "stays there"),
     ],
 )
-def test_what_cannot_be_a_schedule_stays_there_with_its_reason_and_stops_no_other(given, reason):
+def test_a_task_that_cannot_be_imported_stays_in_beat_with_a_reason_and_blocks_no_other(given, reason):
     bad, good = Row(**given), Row(name="good", crontab=crontab(hour="3"))
     refused, taken = take_over_rows([bad, good], "default", dry_run=False)
     assert reason in refused.says

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -9,12 +10,12 @@ from django.db import IntegrityError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import control, schedule, schedules, workflow
-from django_durable.exceptions import DurableError, InvalidSchedule, UnknownWorkflow
+from django_durable.exceptions import Deduplicated, DurableError, InvalidSchedule, UnknownWorkflow
 from django_durable.models import Queue, Schedule, WorkflowStatus
-from django_durable.runs import enqueue as launcher
+from django_durable.runs import enqueue
 from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
-from django_durable.schedules.sync import keep_schedules, sync
+from django_durable.schedules.sync import sync, sync_after_migrate
 from django_durable.worker.maintenance_timer import MaintenanceTimer
 from tests.sent import texts
 
@@ -103,7 +104,7 @@ def test_missed_occurrences_are_made_up_for_as_the_schedule_says(report, catch_u
     assert Schedule.objects.get().next_at > datetime.now(UTC)
 
 
-def test_what_is_not_given_stays(report):
+def test_set_keeps_the_options_and_arguments_that_are_not_given(report):
     schedules.set("nightly", report.using(priority=9), cron=HOURLY, args=["ops"])
     row = schedules.set("nightly", "shop.report", cron="30 * * * *")
     assert (row.options, row.input) == ({"priority": 9}, Schedule.objects.get().input)
@@ -131,12 +132,12 @@ def test_args_and_kwargs_each_stay_when_only_the_other_is_given(drain):
         ({"cron": "0 25 * * *"}, "Bad hour"),
     ],
 )
-def test_what_is_no_schedule_is_refused_in_words(report, given, why):
+def test_set_refuses_an_invalid_schedule_with_the_reason(report, given, why):
     with pytest.raises(DurableError, match=why):
         schedules.set("nightly", report, **given)
 
 
-def test_its_runs_need_no_queue_that_somebody_made(report, settings):
+def test_a_schedule_creates_the_queue_of_its_runs_if_it_is_missing(report, settings):
     settings.DURABLE = {"QUEUES": {"slow": {"concurrency": 1}}}
     for queue in ("slow", "new"):
         schedules.set(queue, report.using(queue=queue), cron=HOURLY)
@@ -159,7 +160,7 @@ def test_a_long_pause_is_not_made_up_for(report):
     assert Schedule.objects.get().next_at > datetime.now(UTC)
 
 
-def test_workers_hear_of_a_schedule_that_is_made_or_goes_on(report):
+def test_setting_or_resuming_a_schedule_sends_a_notice(report):
     for change in (
         lambda: schedules.set("nightly", report, cron=HOURLY),
         lambda: schedules.pause("nightly") and schedules.resume("nightly"),
@@ -169,7 +170,7 @@ def test_workers_hear_of_a_schedule_that_is_made_or_goes_on(report):
         assert [text for text in texts(sent) if "pg_notify" in text]
 
 
-def test_whoever_changes_its_times_need_not_tell_the_workers(report):
+def test_workers_pick_up_a_direct_update_of_the_times_of_a_schedule(report):
     schedules.set("nightly", report, cron=HOURLY)
     Scheduler("default").run_once()
     Schedule.objects.filter(pk="nightly").update(cron="0 0 1 1 *", zone="Asia/Tokyo")
@@ -178,7 +179,7 @@ def test_whoever_changes_its_times_need_not_tell_the_workers(report):
     assert f"{Schedule.objects.get().next_at:%m-%d %H:%M}" == "12-31 15:00"
 
 
-def test_a_schedule_that_cannot_run_rests_until_it_is_edited_and_stops_no_other(report, caplog):
+def test_a_schedule_that_cannot_run_is_skipped_until_it_is_edited_and_stops_no_other(report, caplog):
     [*_, hour] = hours(ago(hours=0))
     for name in ("bad", "good"):
         schedules.set(name, report, cron=HOURLY)
@@ -202,14 +203,14 @@ def test_a_schedule_whose_enqueue_raises_is_put_off_and_stops_no_other(report, m
     schedules.set("a-bad", other, cron=HOURLY)
     schedules.set("good", report, cron=HOURLY)
     Schedule.objects.update(next_at=hour)
-    insert = launcher._insert
+    insert = enqueue._insert
 
     def fail(statement, params, *more, **kept):
         if params["name"] == "shop.other":
             raise RuntimeError("the hook of a project")
         return insert(statement, params, *more, **kept)
 
-    monkeypatch.setattr(launcher, "_insert", fail)
+    monkeypatch.setattr(enqueue, "_insert", fail)
     scheduler = Scheduler("default")
     scheduler.run_once()
     assert [run.schedule_name for run in WorkflowStatus.objects.all()] == ["good"]
@@ -221,7 +222,7 @@ def test_a_schedule_whose_enqueue_raises_is_put_off_and_stops_no_other(report, m
     assert len(ids()) == 2
 
 
-def test_a_row_starts_only_what_the_code_has_opened():
+def test_a_schedule_starts_only_workflows_that_are_marked_schedulable():
     @workflow(name="shop.closed")
     def closed() -> None: ...
 
@@ -255,6 +256,15 @@ def test_a_deduplication_id_keeps_runs_of_a_slow_schedule_from_piling_up(report)
     assert len(ids()) == 1
 
 
+def test_run_now_names_the_unfinished_run_that_has_its_deduplication_id(report):
+    schedules.set("nightly", report.using(deduplication_id="nightly"), cron=HOURLY)
+    first = schedules.run_now("nightly")
+    with pytest.raises(Deduplicated, match=re.escape(first.id)):
+        schedules.run_now("nightly")
+    first.cancel()
+    assert schedules.run_now("nightly").status == "ENQUEUED"
+
+
 def test_declared_schedules_are_kept_in_step_with_the_code(report):
     schedule(cron=HOURLY, name="one", args=["ops"])(report)
     schedule(every=timedelta(minutes=5), name="two")(report)
@@ -278,7 +288,7 @@ def test_a_schedule_that_the_code_dropped_stops_and_its_row_goes_with_the_next_m
     declared.clear()
     assert Scheduler("default").run_once() == 0
     assert MaintenanceTimer("default").next_due().schedule is None
-    keep_schedules(using="default")
+    sync_after_migrate(using="default")
     assert not Schedule.objects.exists()
 
 

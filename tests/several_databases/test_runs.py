@@ -172,7 +172,7 @@ def test_queues_are_found_by_name():
         (lambda other: control.use_database("default"), InsideWorkflow),
     ],
 )
-def test_a_body_that_reaches_into_another_database_is_told_to_use_a_step(call, error):
+def test_a_body_that_uses_another_database_gets_an_error_that_suggests_a_step(call, error):
     @workflow(name="reaches", queue="bulk")
     def reaches(other):
         call(other)

@@ -50,7 +50,7 @@ def test_a_unique_task_is_in_line_once_and_can_come_again_when_it_is_done(jobs):
     assert jobs.bill.enqueue(7).id != first.id
 
 
-def test_tasks_with_the_same_key_are_not_one(jobs):
+def test_different_tasks_with_the_same_key_are_not_deduplicated(jobs):
     assert jobs.bill.enqueue(7).id != jobs.remind.enqueue(7).id
 
 
@@ -69,7 +69,7 @@ def test_a_task_that_takes_longer_than_its_timeout_fails(jobs):
     assert result.status == "FAILED"
 
 
-def test_a_function_says_when_a_failed_task_is_tried_again_and_when_no_more(jobs):
+def test_a_function_decides_when_a_failed_task_is_retried_and_when_retries_end(jobs):
     result = jobs.fail.enqueue()
     drain()
     for hours in (1, 2):
@@ -90,7 +90,7 @@ def test_an_option_that_the_backend_of_the_settings_lacks_is_reported_with_its_c
         task(max_attempts=3)(test_an_enqueue_is_one_statement)
 
 
-def test_the_settings_say_what_holds_for_tasks_that_say_nothing(jobs, settings):
+def test_the_options_of_the_backend_are_the_defaults_of_tasks(jobs, settings):
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": {"max_attempts": 4, "timeout": 60}}}
     plain = WorkflowStatus.objects.get(pk=jobs.add.enqueue(1).id)
     own = WorkflowStatus.objects.get(pk=jobs.succeed_at.enqueue(1).id)
@@ -116,8 +116,8 @@ def test_a_workflow_starts_its_tasks_once_however_often_it_runs(jobs):
 @pytest.mark.parametrize(
     ("options", "told"),
     [
-        ({"limit_key": "{acount_id}"}, "'acount_id', which is no argument"),
-        ({"limit_key": "{"}, "is no format"),
+        ({"limit_key": "{acount_id}"}, "'acount_id', which is not an argument"),
+        ({"limit_key": "{"}, "is not a valid template"),
         ({"partition_key": 7}, "partition_key must be a text"),
         ({"max_attempts": 0}, "max_attempts must be a whole number"),
         ({"timeout": "soon"}, "timeout must be a timedelta"),
@@ -138,7 +138,7 @@ def test_a_check_names_an_unknown_option_of_the_settings(settings, options, hint
     assert (problem.id, problem.hint[: len(hint)]) == ("durable.E021", hint)
 
 
-def test_a_database_function_for_ids_stands_for_the_same_in_python(jobs, settings):
+def test_the_id_function_random_uuid_gives_ids_of_version_4(jobs, settings):
     options = {"id_function": "django.contrib.postgres.functions.RandomUUID"}
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
     assert UUID(jobs.add.enqueue(1).id).version == 4

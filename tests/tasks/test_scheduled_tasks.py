@@ -24,7 +24,7 @@ def jobs(settings):
     return jobs
 
 
-def test_its_runs_are_results_of_the_task_with_its_options(jobs):
+def test_a_scheduled_run_is_a_result_of_the_task_and_has_its_options(jobs):
     task = jobs.add.using(priority=7)
     schedule(every=timedelta(hours=1), args=[1], kwargs={"other": 2})(task)
     assert list(declared) == ["tests.testapp.jobs.add"]
@@ -36,7 +36,7 @@ def test_its_runs_are_results_of_the_task_with_its_options(jobs):
     assert result.task.func is jobs.add.func
 
 
-def test_schedules_of_a_task_that_the_code_opened_are_set_while_workers_run(jobs):
+def test_a_schedule_of_a_schedulable_task_can_be_set_at_run_time(jobs):
     row = schedules.set("ada", jobs.remind.using(priority=7), every=timedelta(hours=1), args=[1])
     first = row.options["deduplication_id"]
     row = schedules.set("ada", args=[2])
@@ -52,14 +52,14 @@ def test_schedules_of_a_task_that_the_code_opened_are_set_while_workers_run(jobs
 
 
 def test_other_tasks_and_other_arguments_are_refused(jobs):
-    with pytest.raises(InvalidSchedule, match=r"not opened .* schedulable=True"):
+    with pytest.raises(InvalidSchedule, match=r"not schedulable.* schedulable=True"):
         schedules.set("sum", jobs.add, cron="@daily", args=[1])
-    with pytest.raises(TypeError, match="cannot be called so"):
+    with pytest.raises(TypeError, match="cannot be called with these arguments"):
         schedules.set("ada", jobs.remind, cron="@daily")
 
 
-def test_arguments_that_it_does_not_take_are_refused_where_they_stand(jobs):
-    with pytest.raises(TypeError, match="cannot be called so"):
+def test_the_schedule_decorator_refuses_wrong_arguments_and_plain_functions(jobs):
+    with pytest.raises(TypeError, match="cannot be called with these arguments"):
         schedule(every=timedelta(hours=1), args=[1, 2, 3, 4])(jobs.add)
     with pytest.raises(TypeError, match="neither"):
         schedule(every=timedelta(hours=1))(print)

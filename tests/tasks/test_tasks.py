@@ -61,7 +61,7 @@ def test_a_task_is_retried_and_its_result_knows_every_attempt(jobs):
     assert result.started_at < result.last_attempted_at
 
 
-def test_a_task_may_write_where_it_has_no_steps(jobs, caplog):
+def test_a_write_outside_a_step_logs_a_warning_only_if_the_task_has_steps(jobs, caplog):
     jobs.write.enqueue(with_step=False)
     drain()
     assert "outside of a step" not in caplog.text
@@ -70,7 +70,7 @@ def test_a_task_may_write_where_it_has_no_steps(jobs, caplog):
     assert "outside of a step" in caplog.text
 
 
-def test_a_task_that_waits_goes_on_behind_its_steps(jobs):
+def test_a_task_that_waits_continues_without_repeating_its_steps(jobs):
     result = jobs.draw_and_wait.enqueue()
     drain()
     assert control.handle(result.id).status == Status.WAITING

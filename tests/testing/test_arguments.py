@@ -47,7 +47,7 @@ def test_an_argument_is_the_same_however_it_is_given(pack, args, kwargs, enqueue
         ((), {"item": "cup"}),
     ],
 )
-def test_other_arguments_are_others(pack, args, kwargs):
+def test_assert_enqueued_fails_for_different_arguments(pack, args, kwargs):
     pack.enqueue("cup", 2)
     with pytest.raises(AssertionError, match="'cup', 2"):
         assert_enqueued(pack, *args, **kwargs)
@@ -59,7 +59,7 @@ def test_arguments_of_code_that_is_not_here_are_compared_as_they_are():
         assert_enqueued("testing.elsewhere", 1)
 
 
-def test_no_length_of_time_is_none(pack):
+def test_shift_and_sleep_refuse_none_as_a_duration(pack):
     with pytest.raises(InvalidOption, match="by must be a timedelta or a number of seconds; it is None"):
         shift(None)
 
@@ -74,6 +74,6 @@ def test_no_length_of_time_is_none(pack):
         run.result()
 
 
-def test_a_step_context_outside_of_a_step_is_told_where_there_is_one():
+def test_step_context_raises_outside_of_a_step():
     with pytest.raises(OutsideWorkflow, match=r"^step_context\(\) can only be called from a step that runs$"):
         step_context()

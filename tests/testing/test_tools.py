@@ -41,7 +41,7 @@ HOUR = timedelta(hours=1)
 
 
 class DrainTests(TestCase):
-    def test_runs_what_is_ready_and_what_that_makes_ready(self):
+    def test_drain_executes_ready_runs_and_the_runs_that_they_enqueue(self):
         @workflow(name="grows")
         def grows(left):
             if left:
@@ -61,7 +61,7 @@ class DrainTests(TestCase):
     def test_an_enqueue_that_is_rolled_back_is_not_run(self):
         assert drain() == 0
 
-    def test_stops_where_there_is_no_end(self):
+    def test_drain_raises_if_runs_keep_enqueuing_new_runs(self):
         @workflow(name="endless")
         def endless():
             endless.enqueue()
@@ -126,7 +126,7 @@ class DrainTests(TestCase):
 
 
 class AsyncTests(TestCase):
-    async def test_drains_and_sends_in_an_async_test(self):
+    async def test_adrain_and_asend_work_in_an_async_test(self):
         @workflow(name="receives")
         async def receives():
             return await arecv("a")
@@ -139,7 +139,7 @@ class AsyncTests(TestCase):
 
 
 class CommittedTests(TransactionTestCase):
-    def test_drains_where_transactions_really_commit(self):
+    def test_drain_works_when_transactions_really_commit(self):
         with transaction.atomic():
             run = two_steps.enqueue()
         drain()
@@ -148,7 +148,7 @@ class CommittedTests(TransactionTestCase):
 
 
 class FaultTests(TestCase):
-    def test_a_step_fails_as_often_as_told(self):
+    def test_fail_step_fails_a_step_the_given_number_of_times(self):
         @step(max_attempts=3, interval=0)
         def works():
             return "done"
@@ -225,7 +225,7 @@ class FaultTests(TestCase):
             drain()
         assert (run.status, len(ran)) == (Status.SUCCESS, 2)
 
-    def test_a_fault_that_never_struck_is_reported_with_the_steps_that_ran(self):
+    def test_a_fault_that_was_never_triggered_is_reported_with_the_steps_that_ran(self):
         for fault in (fail_step("bok", ValueError("told")), crash_at("bok"), crash_at("bok", when="after")):
             two_steps.enqueue()
             with pytest.raises(AssertionError, match=r"'bok'; steps that ran: .*'book'"), fault:
@@ -235,7 +235,7 @@ class FaultTests(TestCase):
         with pytest.raises(KeyError), fail_step("book", ValueError("told")):
             raise KeyError
 
-    def test_a_fault_at_no_moment_no_step_or_no_times_is_refused(self):
+    def test_a_fault_with_an_invalid_moment_step_or_count_is_refused(self):
         for fault in (
             lambda: crash_at(book, when="befor"),
             lambda: crash_at(print),
@@ -245,7 +245,7 @@ class FaultTests(TestCase):
             with pytest.raises(InvalidOption), fault():
                 raise AssertionError("the block was entered")
 
-    def test_a_step_that_is_a_method_fails_by_what_its_instance_gives(self):
+    def test_fail_step_accepts_a_bound_method(self):
         class Bank:
             @step
             def charge(self):
@@ -278,7 +278,7 @@ class AssertionTests(TestCase):
         assert_not_enqueued(echo)
 
 
-def test_the_fixtures_of_the_plugin(durable_drain, durable_clock):
+def test_the_plugin_provides_drain_and_clock_fixtures(durable_drain, durable_clock):
     @workflow(name="waits")
     def waits():
         return recv("a", timeout=10)

@@ -83,23 +83,23 @@ def _log_everything(caplog: pytest.LogCaptureFixture) -> Iterator[None]:
         yield
 
 
-def test_an_error_is_reported_once_a_kind_and_its_end_too(run, caplog):
+def test_each_kind_of_error_is_logged_once_and_so_is_the_recovery(run, caplog):
     run(fail(ValueError()), fail(ValueError()), fail(KeyError()), ask)
     assert told(caplog) == [("failure", "ERROR"), ("failure", "ERROR"), ("recovered", "INFO")]
     assert "after 3 failures" in caplog.text
 
 
-def test_the_same_error_after_it_was_over_is_told_again(run, caplog):
+def test_an_error_that_returns_after_a_recovery_is_logged_again(run, caplog):
     run(fail(ValueError()), ask, fail(ValueError()), ask)
     assert [event for event, _ in told(caplog)] == ["failure", "recovered"] * 2
 
 
 @pytest.mark.parametrize("error", [SystemExit(1), KeyboardInterrupt(), GeneratorExit()])
-def test_nothing_that_is_raised_ends_it(run, error):
+def test_no_exception_ends_the_job_thread(run, error):
     run(fail(error), ask)
 
 
-def test_a_lost_connection_is_told_as_an_outage_and_the_next_try_has_another(run, caplog):
+def test_a_lost_connection_is_logged_as_an_outage_and_the_next_try_reconnects(run, caplog):
     run(ask, lose_connection, ask)
     assert told(caplog) == [("outage", "WARNING"), ("outage_over", "INFO")]
 
@@ -117,7 +117,7 @@ def test_an_outage_is_logged_again_when_its_cause_changes(run, caplog, code, wor
     assert "is back" in over
 
 
-def test_one_outage_is_reported_once_for_all_who_notice_it(caplog):
+def test_an_outage_is_logged_once_however_many_jobs_notice_it(caplog):
     outages = OutageLog()
     first, second = object(), object()
     outages.began(first, "default", OperationalError("away"))
@@ -128,7 +128,7 @@ def test_one_outage_is_reported_once_for_all_who_notice_it(caplog):
     assert [event for event, _ in told(caplog)] == ["outage", "outage_over"]
 
 
-def test_an_error_of_the_database_that_is_not_its_absence_is_told_as_an_error(run, caplog):
+def test_a_database_error_that_is_not_an_outage_is_logged_as_a_failure(run, caplog):
     def divide() -> None:
         with connections["default"].cursor() as cursor:
             cursor.execute("SELECT 1 / 0")
@@ -138,7 +138,7 @@ def test_an_error_of_the_database_that_is_not_its_absence_is_told_as_an_error(ru
     assert caplog.records[0].sqlstate == "22012"
 
 
-def test_one_duty_that_fails_holds_up_no_other_on_its_thread():
+def test_a_failing_job_does_not_block_other_jobs_on_its_thread():
     class Broken(Job):
         name = "broken"
 
@@ -152,7 +152,7 @@ def test_one_duty_that_fails_holds_up_no_other_on_its_thread():
     assert job_thread.stop(LONGEST)
 
 
-def test_a_wake_cuts_a_rest_but_not_the_pause_after_a_failure(monkeypatch):
+def test_a_wake_does_not_shorten_the_pause_after_a_failure(monkeypatch):
     clock = StillClock(monkeypatch, "worker.background_loop")
     failures = threading.Semaphore(0)
 
@@ -175,7 +175,7 @@ def test_a_wake_cuts_a_rest_but_not_the_pause_after_a_failure(monkeypatch):
         assert job_thread.stop(LONGEST)
 
 
-def test_parts_of_many_workers_that_failed_together_try_again_apart():
+def test_jobs_that_failed_together_try_again_at_different_times():
     job_threads = [JobThread("part", Script(), using="default") for _ in range(20)]
     for failures in range(8):
         pauses = [job_thread._failed(job_thread._timers[0], ValueError("down")) for job_thread in job_threads]
@@ -184,7 +184,7 @@ def test_parts_of_many_workers_that_failed_together_try_again_apart():
         assert max(pauses) - min(pauses) > longest * SPREAD / 4
 
 
-def test_a_tick_that_waits_for_an_answer_that_does_not_come_can_be_cut(caplog):
+def test_cutting_the_connection_frees_a_job_that_is_stuck_in_a_query(caplog):
     begins = threading.Event()
     before = _sessions()
     with connections["default"].cursor() as cursor:
@@ -214,7 +214,7 @@ def test_a_tick_that_waits_for_an_answer_that_does_not_come_can_be_cut(caplog):
             pass
 
 
-def test_what_is_left_to_do_is_done_at_the_end_and_an_error_there_holds_up_nothing(caplog):
+def test_an_error_in_the_finish_of_one_job_does_not_keep_the_next_from_finishing(caplog):
     class Clumsy(Script):
         def finish(self) -> None:
             raise ValueError("too late")
@@ -227,7 +227,7 @@ def test_what_is_left_to_do_is_done_at_the_end_and_an_error_there_holds_up_nothi
     assert told(caplog) == [("unfinished", "WARNING")]
 
 
-def test_it_leaves_no_connection_behind(run, transactional_db):
+def test_a_stopped_job_thread_leaves_no_connection_open(run, transactional_db):
     run(ask)
     before = _sessions()
     script = Script(ask)
@@ -253,3 +253,19 @@ def _sessions() -> set[int]:
             " WHERE datname = current_database() AND backend_type = 'client backend'"
         )
         return {pid for (pid,) in cursor.fetchall()}
+
+
+def test_cutting_a_connection_that_is_closed_does_nothing():
+    def close_the_socket() -> None:
+        connections["default"].ensure_connection()
+        connections["default"].connection.close()
+
+    script = Script(close_the_socket)
+    job_thread = JobThread("closed", script, using="default")
+    job_thread.start()
+    try:
+        assert script.all_done.wait(LONGEST)
+        job_thread.cut_connection()
+        assert job_thread.is_alive
+    finally:
+        assert job_thread.stop(LONGEST)

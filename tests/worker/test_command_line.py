@@ -51,7 +51,7 @@ SAYS_ALL = (
 )
 
 
-def test_a_child_is_told_what_its_parent_was():
+def test_a_child_process_gets_the_options_of_its_parent():
     told = parse(*SAYS_ALL)
     again = parse(
         *[argument for argument in child_arguments(told, 1) if not argument.startswith("--verbosity")]
@@ -59,7 +59,7 @@ def test_a_child_is_told_what_its_parent_was():
     assert again == {**told, "child": True, "heartbeat_file": Path("beat.1")}
 
 
-def test_the_file_of_all_children_is_as_old_as_that_of_the_one_that_hangs(tmp_path):
+def test_the_parents_heartbeat_file_is_as_old_as_the_oldest_file_of_its_children(tmp_path):
     file = tmp_path / "beat"
     parent = ProcessSupervisor(
         [["a"], ["b"]], StopRequests(), shutdown_timeout=0, burst=False, heartbeat_file=file
@@ -83,8 +83,8 @@ def test_each_child_has_a_core_of_its_own():
 
 def test_a_process_that_is_kept_on_a_core_starts_its_threads_there():
     code = (
-        "import threading; from django_durable.worker.thread_events import cores, keep_on; own = cores(); "
-        "keep_on(len(own) + 1); seen = []; "
+        "import threading; from django_durable.worker.cpu_cores import cores, pin_to_core; own = cores(); "
+        "pin_to_core(len(own) + 1); seen = []; "
         "thread = threading.Thread(target=lambda: seen.append(cores())); thread.start(); thread.join(); "
         "print(seen == [[own[1 % len(own)]]])"
     )
@@ -96,10 +96,10 @@ def test_a_system_that_keeps_no_process_on_a_core_says_so(monkeypatch, capsys):
     monkeypatch.delattr("os.sched_getaffinity")
     with pytest.raises(SystemExit):
         parse("--core=0")
-    assert "this system keeps no process on a core" in capsys.readouterr().err
+    assert "this system does not support CPU pinning" in capsys.readouterr().err
 
 
-def test_what_was_not_said_is_not_said_again():
+def test_a_child_process_gets_only_default_options_if_none_were_given():
     assert child_arguments(parse(), 1) == [
         "--child",
         "--slots=10",
@@ -114,7 +114,7 @@ def test_what_was_not_said_is_not_said_again():
 )
 @pytest.mark.parametrize("processes", ["--processes=1", "--processes=2"])
 def test_a_worker_of_no_queue_is_refused(arguments, processes):
-    with pytest.raises(CommandError, match="--exclude leaves out all that --queue names: a"):
+    with pytest.raises(CommandError, match="--exclude removes every queue that --queue names: a"):
         call_command("run_queues", "--skip-checks", processes, *arguments)
 
 
@@ -123,7 +123,7 @@ def test_a_worker_of_some_of_the_queues_or_of_all_others_is_not_refused():
     assert not worker_options(parse("--exclude=a")).serves_nothing
 
 
-def test_without_a_word_the_settings_hold(settings):
+def test_the_settings_apply_when_no_option_is_given(settings):
     settings.DURABLE = {"POLL_INTERVAL": 3.0, "NOTIFY": False, "DATABASE": "default"}
     options = worker_options(parse())
     assert (options.using, options.poll_interval, options.listens, options.maintains) == (
@@ -143,7 +143,7 @@ def test_without_a_word_the_settings_hold(settings):
         f"--slots={10**10}",
     ],
 )
-def test_what_no_worker_could_be_told_is_refused(argument, capsys):
+def test_an_invalid_option_is_refused_with_a_short_message_that_names_it(argument, capsys):
     with pytest.raises(SystemExit):
         parse(argument)
     *_, told = capsys.readouterr().err.splitlines()
@@ -151,11 +151,11 @@ def test_what_no_worker_could_be_told_is_refused(argument, capsys):
     assert len(told) < 300
 
 
-def test_a_queue_named_twice_is_one():
+def test_a_queue_that_is_named_twice_counts_once():
     assert worker_options(parse("--queue=a", "--queue=a")).queues == ("a",)
 
 
-def test_it_is_started_again_as_it_was_started(monkeypatch, tmp_path):
+def test_a_child_process_is_started_with_the_same_manage_py(monkeypatch, tmp_path):
     manage = tmp_path / "manage.py"
     manage.touch()
     monkeypatch.setattr(sys.modules["__main__"], "__spec__", None)
@@ -165,7 +165,7 @@ def test_it_is_started_again_as_it_was_started(monkeypatch, tmp_path):
     assert command[-3:] == [str(manage), "run_queues", "--burst"]
 
 
-def test_called_from_a_program_it_is_started_by_django_itself(monkeypatch):
+def test_a_child_process_is_started_with_python_m_django_if_there_is_no_manage_py(monkeypatch):
     monkeypatch.setattr(sys.modules["__main__"], "__spec__", None)
     monkeypatch.setattr(sys, "argv", ["/usr/bin/pytest"])
     assert start_again("run_queues", [])[-3:] == ["-m", "django", "run_queues"]
@@ -208,7 +208,7 @@ ENDS = [
 
 
 @pytest.mark.parametrize(("outcome", "level", "words"), ENDS, ids=lambda value: type(value).__name__)
-def test_each_end_of_a_workflow_is_one_line(lines, outcome, level, words):
+def test_each_outcome_is_logged_in_one_line(lines, outcome, level, words):
     stream = lines()
     report(ended(outcome))
     line = stream.getvalue().splitlines()[0]  # what follows is a traceback
@@ -236,7 +236,7 @@ def test_a_line_of_json_carries_its_facts(lines):
     assert line["at"].endswith("+00:00")
 
 
-def test_a_traceback_in_json_is_one_text(lines):
+def test_a_json_log_line_holds_the_traceback_in_one_field(lines):
     stream = lines(style="json")
     try:
         raise ValueError("x")
@@ -249,7 +249,7 @@ SHOWN = [(0, {"failed"}), (1, {"failed", "succeeded"}), (2, {"failed", "succeede
 
 
 @pytest.mark.parametrize(("verbosity", "shown"), SHOWN)
-def test_verbosity_is_a_level(lines, verbosity, shown):
+def test_verbosity_decides_which_lines_are_logged(lines, verbosity, shown):
     stream = lines(verbosity)
     report(ended(Failed(describe(ValueError()))))
     report(ended(Completed("1")))
@@ -258,7 +258,7 @@ def test_verbosity_is_a_level(lines, verbosity, shown):
     assert {word for word in ("failed", "succeeded", "claim") if word in text} == shown
 
 
-def test_a_fact_whose_name_the_log_uses_itself_is_told_under_another(lines):
+def test_a_log_field_with_a_reserved_name_gets_a_trailing_underscore(lines):
     stream = lines(2, "json")
     report(Span("anything", {"name": "n", "args": 1}))
     line = json.loads(stream.getvalue())
@@ -270,9 +270,9 @@ def test_a_fact_whose_name_the_log_uses_itself_is_told_under_another(lines):
     [
         (
             Span("recovery", {"executors": ["e"], "returned": 2, "parked": 1}),
-            "workers lost: 1; their workflows: 2 queued again, 1 parked",
+            "workers lost: 1; their runs: 2 queued again, 1 parked",
         ),
-        (Span("deadlines", {"timed_out": 1, "expired": 2}), "1 workflows passed their deadline, 2 expired"),
+        (Span("deadlines", {"timed_out": 1, "expired": 2}), "1 runs passed their deadline, 2 expired"),
         (Span("prune", {"runs": {"SUCCESS": 3}, "starts": 0}), "pruned 3 workflows"),
         (
             Span("workflow.unknown", {"workflow": "w", "id": "i", "problem": "no code"}),
@@ -280,7 +280,7 @@ def test_a_fact_whose_name_the_log_uses_itself_is_told_under_another(lines):
         ),
     ],
 )
-def test_what_maintenance_did_is_one_line(lines, span, words):
+def test_maintenance_work_is_logged(lines, span, words):
     stream = lines()
     report(span)
     assert words in stream.getvalue()
@@ -307,7 +307,7 @@ def test_a_steps_own_log_line_is_shown_with_the_id_of_its_run(drain, monkeypatch
     assert named in line
 
 
-def test_a_project_that_logs_is_left_to_it(lines):
+def test_a_project_that_configures_logging_keeps_its_handlers(lines):
     own = logging.Handler()
     logs.package.addHandler(own)
     logs.package.setLevel(logging.ERROR)
@@ -329,7 +329,7 @@ execute_from_command_line(["manage.py", "run_queues"])
 """
 
 
-def test_without_psycopg_3_it_says_so_in_one_line():
+def test_the_command_reports_a_missing_psycopg_3_in_one_line():
     done = subprocess.run(
         [sys.executable, "-c", WITHOUT_PSYCOPG_3],
         capture_output=True,

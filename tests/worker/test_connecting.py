@@ -95,7 +95,7 @@ def connect(monkeypatch):
 
 
 @pytest.mark.parametrize(("code", "message"), [*LASTING.items(), ("28000", HBA)])
-def test_a_refusal_that_no_waiting_will_mend_is_reported_in_one_line(refusers, connect, code, message):
+def test_a_permanent_refusal_is_reported_in_one_line(refusers, connect, code, message):
     refusers.append(Refuser(code, message))
     told = connect(HOST="127.0.0.1", PORT=refusers[0].port)
     assert message in told
@@ -104,17 +104,17 @@ def test_a_refusal_that_no_waiting_will_mend_is_reported_in_one_line(refusers, c
 
 
 @pytest.mark.parametrize(("code", "message"), PASSING.items())
-def test_one_that_may_pass_is_not(refusers, connect, code, message):
+def test_a_temporary_refusal_is_not_treated_as_permanent(refusers, connect, code, message):
     refusers.append(Refuser(code, message))
     assert connect(HOST="127.0.0.1", PORT=refusers[0].port) is None
 
 
-def test_one_in_another_language_is_waited_out(refusers, connect):
+def test_a_refusal_in_another_language_is_not_treated_as_permanent(refusers, connect):
     refusers.append(Refuser("3D000", "Datenbank »shop« existiert nicht"))
     assert connect(HOST="127.0.0.1", PORT=refusers[0].port) is None
 
 
-def test_a_host_that_is_away_beside_one_that_refuses_may_be_the_right_one(refusers, connect):
+def test_a_refusal_is_permanent_only_if_all_hosts_refuse_permanently(refusers, connect):
     refusers += [Refuser("28P01", LASTING["28P01"]), Refuser("57P03", PASSING["57P03"])]
     here, there = (str(refuser.port) for refuser in refusers)
     hosts = "127.0.0.1,127.0.0.1"
@@ -134,16 +134,16 @@ def test_a_host_that_is_away_beside_one_that_refuses_may_be_the_right_one(refuse
     ],
     ids=str,
 )
-def test_what_was_never_sent_for_a_fault_of_the_settings_is_reported(connect, settings):
+def test_invalid_connection_settings_are_reported_as_permanent(connect, settings):
     assert connect(HOST="127.0.0.1", **settings)
 
 
-def test_a_pool_is_not_waited_for(refusers, connect):
+def test_a_permanent_refusal_is_also_reported_with_a_connection_pool(refusers, connect):
     refusers.append(Refuser("3D000", LASTING["3D000"]))
     assert connect(HOST="127.0.0.1", PORT=refusers[0].port, OPTIONS={"pool": True})
 
 
-def test_nobody_at_the_address_is_an_outage(connect):
+def test_an_unreachable_server_is_an_outage(connect):
     with socket.create_server(("127.0.0.1", 0)) as closed:
         port = closed.getsockname()[1]
     assert connect(HOST="127.0.0.1", PORT=port) is None

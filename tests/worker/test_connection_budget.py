@@ -29,7 +29,7 @@ def pool(monkeypatch):
     return limit
 
 
-def test_with_room_for_all_nothing_is_said_or_left_out(caplog):
+def test_enough_connections_leave_the_options_unchanged_and_log_nothing(caplog):
     assert within_budget(OPTIONS) == OPTIONS
     assert caplog.records == []
 
@@ -43,12 +43,12 @@ def test_a_pool_that_is_too_small_is_named_with_what_is_missing(pool, caplog):
     assert f"{needed - WITH_NOTICES} are missing" in record.message
 
 
-def test_a_pool_of_the_default_size_leaves_none_to_listen_on(pool):
+def test_a_pool_of_the_default_size_turns_listening_off(pool):
     pool(True)
     assert within_budget(OPTIONS).listens is False
 
 
-def test_one_that_leaves_nothing_for_a_run_is_refused(pool):
+def test_a_pool_that_leaves_no_connection_for_a_run_is_refused(pool):
     pool({"min_size": 1, "max_size": LEAST - 1})
     with pytest.raises(TooFewConnections, match=f"at least {LEAST} connections .* {LEAST - 1} are available"):
         within_budget(OPTIONS)

@@ -121,7 +121,7 @@ def server_process():
         return cursor.fetchone()[0]
 
 
-def test_what_a_body_sets_in_its_context_stays_with_its_run(worker):
+def test_a_context_variable_that_a_body_sets_stays_with_its_run(worker):
     @step
     async def name():
         return tenant.get()
@@ -147,7 +147,7 @@ def test_a_transaction_that_a_call_leaves_open_is_undone_and_reported(worker):
     assert "rolled back" in worker.run(leaves_it_open.enqueue())[0]
 
 
-def test_what_a_call_sets_in_its_session_does_not_meet_the_next_call(worker):
+def test_session_settings_of_one_call_do_not_reach_the_next_call(worker):
     def set_language():
         with connection.cursor() as cursor:
             cursor.execute("SET lc_messages = 'C'")
@@ -194,7 +194,7 @@ def test_a_body_that_is_stopped_ends_in_its_finally_and_records_nothing_more(wor
     assert (handle.status, worker.outcomes[0][2]) == (Status.CANCELLED, False)
 
 
-def test_what_runs_when_the_worker_ends_is_not_settled(worker):
+def test_a_run_that_is_still_running_when_the_worker_ends_is_not_settled(worker):
     entered, ended = threading.Event(), []
 
     @workflow
@@ -240,7 +240,7 @@ def test_a_run_that_was_cancelled_is_stopped_where_it_awaits(worker):
     watch.tick()
 
 
-def test_no_question_is_asked_for_runs_that_have_just_begun(worker, django_assert_num_queries):
+def test_the_check_for_lost_runs_makes_no_query_for_runs_that_just_started(worker, django_assert_num_queries):
     begun, let_go = threading.Event(), threading.Event()
 
     @workflow
@@ -300,7 +300,7 @@ def test_async_steps_of_a_blocking_body_run_on_the_same_loop(worker):
     assert handle.result() == [worker.loop.thread_id] * 2
 
 
-def test_a_blocking_body_is_let_go_when_its_run_is_lost_during_an_async_step(worker):
+def test_a_sync_body_is_stopped_when_its_run_is_lost_during_an_async_step(worker):
     entered, seen = threading.Event(), []
 
     @step

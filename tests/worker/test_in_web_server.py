@@ -14,7 +14,7 @@ from tests.testapp.workflows import echo
 pytestmark = pytest.mark.django_db(transaction=True)
 
 
-def test_it_works_from_start_to_stop():
+def test_a_background_worker_executes_runs_between_start_and_stop():
     Queue.objects.get_or_create(name="default")
     worker = BackgroundWorker(slots=1)
     worker.start()

@@ -35,7 +35,7 @@ def lease_left() -> timedelta:
     return left
 
 
-def test_it_registers_first_and_may_be_claimed_under_from_then_on(heartbeat):
+def test_the_first_heartbeat_registers_the_executor_with_a_full_lease(heartbeat):
     changes = []
     heartbeat.on_change = lambda: changes.append(heartbeat.executor)
     assert heartbeat.executor is None
@@ -45,28 +45,28 @@ def test_it_registers_first_and_may_be_claimed_under_from_then_on(heartbeat):
     assert timedelta(seconds=2990) < lease_left() <= timedelta(seconds=3000)
 
 
-def test_the_row_says_who_it_is(db):
+def test_the_executor_row_holds_the_hostname_version_and_queues(db):
     Heartbeat(registration(name="here", app_version="v1", queues=("a", "b"))).tick()
     row = Executor.objects.get()
     assert (row.hostname, row.app_version, row.queues) == ("here", "v1", ["a", "b"])
     assert row.started_at <= row.heartbeat_at
 
 
-def test_a_version_is_registered_once_and_keeps_its_place(db):
+def test_a_version_is_registered_once_and_is_not_promoted_again(db):
     Heartbeat(registration(app_version="v1")).tick()
     first = AppVersion.objects.get()
     Heartbeat(registration(app_version="v1")).tick()
     assert AppVersion.objects.get().promoted_at == first.promoted_at
 
 
-def test_each_start_is_somebody_else(db):
+def test_each_start_registers_a_new_executor(db):
     one, other = Heartbeat(registration()), Heartbeat(registration())
     one.tick()
     other.tick()
     assert one.executor != other.executor
 
 
-def test_it_renews_several_times_a_lease_and_the_first_time_early(heartbeat):
+def test_the_heartbeat_renews_three_times_per_lease_and_earlier_the_first_time(heartbeat):
     assert 490 < heartbeat.tick() <= 500
     assert 990 < heartbeat.tick() <= 1000
 
@@ -78,7 +78,7 @@ def test_a_renewal_extends_the_lease_from_now(heartbeat):
     assert lease_left() > timedelta(seconds=2990)
 
 
-def test_a_lease_that_ran_out_is_not_claimed_under_and_reported_once(caplog):
+def test_a_lapsed_lease_allows_no_claims_and_each_lapse_is_logged_once(caplog):
     heartbeat = Heartbeat(registration(lease=1e-9))
     with caplog.at_level(logging.INFO, "django_durable"):
         heartbeat.tick()
@@ -90,7 +90,7 @@ def test_a_lease_that_ran_out_is_not_claimed_under_and_reported_once(caplog):
     assert events == ["registered", "lease_lapsed", "lease_renewed", "lease_lapsed", "lease_renewed"]
 
 
-def test_a_lapsed_lease_that_nobody_took_goes_on(heartbeat):
+def test_a_lapsed_lease_is_renewed_if_nobody_recovered_its_executor(heartbeat):
     heartbeat.tick()
     executor = heartbeat.executor
     Executor.objects.update(lease_expires_at=Now() - timedelta(seconds=60))
@@ -99,7 +99,7 @@ def test_a_lapsed_lease_that_nobody_took_goes_on(heartbeat):
     assert lease_left() > timedelta(seconds=2990)
 
 
-def test_taken_for_lost_it_goes_on_as_another_and_says_so_once(heartbeat, caplog):
+def test_a_worker_whose_row_was_deleted_registers_a_new_executor_and_reports_it_once(heartbeat, caplog):
     heard = []
 
     def hear(sender: object, **facts: object) -> None:
@@ -156,14 +156,14 @@ class TestWhyItWasLost:
         assert "starved" in told_when_lost(heartbeat, caplog)
 
 
-def test_it_leaves_nothing_behind_when_it_owns_nothing(heartbeat):
+def test_finish_deletes_the_row_of_an_executor_without_runs(heartbeat):
     heartbeat.tick()
     heartbeat.finish()
     assert heartbeat.executor is None
     assert not Executor.objects.exists()
 
 
-def test_what_it_still_owns_at_its_end_need_not_wait_for_the_lease(heartbeat):
+def test_runs_that_are_left_at_finish_can_be_recovered_at_once(heartbeat):
     echo.enqueue(1)
     heartbeat.tick()
     executor = heartbeat.executor
@@ -174,7 +174,7 @@ def test_what_it_still_owns_at_its_end_need_not_wait_for_the_lease(heartbeat):
     assert WorkflowStatus.objects.get().executor_id is None
 
 
-def test_finishing_before_it_began_does_nothing(heartbeat):
+def test_finish_does_nothing_before_the_first_heartbeat(heartbeat):
     heartbeat.finish()
     assert not Executor.objects.exists()
 
@@ -196,7 +196,7 @@ def test_a_file_that_cannot_be_written_stops_no_heartbeat(tmp_path):
     assert heartbeat.executor is not None
 
 
-def test_each_renewal_tells_how_many_workers_live(heartbeat):
+def test_each_renewal_reports_the_number_of_live_workers(heartbeat):
     told = []
     heartbeat.on_worker_count = told.append
     heartbeat.tick()

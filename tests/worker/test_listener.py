@@ -85,7 +85,7 @@ def test_a_probe_of_another_worker_is_no_notice(ear):
     assert ear.hears_nothing
 
 
-def test_it_connects_again_when_it_was_cut_and_wakes_whom_it_may_have_missed(ear, caplog):
+def test_the_listener_reconnects_after_a_lost_connection_and_triggers_a_poll(ear, caplog):
     with caplog.at_level(logging.INFO, "django_durable"):
         assert cut_listeners() == 1
         assert ear.hears()
@@ -94,11 +94,11 @@ def test_it_connects_again_when_it_was_cut_and_wakes_whom_it_may_have_missed(ear
     assert [record.event for record in caplog.records] == ["outage", "outage_over"]
 
 
-def test_it_stops_at_once_though_it_waits(ear):
+def test_the_listener_stops_at_once_while_it_waits(ear):
     assert ear.job_thread.stop(5)
 
 
-def test_where_no_notice_arrives_it_says_so_once_and_leaves_the_connection(monkeypatch, caplog):
+def test_the_listener_warns_once_and_closes_its_connection_if_no_notice_arrives(monkeypatch, caplog):
     """As behind a transaction pooler: the statement succeeds, and the server's notice goes nowhere."""
     monkeypatch.setattr(module, "PROBE_TIMEOUT", 0.05)
     monkeypatch.setattr(module, "_arrived", lambda pgconn: iter(()))
@@ -113,7 +113,7 @@ def test_where_no_notice_arrives_it_says_so_once_and_leaves_the_connection(monke
     assert "LISTEN_DATABASE" in caplog.text
 
 
-def test_the_proof_that_notices_arrive_comes_from_another_session(monkeypatch):
+def test_the_probe_notice_is_sent_from_another_session(monkeypatch):
     """Through a transaction pooler a session hears what it sends itself, and nothing else."""
     senders, arrived = [], module._arrived
 
@@ -140,7 +140,7 @@ def test_the_proof_that_notices_arrive_comes_from_another_session(monkeypatch):
 
 
 def test_a_connection_that_went_quiet_is_probed_again(monkeypatch):
-    monkeypatch.setattr(module, "QUIET", 0.01)
+    monkeypatch.setattr(module, "LONGEST_WAIT", 0.01)
     monkeypatch.setattr(module, "PROBE_AFTER", 0.0)
     listener = Listener("default")
     listener.tick()

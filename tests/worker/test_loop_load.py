@@ -10,17 +10,17 @@ from django.core.management import call_command
 from django_durable import workflow
 from django_durable.models import Queue
 from django_durable.worker import loop_load
-from django_durable.worker.loop_load import ALWAYS, MORE, SAMPLE, LoopLoad
+from django_durable.worker.loop_load import FEWEST_RUNS, RUNS_PER_IDLE_SAMPLE, SAMPLE, LoopLoad
 from tests.worker.test_poller import Watch
 
 
 class Loop:
-    """An event loop with ALWAYS runs, and its clocks, which move only when the test says so."""
+    """An event loop with FEWEST_RUNS runs, and its clocks, which move only when the test says so."""
 
     def __init__(self):
         self.now = self.cpu = 0.0
         self.timers = []
-        self.runs = [None] * ALWAYS
+        self.runs = [None] * FEWEST_RUNS
         self.wakes = []
 
     def monotonic(self):
@@ -55,7 +55,7 @@ def loop(monkeypatch):
 def test_an_idle_loop_takes_more_and_stops_measuring(loop):
     assert loop.load.capacity == 0
     loop.passes()
-    assert (loop.wakes, loop.timers) == ([MORE], [])
+    assert (loop.wakes, loop.timers) == ([RUNS_PER_IDLE_SAMPLE], [])
 
 
 @pytest.mark.parametrize("busy", [{"cpu": SAMPLE}, {"lag": 1.0}])
@@ -78,7 +78,7 @@ def test_a_loop_that_was_busy_for_long_takes_more_after_a_short_rest(loop):
 
 @pytest.mark.django_db(transaction=True)
 def test_runs_that_only_wait_all_run_at_once_however_many_they_are():
-    count = ALWAYS + 2 * MORE
+    count = FEWEST_RUNS + 2 * RUNS_PER_IDLE_SAMPLE
     all_are_here = asyncio.Barrier(count)
 
     @workflow

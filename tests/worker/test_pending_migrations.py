@@ -31,7 +31,7 @@ def applied():
     return rows
 
 
-def test_it_goes_on_once_none_is_missing(applied, caplog):
+def test_the_worker_continues_once_no_migration_is_missing(applied, caplog):
     assert pending("default") == [MISSING]
     requests = StopRequests()
     requests.wakeup = Bell(applied)
@@ -41,18 +41,18 @@ def test_it_goes_on_once_none_is_missing(applied, caplog):
     assert pending("default") == []
 
 
-def test_it_does_not_wait_for_ever(applied, caplog):
+def test_the_worker_stops_waiting_for_migrations_after_a_timeout(applied, caplog):
     await_migrations("default", StopRequests(), longest=0)
-    assert "nobody migrated" in caplog.text
+    assert "migrations are missing" in caplog.text
 
 
-def test_who_is_asked_to_stop_waits_no_more(applied):
+def test_a_stop_request_ends_the_wait_for_migrations(applied):
     requests = StopRequests()
     requests.stop()
     await_migrations("default", requests)
     assert pending("default") == [MISSING]
 
 
-def test_a_database_of_its_own_needs_only_the_tables_of_this_app(applied, monkeypatch):
+def test_a_separate_database_needs_only_the_migrations_of_this_app(applied, monkeypatch):
     monkeypatch.setattr(pending_migrations, "DEFAULT_DB_ALIAS", "another")
     assert pending("default") == []

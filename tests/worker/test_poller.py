@@ -28,7 +28,7 @@ from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
 LONGEST = 30
-POLLING = ("worker.lost_answers", "worker.poller", "worker.queue_state", "worker.write_and_claim")
+POLLING = ("worker.unanswered_claims", "worker.poller", "worker.queue_state", "worker.write_and_claim")
 
 
 @pytest.fixture(autouse=True)
@@ -109,7 +109,7 @@ def test_it_claims_for_the_free_slots_and_no_more():
     assert WorkflowStatus.objects.filter(status=Status.PENDING).count() == 3
 
 
-def test_without_a_free_slot_it_asks_nothing(django_assert_num_queries):
+def test_the_poller_makes_no_query_without_a_free_slot(django_assert_num_queries):
     ready(5)
     watch = Watch(slots=1)
     watch.tick()
@@ -117,7 +117,7 @@ def test_without_a_free_slot_it_asks_nothing(django_assert_num_queries):
         assert watch.tick() == math.inf
 
 
-def test_a_slot_that_frees_wakes_it_and_is_filled_without_asking():
+def test_a_freed_slot_wakes_the_poller_and_is_filled():
     ready(5)
     watch = Watch(slots=1)
     watch.tick()
@@ -129,7 +129,7 @@ def test_a_slot_that_frees_wakes_it_and_is_filled_without_asking():
     assert watch.pool.counts.done["claimed"] == 2
 
 
-def test_a_free_slot_wakes_nobody_who_has_slots_enough():
+def test_a_freed_slot_does_not_wake_a_poller_that_already_has_free_slots():
     watch = Watch(slots=2)
     watch.tick()
     watch.pool.on_slot_free()
@@ -157,7 +157,7 @@ def test_without_a_lease_it_claims_nothing():
     assert watch.taken == []
 
 
-def test_a_new_executor_is_claimed_under_from_then_on():
+def test_the_poller_claims_for_the_new_executor_after_the_executor_changes():
     ready(2)
     watch = Watch(slots=1)
     watch.tick()
@@ -176,7 +176,7 @@ def test_once_it_is_closed_it_claims_nothing():
     assert watch.taken == []
 
 
-def test_what_a_closed_pool_refuses_is_given_back():
+def test_runs_that_closed_slots_refuse_are_released():
     ready(2)
     watch = Watch(slots=2)
     given_back: list[Run] = []
@@ -186,7 +186,7 @@ def test_what_a_closed_pool_refuses_is_given_back():
     assert len(given_back) == 2
 
 
-def test_all_queues_are_asked_for_in_the_same_question(django_assert_max_num_queries):
+def test_one_poll_covers_all_queues(django_assert_max_num_queries):
     for _ in range(50):
         QueueFactory.create()
     watch = Watch(slots=1)
@@ -196,14 +196,14 @@ def test_all_queues_are_asked_for_in_the_same_question(django_assert_max_num_que
         watch.tick()
 
 
-def test_an_idle_one_asks_once_an_interval(django_assert_num_queries):
+def test_an_idle_poller_polls_once_per_interval(django_assert_num_queries):
     watch = Watch(slots=1, interval=10.0)
     assert 9.5 <= watch.tick() <= 10.5
     with django_assert_num_queries(0):
         assert 9 < watch.tick() <= 10.5
 
 
-def test_where_it_hears_of_new_work_it_asks_less_often():
+def test_the_poller_polls_less_often_while_it_listens_for_notices():
     watch = Watch(slots=1, interval=0.1)
     watch.served_queues.is_listening = lambda: True
     assert LISTENING_INTERVAL * 0.95 <= watch.tick() <= LISTENING_INTERVAL * 1.05
@@ -218,7 +218,7 @@ def test_a_queue_has_an_interval_of_its_own():
     assert 90 < watch.tick() <= 105
 
 
-def test_a_notice_makes_it_ask_for_all_at_once_and_once_more(clock):
+def test_a_notice_triggers_a_poll_at_once_and_one_follow_up_poll(clock):
     """What is enqueued next may come without a notice of its own."""
     watch = Watch(slots=1, interval=100.0)
     watch.tick()
@@ -240,7 +240,7 @@ def test_no_poll_competes_with_a_run_that_was_claimed_at_a_notice():
     assert watch.taken == ["default"]
 
 
-def test_it_cools_down_when_nothing_is_found(clock):
+def test_the_poller_returns_to_its_interval_when_it_finds_nothing(clock):
     watch = Watch(slots=1, interval=100.0)
     watch.poller.notice()
     while (rest := watch.tick()) <= FOLLOW_UP:
@@ -249,7 +249,7 @@ def test_it_cools_down_when_nothing_is_found(clock):
     assert rest > 90
 
 
-def test_after_a_find_it_asks_quickly():
+def test_the_poller_polls_again_soon_after_it_finds_work():
     ready(1)
     watch = Watch(slots=2, interval=100.0)
     assert 0 <= watch.tick() <= SOON
@@ -312,7 +312,7 @@ def test_a_named_queue_without_a_row_is_reported_once_and_served_when_it_comes(c
     assert watch.taken == ["later"]
 
 
-def test_a_queue_that_is_asked_for_more_seldom_than_leases_end_is_reported_once(caplog):
+def test_a_queue_whose_poll_interval_is_not_below_the_lease_is_reported_once(caplog):
     QueueFactory.create(name="slow", polling_interval=30.0)
     QueueFactory.create(name="quick", polling_interval=29.9)
     with caplog.at_level(logging.WARNING, "django_durable"):
@@ -344,7 +344,7 @@ def test_a_change_of_the_queues_wakes_it():
     assert watch.wakes == 1
 
 
-def test_what_ends_here_frees_what_it_took_of_a_limit_at_once():
+def test_a_run_that_ends_in_this_worker_frees_its_place_for_the_next_claim_at_once():
     Queue.objects.update(concurrency=1)
     ready(2)
     watch = Watch(slots=5)
@@ -360,7 +360,7 @@ def test_what_ends_here_frees_what_it_took_of_a_limit_at_once():
     assert watch.pool.counts.done["claimed"] == 2
 
 
-def test_a_worker_limit_that_is_reached_is_known_without_asking():
+def test_the_poller_claims_no_more_than_worker_concurrency_until_a_run_ends():
     Queue.objects.update(worker_concurrency=1)
     ready(2)
     watch = Watch(slots=5)
@@ -389,7 +389,7 @@ def test_a_waiting_run_is_claimed_when_it_wakes(clock):
     assert watch.taken == ["default"]
 
 
-def test_a_run_that_goes_to_wait_here_wakes_in_time_though_its_queue_is_seldom_asked_for(monkeypatch):
+def test_a_run_that_suspends_here_wakes_on_time_despite_a_long_poll_interval(monkeypatch):
     monkeypatch.setattr("django_durable.worker.poller.LEARN_WAKES", 0.0)
     watch = Watch(slots=1, interval=100.0)
     watch.tick()
@@ -404,7 +404,7 @@ def test_a_run_that_goes_to_wait_here_wakes_in_time_though_its_queue_is_seldom_a
     assert watch.tick() <= 50
 
 
-def test_a_conflict_makes_it_ask_less_often(caplog):
+def test_a_conflict_makes_the_poller_poll_less_often(caplog):
     ready(1)
     watch = Watch(slots=1, interval=1.0)
     with fault("40001", times=1, condition=CLAIMS):
@@ -427,7 +427,7 @@ def test_a_lock_that_a_peer_holds_is_tried_again_soon(caplog, clock):
 
 
 @pytest.mark.parametrize("code", ["40P01", "22012", "P0001"])
-def test_another_error_is_told_as_one_and_its_queue_tried_again(code, caplog):
+def test_a_claim_error_other_than_a_conflict_is_logged_once_and_the_queue_is_tried_again(code, caplog):
     ready(1)
     watch = Watch(slots=1)
     with fault(code, times=2, condition=CLAIMS), caplog.at_level(logging.INFO, "django_durable"):
@@ -462,7 +462,7 @@ def test_a_queue_whose_runs_a_receiver_refuses_stops_no_other(caplog):
     assert WorkflowStatus.objects.filter(queue="bad", status=Status.DELAYED, claims=0).count() == 2
 
 
-def test_a_look_tells_whether_there_was_anything():
+def test_a_full_poll_records_whether_it_found_work():
     ready(1)
     watch = Watch(slots=2)
     number = watch.poller.poll_all()
@@ -473,7 +473,7 @@ def test_a_look_tells_whether_there_was_anything():
     assert watch.poller.last_full_poll == (number, False)
 
 
-def test_a_look_before_the_queues_were_read_tells_nothing():
+def test_a_full_poll_does_not_count_before_the_queues_are_read():
     watch = Watch(slots=2)
     watch.served_queues.is_read = False
     watch.poller.poll_all()
@@ -481,7 +481,7 @@ def test_a_look_before_the_queues_were_read_tells_nothing():
     assert watch.poller.last_full_poll.number == 0
 
 
-def test_it_begins_when_it_may():
+def test_the_poller_claims_nothing_until_it_may_begin():
     ready(1)
     watch = Watch(slots=1)
     watch.poller.may_begin = lambda: False

@@ -51,13 +51,13 @@ def full() -> Full:
     return Full()
 
 
-def test_one_that_ended_waits_a_moment_for_another_and_asks_nothing(full, django_assert_num_queries):
+def test_a_single_outcome_waits_briefly_for_others_without_a_query(full, django_assert_num_queries):
     full.end(1)
     with django_assert_num_queries(0):
         assert full.tick() == GATHER
 
 
-def test_then_it_is_written_and_another_is_claimed_in_one_transaction(full, django_assert_num_queries):
+def test_after_the_wait_one_query_writes_the_outcome_and_claims_the_next_run(full, django_assert_num_queries):
     full.end(1)
     full.tick()
     with django_assert_num_queries(1):
@@ -67,7 +67,7 @@ def test_then_it_is_written_and_another_is_claimed_in_one_transaction(full, djan
     assert WorkflowStatus.objects.filter(status=Status.PENDING).count() == SLOTS
 
 
-def test_enough_of_them_cut_the_moment(full):
+def test_enough_outcomes_end_the_wait_early(full):
     full.end(1)
     full.tick()
     full.wakes = 0
@@ -75,7 +75,7 @@ def test_enough_of_them_cut_the_moment(full):
     assert full.wakes == 1
 
 
-def test_a_body_that_waits_for_its_checkpoint_cuts_it_too(full):
+def test_a_checkpoint_ends_the_wait_early(full):
     full.end(1)
     full.tick()
     full.wakes = 0
@@ -93,7 +93,7 @@ def ahead(full: Full, monkeypatch, clock) -> None:
         full.tick()
 
 
-def test_where_runs_are_quick_more_are_claimed_than_there_are_slots(full, monkeypatch, clock):
+def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full, monkeypatch, clock):
     ahead(full, monkeypatch, clock)
     assert len(full.taken) > SLOTS
 
@@ -118,7 +118,7 @@ def given_back(full, monkeypatch, clock):
     return given_back
 
 
-def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, given_back, clock):
+def test_runs_that_were_claimed_ahead_are_released_if_no_run_ends(full, given_back, clock):
     unstarted = full.pool.owned[SLOTS:]
     assert 0 < full.tick() < 2 * STALLED
     assert not given_back
@@ -128,7 +128,7 @@ def test_what_was_claimed_ahead_goes_back_if_no_run_ends(full, given_back, clock
     assert len(full.taken) == SLOTS
 
 
-def test_what_is_claimed_right_after_that_is_not_released_too(full, given_back, clock):
+def test_a_run_that_is_claimed_right_after_a_release_is_not_released_too(full, given_back, clock):
     """Or the worker would claim and release for ever, each time before a slot could begin the run."""
     clock.now += 2 * STALLED
     full.tick()
@@ -139,7 +139,7 @@ def test_what_is_claimed_right_after_that_is_not_released_too(full, given_back, 
     assert (given_back, full.pool.unstarted) == ([], 1)
 
 
-def test_it_also_goes_back_if_runs_end_but_slowly(full, given_back, clock, monkeypatch):
+def test_runs_that_were_claimed_ahead_are_released_if_runs_end_slowly(full, given_back, clock, monkeypatch):
     monkeypatch.setattr("django_durable.worker.write_and_claim.STALLED", 30.0)
     clock.now += 2 * LONGEST_AHEAD
     full.tick()
@@ -155,7 +155,7 @@ def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_ba
     assert full.poller.unlimited_claim(SLOTS).queue == "other"
 
 
-def test_where_the_line_has_ended_nothing_is_waited_for():
+def test_the_worker_does_not_wait_for_more_outcomes_when_the_queue_is_empty():
     watch = Watch(slots=SLOTS)
     write_and_claim = WriteAndClaim(watch.pool.runner.recorder, watch.poller, watch.pool, lambda: None)
     ready(SLOTS - 1)

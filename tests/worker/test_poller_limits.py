@@ -45,7 +45,7 @@ def started(bucket: str, *seconds_ago: float) -> None:
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_it_comes_back_when_the_window_has_room(kind):
+def test_the_poller_polls_again_when_the_rate_window_has_room(kind):
     bucket = allow(kind, 3, 6000)
     started(bucket, 5000, 2000, 1000)
     line(1)
@@ -55,7 +55,7 @@ def test_it_comes_back_when_the_window_has_room(kind):
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_where_more_were_started_than_are_allowed_now_that_is_later(kind):
+def test_the_poller_waits_longer_if_more_runs_started_than_the_rate_now_allows(kind):
     bucket = allow(kind, 2, 6000)
     started(bucket, 5000, 2000, 1000)
     line(1)
@@ -63,7 +63,7 @@ def test_where_more_were_started_than_are_allowed_now_that_is_later(kind):
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_it_comes_back_no_later_than_its_interval(kind):
+def test_the_poller_waits_no_longer_than_its_interval_for_a_rate_window(kind):
     started(allow(kind, 1, 3600), 1)
     line(1)
     assert 900 < Watch(slots=5, interval=1000.0).tick() <= 1050
@@ -82,7 +82,7 @@ def test_a_short_window_is_used_whenever_it_opens(kind):
     assert 0.15 < time.monotonic() - began < SECONDS
 
 
-def test_between_two_windows_it_asks_nothing(django_assert_num_queries):
+def test_the_poller_makes_no_query_while_the_rate_window_is_full(django_assert_num_queries):
     started(allow("queue", 1, 6000), 3000)
     line(2)
     watch = Watch(slots=5, interval=10_000.0)
@@ -91,7 +91,7 @@ def test_between_two_windows_it_asks_nothing(django_assert_num_queries):
         assert 2990 < watch.tick() <= 3000
 
 
-def test_of_other_limits_no_window_is_asked_for():
+def test_a_concurrency_limit_causes_no_query_for_rate_windows():
     Queue.objects.set("default", concurrency=1)
     ready(2)
     watch = Watch(slots=5, interval=100.0)
@@ -103,7 +103,7 @@ def test_of_other_limits_no_window_is_asked_for():
     assert not [text for text in texts(asked.captured_queries) if "durable_rate_start" in text]
 
 
-def test_what_holds_a_queue_back_is_logged_when_it_changes(caplog):
+def test_the_reason_why_a_queue_is_held_back_is_logged_when_it_changes(caplog):
     Queue.objects.set("default", concurrency=1)
     ready(2)
     watch = Watch(slots=5, interval=100.0)

@@ -48,16 +48,14 @@ def full(request) -> Watch:
     return watch
 
 
-def test_one_that_this_worker_may_not_take_is_asked_for_no_more_than_its_queue(
-    full, django_assert_num_queries
-):
+def test_a_woken_run_that_a_worker_limit_holds_back_causes_no_extra_polls(full, django_assert_num_queries):
     assert cool(full) > 90
     with django_assert_num_queries(0):
         assert full.tick() > 90
     assert len(full.taken) == 1
 
 
-def test_it_is_taken_as_soon_as_a_run_of_its_queue_ends_here(full):
+def test_a_held_back_woken_run_is_claimed_as_soon_as_a_run_of_its_queue_ends_here(full):
     cool(full)
     full.wakes = 0
     full.pool.end(full.pool.owned[0])
@@ -67,7 +65,7 @@ def test_it_is_taken_as_soon_as_a_run_of_its_queue_ends_here(full):
     assert not WorkflowStatus.objects.filter(status=Status.WAITING).exists()
 
 
-def test_the_wakes_of_other_queues_are_kept_meanwhile(full):
+def test_a_held_back_woken_run_does_not_delay_woken_runs_of_other_queues(full):
     QueueFactory.create(name="other")
     full.served_queues.tick()
     cool(full)
@@ -80,7 +78,7 @@ def test_the_wakes_of_other_queues_are_kept_meanwhile(full):
     assert cool(full) > 90
 
 
-def test_one_that_wakes_behind_one_of_a_full_partition_is_taken_when_it_does():
+def test_a_run_that_wakes_behind_a_run_of_a_full_partition_is_claimed_when_it_wakes():
     Queue.objects.update(partition_worker_concurrency=1)
     ready(1, partition_key="p")
     watch = Watch(slots=5, interval=100.0)
@@ -95,7 +93,7 @@ def test_one_that_wakes_behind_one_of_a_full_partition_is_taken_when_it_does():
     assert cool(watch) > 90
 
 
-def test_they_are_taken_before_a_line_that_has_no_end(monkeypatch):
+def test_woken_runs_are_claimed_before_a_backlog_of_queued_runs(monkeypatch):
     monkeypatch.setattr("django_durable.worker.poller.LEARN_WAKES", 0.0)
     ready(20)
     watch = Watch(slots=1, interval=100.0)
@@ -107,7 +105,7 @@ def test_they_are_taken_before_a_line_that_has_no_end(monkeypatch):
     assert [run.id for run in watch.pool.owned] == [woken.id]
 
 
-def test_one_that_a_peer_put_to_wait_is_found_behind_a_full_line_within_an_interval():
+def test_a_woken_run_that_a_peer_suspended_is_found_within_an_interval_despite_a_backlog():
     ready(20)
     watch = Watch(slots=1, interval=0.02)
     watch.tick()

@@ -34,7 +34,7 @@ def notices():
     ("key", "workers", "expected"),
     [("limited", 2, 1), ("limited", 1, 0), ("rated", 2, 0), ("unlimited", 2, 0)],
 )
-def test_other_workers_hear_of_room_under_a_limit(notices, key, workers, expected):
+def test_other_workers_get_a_notice_when_a_place_under_a_limit_is_freed(notices, key, workers, expected):
     Limit.objects.set("limited", max_running=1)
     Limit.objects.set("rated", max_starts=1, per=60)
     for _ in range(workers):
@@ -68,7 +68,7 @@ def test_the_place_of_a_cancelled_run_whose_row_others_hold_is_freed_later():
 
 
 @pytest.mark.parametrize(("freed", "expected"), [(1, 0), (2, 1)])
-def test_other_workers_hear_only_of_places_in_a_queue_that_this_one_did_not_fill(notices, freed, expected):
+def test_other_workers_get_a_notice_only_for_places_that_this_worker_did_not_fill(notices, freed, expected):
     ExecutorFactory.create_batch(2)
     echo.enqueue()
     claimed = claim_ready(1)

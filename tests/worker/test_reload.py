@@ -54,7 +54,7 @@ def test_a_change_drains_the_worker_and_starts_the_next(tmp_path):
     assert run(tmp_path, code=0) == "xx"
 
 
-def test_one_that_cannot_start_waits_for_a_change(tmp_path, caplog):
+def test_a_worker_that_cannot_start_is_started_again_after_a_code_change(tmp_path, caplog):
     caplog.set_level("INFO", "django_durable.worker")
     assert run(tmp_path, code=1) == "xx"
 

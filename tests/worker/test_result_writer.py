@@ -104,7 +104,7 @@ def cut() -> None:
         )
 
 
-def test_all_that_waits_goes_in_one_statement(desk, django_assert_num_queries):
+def test_all_waiting_checkpoints_are_written_in_one_statement(desk, django_assert_num_queries):
     runs = claimed(20)
     waiting = [desk.checkpoint(run) for run in runs]
     with django_assert_num_queries(1):
@@ -114,7 +114,7 @@ def test_all_that_waits_goes_in_one_statement(desk, django_assert_num_queries):
     assert len(steps()) == 20
 
 
-def test_large_values_do_not_all_go_in_one(desk, django_assert_num_queries):
+def test_large_values_are_split_over_several_statements(desk, django_assert_num_queries):
     """A server hangs up on a statement that is too long, which looks like an outage, time and again."""
     half = '"' + "x" * (CHARACTERS_A_STATEMENT // 2) + '"'
     first, second, third = claimed(3)
@@ -126,7 +126,7 @@ def test_large_values_do_not_all_go_in_one(desk, django_assert_num_queries):
     assert (len(steps()), statuses()[second.id]) == (2, Status.SUCCESS)
 
 
-def test_many_endings_look_up_their_steps_one_by_one():
+def test_writing_many_outcomes_finds_their_steps_by_primary_key():
     """However many they are, and however few steps there are yet: not in a hash of the whole table."""
     fences = [Fence(f"run{number}", UUID(int=number)) for number in range(200)]
     endings = [Ending(fence, Completed("1")) for fence in fences]
@@ -140,7 +140,7 @@ def test_many_endings_look_up_their_steps_one_by_one():
     assert "Seq Scan on durable_step_output" not in plan
 
 
-def test_all_that_ended_goes_in_one_statement(desk, django_assert_num_queries):
+def test_all_waiting_outcomes_are_written_in_one_statement(desk, django_assert_num_queries):
     for run in claimed(20):
         desk.end(run)
     with django_assert_num_queries(1):
@@ -158,7 +158,7 @@ def test_a_caller_goes_on_when_its_row_is_committed_and_not_before(desk):
     assert steps() == [(run.id, 1, '"x"')]
 
 
-def test_an_ending_never_overtakes_the_checkpoints_of_its_run(desk):
+def test_an_outcome_is_never_written_before_the_checkpoints_of_its_run(desk):
     """A thread of a body that still waits when the body has returned."""
     (run,) = claimed(1)
     waiting = desk.checkpoint(run)
@@ -168,7 +168,7 @@ def test_an_ending_never_overtakes_the_checkpoints_of_its_run(desk):
     assert statuses() == {run.id: Status.SUCCESS}
 
 
-def test_each_is_judged_by_its_own_claim(desk):
+def test_each_checkpoint_of_a_batch_is_checked_against_its_own_fence(desk):
     mine, lost = claimed(2)
     WorkflowStatus.objects.filter(pk=lost.id).update(claim_token=ExecutorFactory.create().id)
     waiting = {run.id: desk.checkpoint(run) for run in (mine, lost)}
@@ -180,7 +180,7 @@ def test_each_is_judged_by_its_own_claim(desk):
     assert [row[0] for row in steps()] == [mine.id]
 
 
-def test_two_executions_of_one_run_in_one_batch_are_told_apart(desk):
+def test_only_the_current_of_two_executions_of_a_run_in_one_batch_is_written(desk):
     (former,) = claimed(1)
     present = former._replace(token=ExecutorFactory.create().id)
     WorkflowStatus.objects.update(claim_token=present.token)
@@ -196,7 +196,7 @@ def test_two_executions_of_one_run_in_one_batch_are_told_apart(desk):
     assert WorkflowStatus.objects.get().output == '"new"'
 
 
-def test_what_was_superseded_anyway_is_answered_at_once(desk):
+def test_the_outcome_of_a_superseded_execution_is_answered_without_a_write(desk):
     (run,) = claimed(1)
     desk.end(run, NoLongerOwned())
     assert desk.told == [(run.id, False)]
@@ -223,7 +223,7 @@ def test_an_outcome_that_cannot_be_stored_ends_in_an_error_that_says_so(desk):
     assert "NUL" in str(decode_error(error))
 
 
-def test_an_outcome_that_no_form_can_store_sets_its_run_aside(desk):
+def test_a_run_is_deferred_if_its_outcome_cannot_be_stored_in_any_form(desk):
     (run,) = claimed(1)
     desk.end(run)
     with fault("P0001", times=1_000, condition=ENDS):
@@ -252,7 +252,7 @@ def test_a_database_that_stores_nothing_just_now_is_waited_for_and_nothing_fails
     assert set(statuses().values()) == {Status.SUCCESS}
 
 
-def test_what_waits_while_the_connection_is_cut_is_written_when_it_is_back(job_thread):
+def test_checkpoints_that_wait_during_a_lost_connection_are_written_after_it_returns(job_thread):
     runs = claimed(40)
     with ThreadPoolExecutor(40) as slots:
 
@@ -268,7 +268,7 @@ def test_what_waits_while_the_connection_is_cut_is_written_when_it_is_back(job_t
     assert StepOutput.objects.count() == 200
 
 
-def test_one_that_is_asked_to_end_writes_what_it_has_first():
+def test_a_stopping_writer_first_writes_its_waiting_outcomes():
     recorder = ResultWriter("default")
     job_thread = JobThread("recorder", recorder, using="default")
     told = []
@@ -279,7 +279,7 @@ def test_one_that_is_asked_to_end_writes_what_it_has_first():
     assert told == [True] * 5
 
 
-def test_after_its_end_whoever_comes_is_told_that_his_run_is_given_back(desk):
+def test_a_finished_writer_refuses_checkpoints_and_outcomes_as_superseded(desk):
     (run,) = claimed(1)
     desk.recorder.finish()
     with pytest.raises(Superseded):
@@ -296,7 +296,7 @@ def test_a_deferral_does_not_hold_up_the_rest(desk):
     assert statuses() == {later.id: Status.DELAYED, done.id: Status.SUCCESS}
 
 
-def test_one_who_raises_on_hearing_of_it_hurts_nobody(desk):
+def test_a_callback_that_raises_does_not_affect_other_outcomes(desk):
     first, second = claimed(2)
 
     def complain(held: bool) -> None:

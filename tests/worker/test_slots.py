@@ -145,7 +145,7 @@ def own() -> None:
 
 
 @pytest.mark.parametrize("body", [snooze, leave, interrupt, own, lambda: 1 / 0, lambda: object()])
-def test_however_a_body_ends_its_slot_is_free_and_takes_the_next(house, body):
+def test_a_slot_is_freed_for_the_next_run_however_its_body_ends(house, body):
     _, second = house.run(body, lambda: "fine")
     assert second == Status.SUCCESS
     assert house.pool.counts.in_queue("default") == 0
@@ -153,7 +153,7 @@ def test_however_a_body_ends_its_slot_is_free_and_takes_the_next(house, body):
     assert len([thread for thread in threading.enumerate() if thread.name.startswith("durable-slot")]) == 1
 
 
-def test_the_poller_is_reported_when_a_body_ended_and_when_its_outcome_is_written(house):
+def test_the_poller_is_notified_when_a_body_ends_and_when_its_outcome_is_written(house):
     told = []
     house.pool.on_slot_free = lambda: told.append(house.pool.free_slots)
     house.run(lambda: None, leave)
@@ -299,16 +299,14 @@ def beside() -> None:
     [beside, lambda: fetch("select_is_read_only", {}, "default")],
     ids=["one beside", "own statements"],
 )
-def test_a_connection_is_kept_behind_what_changes_nothing_about_it(house, body):
+def test_a_connection_is_kept_after_queries_that_do_not_change_its_session(house, body):
     seen: list[int] = []
     look = lambda: seen.append(ask("SELECT pg_backend_pid()"))  # noqa: E731
     house.run(look, body, look)
     assert len(set(seen)) == 1
 
 
-def test_without_an_age_a_connection_is_kept_for_the_next_run_and_closed_when_the_slot_idles(
-    house, monkeypatch
-):
+def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house, monkeypatch):
     seen: list[int] = []
     kept_for = [LONGEST, LONGEST, connection_reset.BRIEF]  # the next run is in time on a slow machine too
 
@@ -344,7 +342,7 @@ def test_a_body_that_forks_and_returns_twice_ends_once(house):
     assert os.waitstatus_to_exitcode(status) == 0
 
 
-def test_after_it_is_closed_nothing_begins_and_what_had_not_begun_is_handed_back(house):
+def test_closed_slots_start_nothing_and_return_their_unstarted_runs(house):
     gate = Gate()
     flow = declare(gate)
     flow.enqueue_many([((), {})] * 3)
@@ -398,14 +396,14 @@ class TestNoThreadLeft:
         monkeypatch.undo()
         house.close()
 
-    def test_runs_share_the_slots_that_there_are(self, house):
+    def test_runs_share_the_threads_that_could_be_started(self, house):
         house, _ = house
         echo.enqueue_many([((number,), {}) for number in range(4)])
         assert all(house.pool.submit(run) for run in claim(4))
         house.await_idle()
         assert house.pool.counts.done["succeeded"] == 4
 
-    def test_without_any_a_run_is_refused_and_given_back(self, house):
+    def test_a_run_is_refused_if_no_thread_can_be_started(self, house):
         house, started = house
         started.append(None)
         echo.enqueue()

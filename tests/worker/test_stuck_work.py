@@ -35,7 +35,7 @@ def test_a_cancelled_run_whose_body_goes_on_is_named_once(watch, caplog):
     assert not held.are_all_held
 
 
-def test_when_all_slots_are_held_so_it_says_that_the_worker_does_nothing(watch, caplog):
+def test_the_worker_reports_when_cancelled_runs_hold_all_its_slots(watch, caplog):
     held = ReportHeldSlots(watch.pool, "default")
     held.tick()
     control.cancel([run.id for run in watch.pool.owned])
@@ -48,7 +48,7 @@ def test_when_all_slots_are_held_so_it_says_that_the_worker_does_nothing(watch, 
     assert not held.are_all_held
 
 
-def test_where_nothing_runs_for_long_no_question_is_asked(watch, django_assert_num_queries):
+def test_the_check_for_held_slots_makes_no_query_if_no_run_has_lasted_long(watch, django_assert_num_queries):
     with django_assert_num_queries(0):
         ReportHeldSlots(watch.pool, "default").tick()
 

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+import signal
+import threading
 import weakref
 from concurrent.futures import ThreadPoolExecutor
 from uuid import uuid4
@@ -40,7 +42,7 @@ def asleep(receipt: UnwrittenCheckpoint, count: int) -> None:
         pass
 
 
-def test_the_way_follows_the_cores_that_a_thread_may_run_on(threads, cores):
+def test_a_thread_uses_a_file_wakeup_only_if_it_is_pinned_to_one_core(threads, cores):
     kind = FileWakeup if len(cores) == 1 else Wakeup
     assert isinstance(threads.submit(wakeup_of_this_thread).result(PATIENCE), kind)
 
@@ -60,7 +62,7 @@ def test_an_answer_that_came_before_is_not_waited_for(threads):
     threads.submit(receipt.wait).result(PATIENCE)
 
 
-def test_all_who_wait_for_one_receipt_are_woken(threads):
+def test_all_threads_that_wait_for_one_receipt_are_woken(threads):
     receipt = in_flight()
     waits = [threads.submit(receipt.wait) for _ in range(8)]
     asleep(receipt, 8)
@@ -70,7 +72,7 @@ def test_all_who_wait_for_one_receipt_are_woken(threads):
             each.result(PATIENCE)
 
 
-def test_a_ring_that_came_too_late_ends_no_later_wait(threads):
+def test_a_stale_wakeup_does_not_end_a_later_wait(threads):
     def both() -> None:
         wakeup_of_this_thread().set()  # as where the answer came between the look and the sleep
         second.wait()
@@ -85,16 +87,42 @@ def test_a_ring_that_came_too_late_ends_no_later_wait(threads):
         waits.result(PATIENCE)
 
 
-def test_a_bell_ends_with_its_thread(threads, cores):
+def test_a_wakeup_is_freed_when_its_thread_ends(threads, cores):
     wakeup = threads.submit(lambda: weakref.ref(wakeup_of_this_thread())).result(PATIENCE)
     assert wakeup() is not None
     threads.shutdown()
     assert wakeup() is None
 
 
-def test_a_bell_that_is_gone_leaves_no_open_file():
+def test_a_deleted_file_wakeup_closes_its_file():
     wakeup = FileWakeup()
     file = wakeup._file
     del wakeup
     with pytest.raises(OSError, match="Bad file descriptor"):
         os.fstat(file)
+
+
+SECONDS = 30
+
+
+class TestWakeup:
+    def test_a_set_before_the_wait_ends_only_the_next_wait(self):
+        wakeup = Wakeup()
+        wakeup.set()
+        wakeup.set()
+        assert wakeup.wait(SECONDS)
+        assert not wakeup.wait(0)
+
+    def test_a_set_from_another_thread_ends_a_wait(self):
+        wakeup = Wakeup()
+        threading.Timer(0.01, wakeup.set).start()
+        assert wakeup.wait()
+
+    def test_a_set_from_a_signal_handler_ends_a_wait(self):
+        wakeup = Wakeup()
+        former = signal.signal(signal.SIGUSR1, lambda *_: wakeup.set())
+        try:
+            threading.Timer(0.01, os.kill, (os.getpid(), signal.SIGUSR1)).start()
+            assert wakeup.wait(SECONDS)
+        finally:
+            signal.signal(signal.SIGUSR1, former)

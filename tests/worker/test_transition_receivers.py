@@ -35,7 +35,7 @@ def listen():
         transition.disconnect(receiver, sender=WorkflowStatus)
 
 
-def test_a_receiver_is_reported_of_each_outcome_in_its_transaction(desk, listen):
+def test_a_receiver_is_called_for_each_outcome_inside_its_transaction(desk, listen):
     told = []
 
     def note(run, verb, **_):
@@ -157,7 +157,7 @@ def test_a_superseded_outcome_is_not_announced(desk, listen):
     assert (told, desk.told) == ([], [(run.id, False)])
 
 
-def test_where_runs_end_one_by_one_the_refusal_is_raised(drain, listen):
+def test_drain_raises_refused_when_a_receiver_refuses_an_outcome(drain, listen):
     def refuse(**_):
         raise ValueError("no")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 
-from django_durable.worker.when_to_poll import FOLLOW_UP, LONGER, LONGEST, SOON, PollTimer
+from django_durable.worker.when_to_poll import EXTRA_BACKOFFS, FOLLOW_UP, LONGEST_BACKOFF, SOON, PollTimer
 
 
 def latest(low: float, high: float) -> float:
@@ -32,12 +32,12 @@ def test_the_first_notice_and_the_one_after_a_find_are_answered_at_once():
     assert answered(timer, 4.0) == 4.0
 
 
-def test_each_answer_in_vain_lets_the_next_notice_wait_longer_but_never_for_long():
+def test_each_empty_poll_delays_the_next_notice_longer_up_to_a_maximum():
     timer = PollTimer(latest)
     waits = [answered(timer, float(now)) - now for now in range(0, 100, 10)]
     assert waits == sorted(waits)
     assert waits[1] > SOON / 2
-    assert waits[-1] == LONGEST
+    assert waits[-1] == LONGEST_BACKOFF
 
 
 def test_the_more_workers_there_are_the_longer_a_notice_may_wait_but_no_longer_than_a_second():
@@ -46,10 +46,10 @@ def test_the_more_workers_there_are_the_longer_a_notice_may_wait_but_no_longer_t
         timer = PollTimer(latest)
         timer.set_worker_count(workers)
         longest.append(max(answered(timer, float(now)) - now for now in range(0, 100, 10)))
-    assert longest == [LONGEST, LONGEST, 0.5, 1.0, 1.0]
+    assert longest == [LONGEST_BACKOFF, LONGEST_BACKOFF, 0.5, 1.0, 1.0]
 
 
-def test_notices_that_come_while_one_waits_neither_hasten_nor_delay_it():
+def test_further_notices_do_not_move_a_poll_that_is_already_planned():
     timer = PollTimer(latest)
     answered(timer, 0.0)
     assert timer.take_follow_up(1.0)
@@ -60,7 +60,7 @@ def test_notices_that_come_while_one_waits_neither_hasten_nor_delay_it():
     assert timer.next_at(1.001) == at > 1.001
 
 
-def test_after_an_answer_in_vain_it_asks_once_more():
+def test_an_empty_poll_after_a_notice_gets_one_follow_up_poll():
     timer = PollTimer(latest)
     answered(timer, 1.0)
     again = timer.next_at(1.0)
@@ -70,7 +70,7 @@ def test_after_an_answer_in_vain_it_asks_once_more():
     assert timer.next_at(again) == float("inf")
 
 
-def test_while_work_is_found_it_asks_quickly_and_cools_down_after_the_last():
+def test_follow_up_polls_come_quickly_after_work_is_found_and_then_stop():
     timer = PollTimer(latest)
     timer.found(1.0)
     assert timer.take_follow_up(1.0)
@@ -79,7 +79,7 @@ def test_while_work_is_found_it_asks_quickly_and_cools_down_after_the_last():
     assert not timer.take_follow_up(1.0 + FOLLOW_UP)
 
 
-def test_the_more_workers_there_are_the_less_quickly_each_asks_while_work_is_found():
+def test_each_worker_makes_fewer_follow_up_polls_when_there_are_many_workers():
     asked = []
     for workers in (1, 5, 50):
         timer = PollTimer(latest)
@@ -89,7 +89,7 @@ def test_the_more_workers_there_are_the_less_quickly_each_asks_while_work_is_fou
     assert asked == [5, 5, 2]
 
 
-def test_of_fifty_workers_who_hear_each_notice_some_are_prompt_and_all_together_ask_a_few_times():
+def test_fifty_workers_answer_each_notice_promptly_with_fewer_than_two_polls_each():
     draw = random.Random(7)
     fleet = [PollTimer(draw.uniform) for _ in range(50)]
     notices = [number * 0.2 for number in range(100)]
@@ -100,7 +100,7 @@ def test_of_fifty_workers_who_hear_each_notice_some_are_prompt_and_all_together_
             timer.noticed(notice)
             asked += questions(timer, notice, until, answers)
         delays.append(min(answers) - notice)
-    assert max(delays) < LONGEST / 5
+    assert max(delays) < LONGEST_BACKOFF / 5
     assert asked < 2 * len(fleet) * len(notices)
 
 
@@ -116,8 +116,8 @@ def questions(timer: PollTimer, start: float, end: float, answers: list[float]) 
     return count
 
 
-def test_the_second_question_comes_the_later_the_more_were_in_vain():
+def test_the_follow_up_poll_comes_later_after_many_empty_polls():
     timer = PollTimer(latest)
     ats = [answered(timer, float(now)) for now in range(0, 100, 10)]
     at = ats[-1]
-    assert timer.next_at(at) - at == FOLLOW_UP + LONGER * LONGEST
+    assert timer.next_at(at) - at == FOLLOW_UP + EXTRA_BACKOFFS * LONGEST_BACKOFF

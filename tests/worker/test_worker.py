@@ -22,7 +22,7 @@ from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.poller import FullPoll
 from django_durable.worker.stop_signals import StopRequests
 from django_durable.worker.when_to_poll import LISTENING_INTERVAL
-from django_durable.worker.worker import Worker
+from django_durable.worker.worker import Worker, resident_megabytes
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.lifecycle.workers import until
 from tests.races.executions import running
@@ -48,12 +48,12 @@ def test_a_burst_does_all_that_is_ready_and_leaves_nothing_behind():
     assert not Executor.objects.exists()
 
 
-def test_a_burst_of_nothing_ends():
+def test_a_burst_ends_when_there_are_no_runs():
     burst()
     assert not Executor.objects.exists()
 
 
-def test_a_burst_does_what_its_runs_put_in_line():
+def test_a_burst_executes_the_runs_that_its_runs_enqueue():
     made = []
 
     @workflow(name="test.burst.grow")
@@ -67,7 +67,7 @@ def test_a_burst_does_what_its_runs_put_in_line():
     assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 6
 
 
-def test_a_burst_goes_on_after_a_run_that_began_and_ended_between_two_glances():
+def test_a_burst_polls_again_after_a_run_started_and_ended_between_two_checks():
     supervisor = Worker(WorkerOptions(using="default", burst=True), StopRequests())
     poller, counts = supervisor.threads.poller, supervisor.threads.slots.counts
     run = running()
@@ -127,7 +127,7 @@ def test_a_limit_has_room_again_once_the_body_of_a_cancelled_run_has_ended():
     assert (seen, first.status, second.status) == ([False], Status.CANCELLED, Status.SUCCESS)
 
 
-def test_what_is_overdue_and_what_was_lost_is_taken_up_before_anything_is_claimed():
+def test_a_burst_executes_overdue_runs_and_the_runs_of_lost_workers():
     lost = ExecutorFactory.create(lost=True)
     orphan = echo.enqueue(1)
 
@@ -137,13 +137,13 @@ def test_what_is_overdue_and_what_was_lost_is_taken_up_before_anything_is_claime
     assert (orphan.status, delayed.status) == (Status.SUCCESS, Status.SUCCESS)
 
 
-def test_without_maintenance_it_leaves_that_to_others():
+def test_a_worker_without_maintenance_does_not_queue_due_runs():
     delayed = echo.using(delay=0.001).enqueue(2)
     burst("--no-maintenance")
     assert delayed.status == Status.DELAYED
 
 
-def test_it_serves_only_the_queues_it_is_told_to():
+def test_a_worker_serves_only_the_queues_that_its_options_select():
     for name in ("a", "b"):
         QueueFactory.create(name=name)
     handles = {name: echo.using(queue=name).enqueue(1) for name in ("a", "b", "default")}
@@ -152,20 +152,20 @@ def test_it_serves_only_the_queues_it_is_told_to():
     assert done == {"a"}
 
 
-def test_it_ends_when_it_took_as_many_as_it_may():
+def test_a_worker_ends_after_max_tasks_runs():
     echo.enqueue_many([((number,), {}) for number in range(10)])
     call_command("run_queues", "--slots=1", "--max-tasks=3")
     assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 3
     assert WorkflowStatus.objects.filter(status=Status.ENQUEUED, claims=0).count() == 7
 
 
-def test_it_ends_when_it_holds_too_much_memory(caplog):
+def test_a_worker_ends_when_it_exceeds_max_memory(caplog):
     with caplog.at_level(logging.INFO, "django_durable"):
         call_command("run_queues", "--max-memory=1")
     assert "recycled" in events(caplog)
 
 
-def test_a_body_that_lasts_longer_than_the_drain_is_given_back():
+def test_a_run_that_outlasts_the_shutdown_timeout_is_released():
     let_go, entered = threading.Event(), threading.Event()
 
     @workflow(name="test.supervisor.long")
@@ -194,7 +194,7 @@ def test_a_body_that_lasts_longer_than_the_drain_is_given_back():
     assert run.status == Status.ENQUEUED
 
 
-def test_a_part_that_died_is_started_again(caplog):
+def test_a_job_thread_that_died_is_started_again(caplog):
     supervisor = Worker(WorkerOptions(using="default", slots=1), StopRequests())
     threads = supervisor.threads
     threads.start()
@@ -210,7 +210,7 @@ def test_a_part_that_died_is_started_again(caplog):
         assert threads.finish(time.monotonic() + LONGEST)
 
 
-def test_it_says_what_it_starts_with_and_what_it_did(caplog, monkeypatch):
+def test_a_worker_logs_its_options_at_the_start_and_its_counts_at_the_end(caplog, monkeypatch):
     monkeypatch.setattr("django_durable.worker.connection_budget.isolated_steps", set())
     echo.enqueue(1)
     with caplog.at_level(logging.INFO, "django_durable"):
@@ -308,7 +308,7 @@ def test_a_heartbeat_file_that_cannot_be_written_is_refused(tmp_path):
         burst(f"--heartbeat-file={tmp_path}/missing/beat")
 
 
-def test_its_lines_are_json_where_that_is_asked_for(capsys):
+def test_a_worker_logs_json_lines_with_format_json(capsys):
     echo.enqueue(1)
     burst("--format=json")
     lines = [json.loads(line) for line in capsys.readouterr().err.splitlines()]
@@ -330,12 +330,12 @@ def test_its_lines_are_json_where_that_is_asked_for(capsys):
         ("--format=xml", "xml"),
     ],
 )
-def test_what_makes_no_sense_is_refused_in_words(argument, word):
+def test_an_invalid_option_raises_a_command_error(argument, word):
     with pytest.raises(CommandError, match=word):
         call_command("run_queues", argument)
 
 
-def test_a_worker_beats_into_its_file(tmp_path: Path):
+def test_a_worker_writes_its_heartbeat_file(tmp_path: Path):
     file = tmp_path / "beat"
     burst(f"--heartbeat-file={file}", "--worker-id=here")
     assert file.exists()
@@ -366,3 +366,7 @@ def test_the_last_run_under_max_tasks_may_outlast_the_shutdown_timeout():
     run = last.enqueue()
     burst("--max-tasks=1", "--shutdown-timeout=0")
     assert run.status == Status.SUCCESS
+
+
+def test_memory_is_reported_in_megabytes():
+    assert 10 < resident_megabytes() < 10_000

@@ -95,7 +95,7 @@ def test_each_branch_gets_its_own_results_again_in_whatever_order_they_first_cam
     assert len(turns.hits) == 4
 
 
-def test_a_branch_that_died_in_the_middle_goes_on_with_the_key_it_had(die_once):
+def test_an_interrupted_step_of_a_branch_keeps_its_idempotency_key(die_once):
     keys = []
 
     @step
@@ -120,7 +120,7 @@ def test_a_branch_that_died_in_the_middle_goes_on_with_the_key_it_had(die_once):
     assert (len(of_a), len(keys)) == (1, len(set(keys)) + 1)
 
 
-def test_branches_that_sleep_and_receive_leave_together_and_find_their_own_again(drain):
+def test_branches_that_sleep_and_receive_get_their_own_messages_at_each_replay(drain):
     @workflow(name="branches.waits")
     async def body():
         async def one(topic, days):
@@ -141,7 +141,7 @@ def test_branches_that_sleep_and_receive_leave_together_and_find_their_own_again
     assert run.result() == [["a1", "a2"], ["b1", "b2"]]
 
 
-def test_what_a_step_starts_is_no_branch(die_once):
+def test_tasks_that_a_step_starts_are_not_branches(die_once):
     @step
     async def start_some():
         await asyncio.gather(asyncio.sleep(0), asyncio.sleep(0))
@@ -160,7 +160,7 @@ def test_what_a_step_starts_is_no_branch(die_once):
     assert len(turns.hits) == 4
 
 
-def test_branches_of_branches_and_calls_beside_them(die_once):
+def test_nested_branches_and_calls_beside_them_replay_with_their_own_results(die_once):
     results = []
 
     @workflow(name="branches.nested")
@@ -180,7 +180,7 @@ def test_branches_of_branches_and_calls_beside_them(die_once):
     assert len(turns.hits) == 7
 
 
-def test_the_body_counts_on_as_if_there_were_no_branches(drain):
+def test_calls_in_branches_do_not_change_the_keys_of_the_bodys_own_calls(drain):
     @workflow(name="branches.counts")
     async def body():
         await fetch("before", 0)
@@ -194,7 +194,7 @@ def test_the_body_counts_on_as_if_there_were_no_branches(drain):
     assert list(calls) == [(1, None), (2, "/branch.1:1"), (3, "/branch.1:2"), (4, ":2")]
 
 
-def test_a_retry_of_the_whole_repeats_the_failed_branch_alone(drain):
+def test_a_retry_of_the_run_repeats_only_the_failed_branch(drain):
     refusals = [1]
 
     @step
@@ -225,7 +225,7 @@ def test_a_retry_of_the_whole_repeats_the_failed_branch_alone(drain):
     assert sorted(turns.hits) == [("a", 1), ("b", 1), ("before", 0)]
 
 
-def test_what_a_dropped_branch_received_and_published_is_given_back(drain):
+def test_a_retry_restores_the_messages_and_removes_the_events_of_a_dropped_branch(drain):
     refusals = [1]
 
     @step
@@ -254,7 +254,7 @@ def test_what_a_dropped_branch_received_and_published_is_given_back(drain):
     assert run.result() == "early"
 
 
-def test_a_patch_in_a_branch_is_reported_by_the_history_of_the_branch(die_once):
+def test_a_patch_in_a_branch_gives_the_same_answer_at_a_replay(die_once):
     taken = []
 
     @workflow(name="branches.patched")
@@ -272,7 +272,7 @@ def test_a_patch_in_a_branch_is_reported_by_the_history_of_the_branch(die_once):
     assert taken == [True] * 4
 
 
-def test_a_replay_by_hand_finds_nothing_left_of_branches(drain):
+def test_control_replay_finds_no_divergence_in_a_run_with_branches(drain):
     @workflow(name="branches.replayed")
     async def body():
         return await gathered([branch("a"), branch("b")])
@@ -296,7 +296,7 @@ def test_coroutines_that_are_started_in_no_order_are_refused_with_what_to_do(dra
         run.result()
 
 
-def test_numbers_of_older_releases_are_those_of_a_place_and_never_meet_within_the_first_level():
+def test_call_numbers_of_older_releases_are_unique_within_the_first_level():
     numbers = [number_of((task,), call) for task in range(1, 50) for call in range(1, WIDTH + 1)]
     assert len(set(numbers)) == len(numbers)
     assert all(FIRST <= number < SCATTERED for number in numbers)

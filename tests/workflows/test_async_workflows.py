@@ -155,7 +155,7 @@ def test_a_branch_that_waits_does_not_stop_the_steps_of_another(drain):
     assert run.result() == ["x", [0, 1, 2, 3]]
 
 
-def test_a_blocking_call_in_an_async_body_is_refused_with_its_twin(drain):
+def test_a_blocking_call_in_an_async_body_raises_an_error_that_names_its_async_version(drain):
     @step
     def blocks():
         return 1
@@ -177,7 +177,7 @@ def test_a_blocking_call_in_an_async_body_is_refused_with_its_twin(drain):
     assert names_of(run) == []
 
 
-def test_an_async_child_and_its_parent(drain):
+def test_an_async_parent_gets_the_results_of_its_async_children(drain):
     @workflow(name="child")
     async def child(number):
         await asleep(0)
@@ -231,7 +231,7 @@ def test_an_async_attempt_that_takes_too_long_is_really_cancelled(drain):
     assert ended == [1]
 
 
-def test_a_sync_attempt_is_told_how_long_it_has(drain):
+def test_a_sync_attempt_can_read_its_remaining_time(drain):
     @step(timeout=60)
     def works():
         return step_context().remaining()
@@ -245,7 +245,7 @@ def test_a_sync_attempt_is_told_how_long_it_has(drain):
     assert 50 < run.result() <= 60
 
 
-def test_async_retries_and_their_end(drain):
+def test_an_async_step_raises_all_its_errors_when_its_attempts_are_spent(drain):
     @step(max_attempts=3, interval=0)
     async def fails():
         raise ValueError(step_context().attempt)
@@ -329,7 +329,7 @@ def test_an_async_body_is_cancelled_at_its_deadline(drain):
     assert (run.status, cleaned) == (Status.CANCELLED, [1])
 
 
-def test_the_twins_work_outside_of_bodies(drain):
+def test_asend_and_aget_event_work_outside_a_body(drain):
     @workflow(name="publishes")
     async def publishes():
         await aset_event("stage", await arecv())
@@ -372,7 +372,7 @@ async def by_completion(calls):
 
 
 @pytest.mark.parametrize("together", [by_group, by_wait, by_completion])
-def test_however_calls_are_run_together_they_replay_as_they_were_made(drain, number_it, together):
+def test_concurrent_calls_replay_in_call_order_however_they_are_combined(drain, number_it, together):
     @workflow(name="together")
     async def body():
         first = await together([number_it(number) for number in range(5)])
@@ -408,7 +408,7 @@ def test_waits_in_a_task_group_leave_the_worker_and_come_back(drain):
     ("said", "status"),
     [(Cancel("enough"), Status.CANCELLED), (Snooze(60), Status.DELAYED), (Fail("no use"), Status.ERROR)],
 )
-def test_what_a_body_says_inside_a_task_group_is_heard(drain, said, status):
+def test_cancel_snooze_and_fail_take_effect_from_inside_a_task_group(drain, said, status):
     async def say():
         raise said
 
@@ -421,7 +421,7 @@ def test_what_a_body_says_inside_a_task_group_is_heard(drain, said, status):
     assert run.status == status
 
 
-def test_a_long_wait_that_a_plain_body_awaits_is_refused_in_words(drain):
+def test_a_long_async_wait_in_a_sync_body_raises_async_body_needed(drain):
     async def waits():
         await asend(workflow_id(), "short", "topic")
         short = await arecv("topic")
@@ -434,7 +434,7 @@ def test_a_long_wait_that_a_plain_body_awaits_is_refused_in_words(drain):
 
     run = awaits.enqueue()
     drain()
-    with pytest.raises(AsyncBodyNeeded, match="the body around it is no async def"):
+    with pytest.raises(AsyncBodyNeeded, match="the body around it is not an async def"):
         run.result()
 
 

@@ -124,7 +124,7 @@ def test_a_result_that_cannot_be_stored_takes_the_writes_back_and_is_not_tried_a
         run.result()
 
 
-def test_a_conflict_that_postgres_wants_tried_again_spends_no_attempt(drain):
+def test_a_serialization_failure_is_tried_again_and_spends_no_attempt(drain):
     tries = []
 
     @step(atomic=True)
@@ -148,7 +148,7 @@ def test_a_conflict_that_postgres_wants_tried_again_spends_no_attempt(drain):
 
 @pytest.mark.parametrize("by", ["the server", "its own code"])
 def test_a_step_that_conflicts_each_time_fails_in_the_end(drain, monkeypatch, by):
-    monkeypatch.setattr(transactions, "MOST", 3)
+    monkeypatch.setattr(transactions, "MOST_CONFLICTS", 3)
     tries = []
 
     @step(atomic=True)
@@ -173,7 +173,7 @@ def test_a_step_that_conflicts_each_time_fails_in_the_end(drain, monkeypatch, by
 
 
 def test_a_durable_call_that_conflicts_each_time_fails_in_the_end(drain, monkeypatch):
-    monkeypatch.setattr(transactions, "MOST", 3)
+    monkeypatch.setattr(transactions, "MOST_CONFLICTS", 3)
 
     @workflow
     def body():

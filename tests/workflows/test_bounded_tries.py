@@ -29,7 +29,7 @@ def _nothing_was_tried():
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("atomic", [False, True])
-def test_tries_are_counted_on_by_another_worker(drain, monkeypatch, atomic):
+def test_another_worker_continues_the_count_of_attempts(drain, monkeypatch, atomic):
     @step(max_attempts=4, interval=0.001, atomic=atomic)
     def fails():
         tries.append(1)
@@ -56,7 +56,7 @@ def test_tries_are_counted_on_by_another_worker(drain, monkeypatch, atomic):
 
 
 @pytest.mark.django_db
-def test_of_many_tries_the_last_errors_are_kept_and_the_count(drain):
+def test_a_step_with_many_attempts_keeps_their_count_and_the_last_errors(drain):
     @step(max_attempts=50, interval=0.0001, backoff=1)
     def fails():
         tries.append(1)
@@ -94,12 +94,12 @@ def test_a_step_that_ends_its_own_connection_fails_after_a_few_tries(drain, monk
     with caplog.at_level(logging.WARNING, "django_durable"):
         drain()
     assert run.status == Status.ERROR
-    assert len(tries) == lost_connections.MOST
+    assert len(tries) == lost_connections.MOST_LOSSES
     assert f"hangs_up' of workflow {run.id} failed" in caplog.text
 
 
 @pytest.mark.django_db(transaction=True)
-def test_so_does_a_body(drain, monkeypatch):
+def test_a_body_that_ends_its_own_connection_fails_after_a_few_tries(drain, monkeypatch):
     monkeypatch.setattr(lost_connections, "FIRST_PAUSE", 0.001)
 
     @workflow(name="tries.body")
@@ -111,7 +111,7 @@ def test_so_does_a_body(drain, monkeypatch):
     run = body.enqueue()
     drain()
     assert run.status == Status.ERROR
-    assert len(tries) == lost_connections.MOST
+    assert len(tries) == lost_connections.MOST_LOSSES
 
 
 @step
@@ -156,7 +156,7 @@ def test_a_thread_of_a_body_may_call_nothing_that_a_replay_would_do_again(drain,
 
 
 @pytest.mark.django_db
-def test_threads_of_steps_and_of_nobody_call_steps_plainly(drain):
+def test_threads_that_do_not_belong_to_a_body_call_steps_as_plain_functions(drain):
     with ThreadPoolExecutor(1) as pool:
 
         @step
@@ -175,7 +175,7 @@ def test_threads_of_steps_and_of_nobody_call_steps_plainly(drain):
 
 
 @pytest.mark.django_db
-def test_so_do_threads_of_a_step_that_an_async_body_calls(drain):
+def test_threads_of_a_step_in_an_async_body_call_steps_as_plain_functions(drain):
     @step
     def inside():
         return in_a_pool(pay)

@@ -52,7 +52,7 @@ CALLS: dict[str, Callable[[str], Any]] = {
 
 
 @pytest.mark.parametrize("call", CALLS)
-def test_it_is_refused_and_takes_no_number(drain, call):
+def test_a_durable_call_inside_a_transaction_is_refused_and_records_nothing(drain, call):
     other = echo.using(id="other", queue="elsewhere").enqueue(1)
 
     @workflow(name="transactions.body")
@@ -67,7 +67,7 @@ def test_it_is_refused_and_takes_no_number(drain, call):
     assert not StepOutput.objects.exists()
 
 
-def test_it_is_refused_although_the_first_call_came_from_an_event_loop(drain):
+def test_a_call_inside_a_transaction_is_refused_even_after_a_call_from_an_event_loop(drain):
     @step
     def count():
         return 1

@@ -53,7 +53,7 @@ def test_a_body_that_cancels_others_and_itself_cancels_them_and_ends(drain, wait
     assert StepOutput.objects.get(workflow_id=run.id).name == "durable.cancel"
 
 
-def test_what_has_ended_before_does_not_keep_a_body_from_cancelling_itself(drain):
+def test_a_body_can_cancel_itself_together_with_a_run_that_has_ended(drain):
     ended = WorkflowFactory.create(status=Status.SUCCESS)
     run = cancels(lambda: [ended.id, workflow_id()]).enqueue()
     drain()
@@ -92,7 +92,7 @@ def test_a_child_that_cancels_its_parent_with_all_its_children_ends_with_them(dr
     assert [each.status for each in (run, *siblings)] == [Status.CANCELLED] * 3
 
 
-def test_a_resumed_body_that_cancelled_itself_and_others_leaves_the_others_to_their_new_life(drain, waits):
+def test_a_resumed_body_that_cancelled_itself_and_others_does_not_cancel_the_others_again(drain, waits):
     other = waits.enqueue()
     drain()
     run = cancels(lambda: [other.id, workflow_id()]).enqueue()

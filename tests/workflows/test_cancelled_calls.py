@@ -81,7 +81,7 @@ async def under_no_timeout(slow):
 
 @pytest.mark.parametrize("mean", [under_a_timeout, waited_for, cancelled])
 @pytest.mark.parametrize("slow", [patient, blocking, booking], ids=["async", "blocking", "atomic"])
-def test_a_replay_takes_the_way_of_who_gave_a_call_up(die_once, mean, slow):
+def test_a_replay_gives_up_the_same_call_as_the_first_execution(die_once, mean, slow):
     @workflow
     async def hasty():
         try:
@@ -100,7 +100,7 @@ def test_a_replay_takes_the_way_of_who_gave_a_call_up(die_once, mean, slow):
     assert control.replay(run.id).fits
 
 
-def test_a_call_that_nobody_gives_up_again_is_made(die_once, monkeypatch):
+def test_a_cancelled_call_is_made_if_the_replay_does_not_cancel_it_again(die_once, monkeypatch):
     monkeypatch.setattr(async_tasks, "MARGIN", 0.01)
     is_hasty = [True, False]
 
@@ -117,7 +117,7 @@ def test_a_call_that_nobody_gives_up_again_is_made(die_once, monkeypatch):
     assert [step.name for step in StepOutput.objects.filter(workflow_id=run.id)] == [patient.name]
 
 
-def test_another_call_at_the_number_of_one_given_up_is_refused(die_once):
+def test_a_different_call_at_the_number_of_a_cancelled_call_is_refused(die_once):
     steps = [patient, blocking]
 
     @workflow
@@ -133,7 +133,7 @@ def test_another_call_at_the_number_of_one_given_up_is_refused(die_once):
     assert "patient" in run.record.error
 
 
-def test_a_message_that_comes_to_who_gave_up_is_left_for_the_next(drain, die_once):
+def test_a_message_that_arrives_after_a_recv_was_cancelled_goes_to_the_next_recv(drain, die_once):
     @workflow
     async def listener():
         other = asyncio.create_task(under_no_timeout(patient))  # keeps the body with its worker
@@ -156,7 +156,7 @@ def test_a_message_that_comes_to_who_gave_up_is_left_for_the_next(drain, die_onc
     assert Message.objects.get(workflow_id=run.id).consumed_step is not None
 
 
-def test_a_retry_of_the_whole_makes_the_call_again_that_it_ended_with(drain, monkeypatch):
+def test_a_retry_of_the_run_repeats_the_call_whose_timeout_failed_it(drain, monkeypatch):
     monkeypatch.setattr(async_tasks, "MARGIN", 3600.0)  # a call that still counted as given up would time out
 
     @workflow(max_attempts=2)
@@ -171,7 +171,7 @@ def test_a_retry_of_the_whole_makes_the_call_again_that_it_ended_with(drain, mon
     assert run.result() == 7
 
 
-def test_a_retry_of_the_whole_makes_the_calls_again_that_its_failure_cut_short(drain):
+def test_a_retry_of_the_run_repeats_the_calls_that_its_failure_cancelled(drain):
     @step
     async def fails_once():
         calls.append("fails_once")

@@ -57,7 +57,7 @@ def test_a_model_argument_that_changed_before_a_replay_is_named_as_a_likely_caus
         run.result()
 
 
-def test_it_is_terminal_whatever_attempts_are_left(die_once):
+def test_an_unexpected_step_fails_the_run_even_if_attempts_are_left(die_once):
     @workflow(max_attempts=5)
     def body():
         one() if die_once.alive else two()
@@ -69,7 +69,7 @@ def test_it_is_terminal_whatever_attempts_are_left(die_once):
 
 
 @pytest.mark.parametrize("caught", [Exception, BaseException])
-def test_a_body_that_swallows_it_gets_it_again_at_every_further_call_and_ends_in_it(die_once, caught):
+def test_a_swallowed_unexpected_step_is_raised_at_every_later_call_and_fails_the_run(die_once, caught):
     hits = []
     raised = []
 

@@ -82,7 +82,7 @@ def deployed(drain):
 
 
 @pytest.mark.parametrize("after", [one_task_more, in_tasks_of_a_library, in_a_group])
-def test_what_tasks_recorded_is_found_again_whatever_else_starts_tasks(deployed, drain, after):
+def test_tasks_find_their_checkpoints_even_if_new_code_starts_other_tasks(deployed, drain, after):
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: after(one("a"), one("b")))
     assert hits == ["a", "b"]
     for topic in "ab":
@@ -163,7 +163,7 @@ def test_calls_under_a_key_are_found_again_in_whatever_order_they_come(drain):
     assert len(hits) == 6
 
 
-def test_a_key_holds_in_tasks_of_tasks_and_for_what_is_started_under_it(deployed, drain):
+def test_a_key_also_applies_to_nested_tasks_and_to_tasks_started_under_it(deployed, drain):
     async def under(key):
         with keyed(key):
             return await asyncio.gather(ask(key), one(key))
@@ -197,7 +197,7 @@ def test_a_key_that_nobody_uses_any_more_is_reported(drain):
         run.result()
 
 
-def test_the_time_limit_of_a_wait_in_a_task_does_not_begin_anew(drain):
+def test_the_timeout_of_a_wait_in_a_task_does_not_restart_at_a_replay(drain):
     @workflow(name="keys.timers")
     async def body():
         return await asyncio.gather(arecv("a", timeout=timedelta(days=2)), arecv("b"), patient())
@@ -217,7 +217,7 @@ def test_the_time_limit_of_a_wait_in_a_task_does_not_begin_anew(drain):
     assert run.result() == [None, 1, None]
 
 
-def test_a_cut_at_the_call_of_a_task_leaves_what_was_called_before(drain):
+def test_a_fork_or_rewind_at_a_call_of_a_task_keeps_the_earlier_calls(drain):
     @workflow(name="keys.cuts")
     async def body():
         async def agent():
@@ -247,7 +247,7 @@ def test_a_cut_at_the_call_of_a_task_leaves_what_was_called_before(drain):
     assert hits == ["y", "model 2", "model 2"]
 
 
-def test_a_run_goes_on_from_its_whole_record(drain):
+def test_a_fork_or_rewind_without_a_step_keeps_the_whole_history(drain):
     outcomes = ["first"]
 
     @workflow(name="keys.whole")
@@ -299,7 +299,7 @@ def test_runs_that_older_releases_began_find_what_their_tasks_recorded(deployed,
     assert hits == ["a", "b"]
 
 
-def test_a_replay_by_hand_tells_of_a_task_that_is_not_started_any_more(deployed):
+def test_control_replay_reports_a_task_that_is_no_longer_started(deployed):
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: only_these(other("a"), one("b")))
     replay = control.replay(run)
     assert "was made as '/one.2:1'" in replay.divergence

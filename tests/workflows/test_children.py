@@ -157,7 +157,7 @@ def test_enqueue_many_in_a_body_is_one_step(drain, double):
     assert run.result() == [0, 2, 4, 6, 8]
 
 
-def test_a_pinned_id_a_deduplication_id_and_a_conflict_hold_in_a_body_too(drain, double, obeys):
+def test_a_pinned_id_in_a_body_returns_the_existing_run_or_raises_a_conflict(drain, double, obeys):
     double.using(id="taken").enqueue(1)
 
     @workflow(name="parent")
@@ -173,7 +173,7 @@ def test_a_pinned_id_a_deduplication_id_and_a_conflict_hold_in_a_body_too(drain,
     assert run.result() == ("taken", "ConflictingWorkflow")
 
 
-def test_a_child_inherits_the_instant_of_the_deadline_unless_it_declines(drain, obeys):
+def test_a_child_inherits_its_parents_deadline_unless_it_overrides_it(drain, obeys):
     deadline = datetime.now(UTC) + timedelta(hours=3)
 
     @workflow(name="parent")
@@ -201,7 +201,7 @@ def test_gather_gives_results_in_order_and_survives_replays(drain, obeys):
     assert run.result() == ["answer 1", "answer 2", "answer 3"]
 
 
-def test_gather_raises_the_first_error_or_hands_all_over(drain, obeys):
+def test_gather_raises_the_first_error_or_returns_errors_with_return_exceptions(drain, obeys):
     @workflow(name="parent")
     def parent():
         runs = [obeys.enqueue() for _ in range(2)]
@@ -280,7 +280,7 @@ def test_branches_that_wait_for_runs_of_others_and_events_wake_without_looking(d
     assert run.result() == [2 if how == "event" else 1]
 
 
-def test_a_stranger_that_bears_an_id_made_for_a_child_is_left_alone(drain, double):
+def test_an_unrelated_run_that_has_the_id_meant_for_a_child_is_left_alone(drain, double):
     strangers = [double.using(id=each).enqueue(1) for each in ("order-1", "bulk-1-2", "bulk-1.2-1")]
 
     @workflow(name="one")

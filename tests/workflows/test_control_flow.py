@@ -25,7 +25,7 @@ class Declined(Exception):
     ],
 )
 @pytest.mark.parametrize("ask", ["raise", "own id"])
-def test_a_reason_that_is_no_text_is_written_as_one(drain, ask, reason, text):
+def test_a_cancel_reason_that_is_not_a_string_is_stored_as_text(drain, ask, reason, text):
     @workflow
     def body():
         if ask == "raise":
@@ -40,7 +40,7 @@ def test_a_reason_that_is_no_text_is_written_as_one(drain, ask, reason, text):
     assert raised.value.reason == text
 
 
-def test_a_reason_that_is_no_text_cancels_from_outside_too(drain):
+def test_a_cancel_from_outside_accepts_a_reason_that_is_not_a_string(drain):
     @workflow
     def body():
         recv("never")
@@ -55,7 +55,7 @@ def test_a_reason_that_is_no_text_cancels_from_outside_too(drain):
 @pytest.mark.parametrize(
     ("ask", "text"), [(lambda: Fail, ""), (lambda: Fail(Declined("no money")), "no money")]
 )
-def test_fail_as_a_class_or_with_an_error_fails_at_once(drain, ask, text):
+def test_raising_fail_as_a_class_or_with_an_error_fails_the_run_at_once(drain, ask, text):
     @workflow(max_attempts=5)
     def body():
         try:
@@ -70,7 +70,7 @@ def test_fail_as_a_class_or_with_an_error_fails_at_once(drain, ask, text):
         run.result()
 
 
-def test_a_snooze_for_none_is_refused_in_words(drain):
+def test_a_snooze_of_none_fails_the_run_with_invalid_option(drain):
     @workflow
     def body():
         raise Snooze(None)
@@ -111,7 +111,7 @@ class Loud(Snooze):
 
 
 @pytest.mark.parametrize("make", [Vanished, Defiant, lambda: Loud(5)])
-def test_an_error_that_cannot_be_looked_at_ends_its_run_in_words_and_says_where(drain, make):
+def test_an_error_that_cannot_be_inspected_fails_the_run_and_shows_where_it_was_raised(drain, make):
     @workflow(max_attempts=3)
     def body():
         raise make()
@@ -119,12 +119,12 @@ def test_an_error_that_cannot_be_looked_at_ends_its_run_in_words_and_says_where(
     run = body.enqueue()
     assert len(drain()) == 1
     assert run.status == Status.ERROR
-    with pytest.raises(InvalidOption, match=r"the body ended with .*, and looking at that raised"):
+    with pytest.raises(InvalidOption, match=r"the body ended with .*, and inspecting that raised"):
         run.result()
     assert "raise make()" in row(run).error
 
 
-def test_a_rule_of_retries_that_raises_ends_the_run_in_words(drain):
+def test_a_retry_on_rule_that_raises_fails_the_run_with_invalid_option(drain):
     @workflow(max_attempts=3, retry_on=Odd)
     def body():
         raise ValueError("no")

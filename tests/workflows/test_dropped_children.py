@@ -115,7 +115,7 @@ def test_a_child_of_the_same_function_is_started_with_its_own_arguments(drain, t
 
 
 @by_order
-def test_many_children_are_started_anew_with_their_own_arguments(drain, told, tell, by_order):
+def test_enqueue_many_starts_new_children_in_place_of_dropped_ones(drain, told, tell, by_order):
     @workflow(name="order")
     def order():
         try:
@@ -173,7 +173,7 @@ def test_a_dropped_child_that_still_waits_goes_on_by_itself(drain):
     assert WorkflowStatus.objects.get(pk=f"{run.id}-2").status == Status.SUCCESS
 
 
-def test_a_rewound_call_starts_a_child_with_the_arguments_of_now(drain, told, tell):
+def test_a_rewound_call_starts_a_new_child_with_the_current_arguments(drain, told, tell):
     numbers = iter(range(9))
 
     @step
@@ -256,7 +256,7 @@ def test_a_run_that_takes_the_id_of_a_deleted_one_starts_children_of_its_own(dra
     assert told == ["old", "new"]
 
 
-def test_children_of_calls_dropped_hundreds_of_times_are_passed_over_in_few_looks(
+def test_the_ids_of_hundreds_of_dropped_children_are_skipped_in_few_queries(
     drain, tell, django_assert_max_num_queries
 ):
     @workflow(name="order")
@@ -272,7 +272,9 @@ def test_children_of_calls_dropped_hundreds_of_times_are_passed_over_in_few_look
     assert children(run) == ["-1.351"]
 
 
-def test_an_id_that_a_stranger_takes_just_now_is_left_to_it(drain, tell, told, strangers):
+def test_children_get_other_ids_if_an_unrelated_run_takes_one_at_the_same_moment(
+    drain, tell, told, strangers
+):
     @workflow(name="parent")
     def parent():
         return gather(*tell.enqueue_many([((each,), {}) for each in "abc"]))

@@ -99,7 +99,7 @@ def test_an_async_body_awaits_it(run):
     assert run(body).result()[1] == date(2026, 3, 1)
 
 
-def test_its_errors_are_raised_here(run):
+def test_the_error_of_an_isolated_step_is_raised_in_the_body(run):
     @workflow
     def body():
         try:
@@ -155,14 +155,14 @@ def test_it_knows_its_run_and_reports_progress(run):
     assert get_event(handle.id, "progress") == "half"
 
 
-def test_what_cannot_be_isolated_is_refused_where_it_is_declared():
+def test_invalid_isolation_options_and_arguments_that_cannot_be_pickled_are_refused():
     def local():
         pass
 
     for options in ({"isolated": True}, {"max_memory": 100}, {"isolated": True, "max_memory": 0}):
         with pytest.raises(InvalidOption, match=r"isolated|max_memory"):
             step(**options)(local)
-    with pytest.raises(InvalidOption, match="such as pickle takes"):
+    with pytest.raises(InvalidOption, match="picklable"):
         takes(lambda: None)
 
 
@@ -186,7 +186,7 @@ def test_a_step_learns_that_its_run_was_cancelled(run):
     assert not cancelled()
 
 
-def test_fractions_are_written_now_and_then_and_the_last_one_always(run, monkeypatch):
+def test_progress_fractions_are_throttled_but_the_last_one_is_always_written(run, monkeypatch):
     StillClock(monkeypatch, "workflows.progress")
 
     @step
@@ -242,7 +242,7 @@ def grows():
         kept.append("y" * 1000 + str(len(kept)))
 
 
-def test_it_is_out_of_memory_also_when_nothing_is_left_to_report_that():
+def test_a_step_that_has_no_memory_left_to_report_its_error_still_raises_out_of_memory():
     with pytest.raises(StepOutOfMemory):
         grows()
 
@@ -341,7 +341,9 @@ def ends_its_connection(path):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_one_that_keeps_ending_its_own_connection_fails_after_a_few_tries(run, tmp_path, monkeypatch):
+def test_an_isolated_step_that_keeps_ending_its_own_connection_fails_after_a_few_tries(
+    run, tmp_path, monkeypatch
+):
     monkeypatch.setattr("django_durable.workflows.isolated_steps.FIRST_PAUSE", 0.0)
 
     @workflow

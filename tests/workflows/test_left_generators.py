@@ -51,7 +51,7 @@ def _nothing_ran() -> None:
 
 
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
-def test_one_that_a_body_holds_when_it_leaves_to_wait_does_nothing(drain):
+def test_an_open_generator_runs_no_step_when_its_body_suspends(drain):
     @workflow(name="left.asleep")
     def body():
         held = opened()
@@ -63,7 +63,7 @@ def test_one_that_a_body_holds_when_it_leaves_to_wait_does_nothing(drain):
     assert (run.status, ran) == (Status.WAITING, ["open"])
 
 
-def test_one_that_a_body_holds_when_it_fails_calls_as_a_part_of_the_run(drain):
+def test_an_open_generator_records_its_cleanup_step_when_its_body_fails(drain):
     @workflow(name="left.failed")
     def body():
         held = opened()
@@ -76,7 +76,7 @@ def test_one_that_a_body_holds_when_it_fails_calls_as_a_part_of_the_run(drain):
     assert (run.status, ran, numbers()) == (Status.ERROR, ["open", "close"], [1, 2])
 
 
-def test_one_that_a_body_holds_when_it_returns_does_too(drain):
+def test_an_open_generator_records_its_cleanup_step_when_its_body_returns(drain):
     @workflow(name="left.returned")
     def body():
         held = opened()
@@ -87,7 +87,7 @@ def test_one_that_a_body_holds_when_it_returns_does_too(drain):
     assert (run.status, ran, numbers()) == (Status.SUCCESS, ["open", "close"], [1, 2])
 
 
-def test_nor_does_an_async_one(drain):
+def test_an_open_async_generator_runs_no_step_when_its_body_suspends(drain):
     @workflow(name="left.async_asleep")
     async def body():
         held = aopened()
@@ -99,7 +99,7 @@ def test_nor_does_an_async_one(drain):
     assert (run.status, ran) == (Status.WAITING, ["open"])
 
 
-def test_async_ones_call_in_the_order_in_which_they_are_held(drain):
+def test_open_async_generators_record_their_cleanup_steps_when_their_body_fails(drain):
     @workflow(name="left.async_failed")
     async def body():
         first, second = aopened(" first"), aopened(" second")

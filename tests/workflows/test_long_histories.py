@@ -71,7 +71,7 @@ def test_a_run_that_wakes_again_reads_only_its_newest_checkpoints(drain, wake):
     assert run.result() == STEPS + 2
 
 
-def test_what_another_worker_recorded_meanwhile_is_read(drain, wake):
+def test_checkpoints_that_another_worker_recorded_meanwhile_are_read(drain, wake):
     run = total.enqueue()
     drain()
     wake(run)
@@ -83,7 +83,7 @@ def test_what_another_worker_recorded_meanwhile_is_read(drain, wake):
     assert run.result() == STEPS + 101
 
 
-def test_a_history_that_another_worker_recorded_anew_is_read_anew(drain, wake):
+def test_a_history_that_another_worker_rewrote_is_read_again(drain, wake):
     run = total.enqueue()
     drain()
     wake(run)
@@ -95,7 +95,7 @@ def test_a_history_that_another_worker_recorded_anew_is_read_anew(drain, wake):
     assert run.result() == 1 + STEPS * 100
 
 
-def test_a_checkpoint_that_was_corrected_by_hand_is_read_anew(drain, wake):
+def test_a_checkpoint_that_was_corrected_by_hand_is_read_again(drain, wake):
     run = total.enqueue()
     drain()
     wake(run)

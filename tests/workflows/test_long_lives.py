@@ -51,7 +51,7 @@ def counter(life, *, until):
     continue_as_new(life + 1, until=until)
 
 
-def test_a_run_begins_anew_with_other_arguments_and_an_empty_history():
+def test_continue_as_new_restarts_a_run_with_new_arguments_and_an_empty_history():
     run = counter.enqueue(1, until=3)
     for number in range(3):
         send(run, number, "next")
@@ -64,7 +64,7 @@ def test_a_run_begins_anew_with_other_arguments_and_an_empty_history():
     assert Message.objects.filter(workflow_id=run.id).count() == 1
 
 
-def test_what_it_published_in_earlier_lives_stays_at_a_rewind():
+def test_a_rewind_keeps_events_that_were_set_before_continue_as_new():
     run = counter.enqueue(1, until=2)
     send(run, 1, "next")
     send(run, 2, "next", idempotency_key="2")
@@ -75,7 +75,7 @@ def test_what_it_published_in_earlier_lives_stays_at_a_rewind():
     assert run.result() == 2
 
 
-def test_a_message_with_a_key_does_not_come_twice_in_two_lives():
+def test_a_message_with_the_same_key_is_not_delivered_again_after_continue_as_new():
     run = counter.enqueue(1, until=2)
     send(run, 1, "next", idempotency_key="a")
     drain()
@@ -96,7 +96,7 @@ def test_arguments_that_it_does_not_take_are_refused_where_it_asks():
         run.result()
 
 
-def test_a_body_cannot_go_on_after_it():
+def test_a_body_cannot_run_a_step_after_continue_as_new():
     @workflow(name="lives.stubborn")
     def body(life=1):
         if life == 2:
@@ -111,7 +111,7 @@ def test_a_body_cannot_go_on_after_it():
     assert (run.result(), hits) == ("second", [])
 
 
-def test_a_task_of_an_async_body_may_ask_for_it():
+def test_a_task_of_an_async_body_can_call_continue_as_new():
     @workflow(name="lives.task")
     async def body(life=1):
         async def end():

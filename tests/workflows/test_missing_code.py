@@ -9,12 +9,12 @@ from django_durable.workflows.missing_code import A_SECOND, Deferrals
 LEAST = 5.0
 
 
-def test_few_come_back_after_the_least_time():
+def test_a_few_deferred_runs_all_get_the_shortest_delay():
     deferrals = Deferrals()
     assert {deferrals.after(LEAST, now=0.1 * number) for number in range(20)} == {LEAST}
 
 
-def test_of_many_so_many_a_second_come_back():
+def test_many_deferred_runs_come_back_at_a_limited_rate():
     deferrals = Deferrals()
     count = 100 * A_SECOND
     instants = [0.002 * number for number in range(count)]
@@ -26,7 +26,7 @@ def test_of_many_so_many_a_second_come_back():
     )
 
 
-def test_once_they_are_back_the_next_stays_away_as_briefly_as_the_first():
+def test_the_delay_is_the_shortest_again_once_the_deferred_runs_are_back():
     deferrals = Deferrals()
     for _ in range(1000):
         deferrals.after(LEAST, now=0.0)
@@ -34,7 +34,7 @@ def test_once_they_are_back_the_next_stays_away_as_briefly_as_the_first():
     assert deferrals.after(LEAST, now=1000 / A_SECOND + 1) == LEAST
 
 
-def test_one_that_is_to_stay_away_for_long_holds_up_no_other():
+def test_a_long_deferral_does_not_delay_other_runs():
     deferrals = Deferrals()
     assert deferrals.after(500.0, now=0.0) == 500.0
     assert deferrals.after(LEAST, now=0.0) == LEAST

@@ -43,7 +43,7 @@ def awaited(call):
     return async_to_sync(wait)()
 
 
-def test_by_every_call_of_a_function(kept):
+def test_every_way_to_call_a_function_accepts_any_keyword_name(kept):
     runs = [each.enqueue(**GIVEN) for each in kept]
     runs += kept[0].enqueue_many([((), GIVEN)])
     runs += [awaited(lambda: kept[0].aenqueue(**GIVEN)), kept[0].debounce("key", 1).enqueue(**GIVEN)]
@@ -54,13 +54,13 @@ def test_by_every_call_of_a_function(kept):
     assert keep(**GIVEN) == GIVEN
 
 
-def test_by_the_name_of_the_function():
+def test_enqueue_by_name_accepts_any_keyword_name():
     runs = [enqueue_by_name("odd.names", **GIVEN), awaited(lambda: aenqueue_by_name("odd.names", **GIVEN))]
     drain()
     assert [run.result() for run in runs] == [GIVEN] * 2
 
 
 @pytest.mark.parametrize("options", [3, {"queue": "other"}, "later", False])
-def test_what_a_call_by_name_takes_for_its_options_is_reported(options):
+def test_enqueue_by_name_refuses_an_options_keyword_of_the_wrong_type(options):
     with pytest.raises(InvalidOption, match="by position"):
         enqueue_by_name("odd.names", options=options)

@@ -140,7 +140,7 @@ def test_a_call_without_a_record_ends_after_all_that_have_one(die_once):
     assert seen == [[1], [1]]
 
 
-def test_a_sleep_ends_where_it_ended_among_the_others():
+def test_a_replay_ends_a_sleep_in_the_same_order_among_the_other_calls():
     @workflow
     async def racing():
         got: list[object] = []
@@ -171,7 +171,7 @@ def test_a_sleep_ends_where_it_ended_among_the_others():
     assert control.replay(run.id).fits
 
 
-def test_a_sleep_that_ends_while_nobody_looks_keeps_the_place_it_got():
+def test_a_sleep_that_ends_while_the_run_is_suspended_keeps_its_order_at_later_replays():
     @workflow
     async def racing():
         got: list[object] = []
@@ -201,7 +201,7 @@ def test_a_sleep_that_ends_while_nobody_looks_keeps_the_place_it_got():
     assert seen[0] == seen[1]
 
 
-def test_what_ended_after_a_call_was_given_up_waits_for_it_to_be_given_up_again(die_once):
+def test_a_replay_holds_back_a_result_until_an_earlier_cancelled_call_is_cancelled_again(die_once):
     @workflow
     async def racing():
         got: list[object] = []

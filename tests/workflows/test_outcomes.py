@@ -174,7 +174,7 @@ def test_a_body_that_runs_again_at_once_gets_its_arguments_as_they_were_given(dr
     assert run.result() == (["given", "mine"], {"mine": True}, "came")
 
 
-class TestRetryingTheWhole:
+class TestRunRetries:
     def test_a_failed_run_goes_on_from_the_step_that_failed(self, drain):
         hits = []
 
@@ -207,7 +207,7 @@ class TestRetryingTheWhole:
         assert hits == ["first", "second", "second", "second"]
         assert row(run).error is None
 
-    def test_it_ends_in_its_last_error_once_the_attempts_are_spent(self, drain):
+    def test_a_run_fails_with_its_last_error_once_its_attempts_are_spent(self, drain):
         tries = []
 
         @workflow(max_attempts=3)
@@ -259,8 +259,8 @@ class TestRetryingTheWhole:
         assert timedelta(0) < record.delay_until - record.updated_at < timedelta(seconds=2)
 
 
-class TestWhatABodyMayAskFor:
-    def test_snooze_comes_back_later_and_spends_no_attempt_nor_claim(self, drain):
+class TestSnoozeFailAndCancel:
+    def test_snooze_delays_the_run_and_spends_no_attempt_or_claim(self, drain):
         runs = []
 
         @workflow
@@ -340,7 +340,7 @@ class TestWhatABodyMayAskFor:
         with pytest.raises(WorkflowCancelled, match="not needed any more"):
             run.result()
 
-    def test_they_pass_through_the_bodys_except_exception_and_out_of_steps_unrecorded(self, drain):
+    def test_fail_in_a_step_is_not_recorded_and_not_caught_by_except_exception(self, drain):
         @step
         def give_up():
             raise Fail("enough")
@@ -358,7 +358,7 @@ class TestWhatABodyMayAskFor:
         assert not StepOutput.objects.exists()
 
 
-class TestWhatCannotBeRun:
+class TestRunsThatCannotExecute:
     def test_a_run_whose_code_is_not_here_waits_longer_each_time_and_no_claim_is_counted(self, drain):
         run = echo.enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(name="gone.app")
@@ -375,7 +375,7 @@ class TestWhatCannotBeRun:
             drain.hasten()
         assert waits == pytest.approx([5, 100, 400, 600], abs=1)
 
-    def test_it_keeps_its_place_and_runs_once_the_code_is_here(self, drain):
+    def test_a_run_without_code_keeps_its_position_and_runs_once_the_code_is_there(self, drain):
         run = echo.enqueue("a")
         WorkflowStatus.objects.filter(pk=run.id).update(name="gone.app")
         place = row(run).seq
@@ -387,7 +387,7 @@ class TestWhatCannotBeRun:
         assert run.result() == "a"
         assert row(run).error is None
 
-    def test_a_payload_of_another_serializer_is_left_to_who_can_read_it(self, drain):
+    def test_a_run_with_a_payload_of_an_unknown_serializer_is_deferred(self, drain):
         run = echo.enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(serialization="msgpack", input="\\x93")
         drain()
@@ -418,13 +418,13 @@ class TestWhatCannotBeRun:
         with pytest.raises(TypeError):
             run.result()
 
-    def test_a_name_that_could_be_imported_is_not(self, drain):
+    def test_an_importable_name_that_is_not_a_workflow_is_deferred_and_not_called(self, drain):
         run = echo.enqueue("id")
         WorkflowStatus.objects.filter(pk=run.id).update(name="os.system")
         drain()
         assert run.status == Status.DELAYED
 
-    def test_one_that_was_claimed_too_often_is_parked_without_running(self, drain):
+    def test_a_run_that_was_claimed_too_often_is_parked_without_running(self, drain):
         hits = []
 
         @workflow

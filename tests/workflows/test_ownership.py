@@ -64,7 +64,7 @@ def test_a_checkpoint_is_refused_and_the_writes_of_its_step_go_with_it(drain, ta
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("caught", [Exception, BaseException])
-def test_a_body_that_swallows_the_loss_is_told_again_at_every_call(drain, take, caught):
+def test_a_body_that_swallows_superseded_gets_it_again_at_every_call(drain, take, caught):
     called = []
     told = []
 
@@ -106,7 +106,7 @@ ENDINGS = {
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("ending", ENDINGS)
-def test_no_ending_of_a_lost_run_is_written(drain, take, ending):
+def test_no_outcome_of_a_lost_run_is_written(drain, take, ending):
     stood = []
 
     @workflow(max_attempts=2 if ending == "retries" else 1)
@@ -132,7 +132,7 @@ def test_the_run_that_follows_a_lost_one_is_not_touched_by_its_loss(drain):
     assert after.result() == "after"
 
 
-def test_what_a_cancelled_body_did_before_its_cancel_stays_recorded(drain):
+def test_steps_that_ran_before_a_cancel_stay_recorded(drain):
     @workflow
     def body():
         book("a")

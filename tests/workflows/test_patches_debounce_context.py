@@ -92,7 +92,7 @@ def test_a_run_goes_on_through_a_change_of_its_code(drain, bodies, branch):
     assert run_through(drain, *bodies).result() == [branch, None, "last"]
 
 
-def test_a_run_that_bears_the_mark_waits_for_code_that_knows_it(drain):
+def test_a_run_that_recorded_a_patch_is_deferred_by_code_without_that_patch(drain):
     run = run_through(drain, patched, patched, after)
     assert run.status == Status.DELAYED
     assert "patch('better')" in run.record.error
@@ -119,7 +119,7 @@ def test_debounced_calls_become_one_run_with_the_last_arguments(drain, imports):
     assert [first.result(), other.result()] == ["b", "c"]
 
 
-def test_a_debounced_run_is_put_off_no_longer_than_its_longest_wait(imports):
+def test_a_debounced_run_is_delayed_no_longer_than_its_max_wait(imports):
     run = imports.debounce("key", 60, max_wait=90).enqueue("a")
     latest = run.record.created_at + timedelta(seconds=91)
     for _ in range(5):
@@ -157,7 +157,7 @@ def test_two_functions_debounce_one_key_in_one_queue_each_for_itself(drain, impo
     assert [run.result() for run in runs] == ["b", "b out"]
 
 
-def test_names_and_keys_that_run_together_are_told_apart(imports):
+def test_different_names_and_keys_that_join_to_the_same_text_get_different_ids(imports):
     @workflow(name='imports", "a')
     def other():
         """Does nothing."""
@@ -174,7 +174,7 @@ def test_a_key_as_long_as_can_be_is_debounced(imports, letter):
     assert imports.debounce(key[1:], 60).enqueue("b") != run
 
 
-def test_a_debounced_run_that_is_in_line_under_the_key_alone_is_still_put_off(imports):
+def test_a_debounced_run_whose_deduplication_id_is_the_bare_key_is_still_found(imports):
     run = imports.debounce("key", 60).enqueue("a")
     WorkflowStatus.objects.filter(pk=run.id).update(deduplication_id="key")
     assert imports.debounce("key", 60).enqueue("b") == run
@@ -240,7 +240,7 @@ class Anonymous(tzinfo):
         UTC,
     ],
 )
-def test_a_zone_that_is_an_offset_comes_along_as_it_is(drain, zone):
+def test_a_fixed_offset_time_zone_reaches_the_body_unchanged(drain, zone):
     @workflow(name="asks")
     def asks():
         here = timezone.get_current_timezone()
@@ -255,7 +255,7 @@ def test_a_zone_that_is_an_offset_comes_along_as_it_is(drain, zone):
 @pytest.mark.parametrize(
     "name", ["Atlantis/Port", "+0530", "../etc", "Europe", 5, ["Asia/Tokyo"], {"offset": 1}]
 )
-def test_a_zone_that_is_not_known_here_is_told_and_the_default_one_taken(drain, caplog, name):
+def test_an_unknown_time_zone_logs_a_warning_and_the_default_is_used(drain, caplog, name):
     @workflow(name="asks")
     def asks():
         return timezone.get_current_timezone_name()
@@ -281,7 +281,7 @@ def test_a_zone_that_cannot_be_named_does_not_keep_a_run_from_being_enqueued(dra
 
 
 @pytest.mark.parametrize("before", [None, "Asia/Tokyo"])
-def test_what_a_body_or_step_activates_ends_with_it(drain, before):
+def test_a_language_or_time_zone_that_a_body_or_step_activates_ends_with_it(drain, before):
     @step
     def acts():
         timezone.activate("Asia/Kolkata")

@@ -58,7 +58,7 @@ def complaints(caplog):
 
 
 @pytest.mark.parametrize("way", [each_awaited, all_waited_for, in_a_group, left_alone])
-def test_a_body_that_leaves_to_wait_leaves_no_complaint(complaints, way):
+def test_a_body_that_suspends_with_open_tasks_logs_no_asyncio_error(complaints, way):
     @workflow
     async def waits():
         tasks = [asyncio.create_task(branch(topic)) for topic in ("a", "b")]
@@ -76,7 +76,7 @@ def test_a_body_that_leaves_to_wait_leaves_no_complaint(complaints, way):
     assert complaints() == []
 
 
-def test_all_branches_leave_with_the_last_one_that_has_to_wait(monkeypatch):
+def test_the_run_suspends_as_soon_as_its_last_branch_has_to_wait(monkeypatch):
     monkeypatch.setattr(suspend_branches, "LINGER", 1000.0)  # of each that waits while another may go on
 
     @workflow
@@ -93,7 +93,7 @@ def test_all_branches_leave_with_the_last_one_that_has_to_wait(monkeypatch):
     assert run.result() == ["a", "b", "c"]
 
 
-def test_the_errors_of_tasks_that_nobody_looked_at_are_told_as_ever(complaints):
+def test_the_error_of_a_task_that_nobody_awaited_is_still_logged(complaints):
     async def fails():
         raise ValueError("nobody looked")
 
@@ -108,7 +108,7 @@ def test_the_errors_of_tasks_that_nobody_looked_at_are_told_as_ever(complaints):
     assert "nobody looked" in "".join(complaints())
 
 
-def test_a_handler_that_a_loop_had_is_asked_and_is_not_wrapped_twice():
+def test_the_existing_exception_handler_of_a_loop_is_called_and_not_wrapped_twice():
     heard = []
 
     async def complain():

@@ -49,7 +49,7 @@ VALUES = [
 
 
 @pytest.mark.parametrize("value", VALUES, ids=ascii)
-def test_a_value_goes_in_through_the_door_and_comes_out_of_the_result_as_it_was(drain, value):
+def test_an_argument_that_a_workflow_returns_comes_back_unchanged(drain, value):
     run = echo.enqueue(value)
     drain()
     result = run.result()
@@ -58,7 +58,7 @@ def test_a_value_goes_in_through_the_door_and_comes_out_of_the_result_as_it_was(
     assert repr(result) == repr(value)
 
 
-def test_large_results_of_many_are_not_recorded_in_one_statement(drain):
+def test_large_results_of_many_children_are_not_recorded_in_one_statement(drain):
     """A server hangs up on a statement that is too long, which looks like an outage, time and again."""
 
     @workflow(name="results.large")
@@ -114,14 +114,14 @@ def test_a_cancelled_run_says_so_with_its_reason(db):
         run.result()
 
 
-def test_a_parked_run_says_so(db):
+def test_the_result_of_a_parked_run_raises_workflow_parked(db):
     parked = WorkflowFactory.create(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, raised=WorkflowParked("a"))
     with pytest.raises(WorkflowParked, match="was parked"):
         control.handle(parked.id).result()
 
 
-@pytest.mark.parametrize("error", ["", "no JSON", "{}", "[]", None])
-def test_an_error_column_of_any_content_is_an_error(db, error):
+@pytest.mark.parametrize("error", ["", "not a JSON", "{}", "[]", None])
+def test_a_failed_run_raises_workflow_failed_whatever_its_error_column_holds(db, error):
     failed = WorkflowFactory.create(status=Status.ERROR, error=error)
     with pytest.raises(WorkflowFailed, match=failed.id):
         control.handle(failed.id).result()
@@ -151,7 +151,7 @@ def test_a_timeout_that_is_no_length_of_time_is_refused(db, timeout):
 @pytest.mark.django_db(transaction=True)
 class TestWaiting:
     @pytest.mark.parametrize("timeout", [0, 0.02, timedelta(milliseconds=20)])
-    def test_a_run_that_does_not_end_in_time_goes_on(self, timeout):
+    def test_a_result_timeout_raises_and_leaves_the_run_unchanged(self, timeout):
         run = echo.enqueue(1)
         with pytest.raises(ResultTimeout, match="goes on"):
             run.result(timeout=timeout)
@@ -159,14 +159,14 @@ class TestWaiting:
             run.result(timeout=timeout)
         assert run.status == Status.ENQUEUED
 
-    def test_it_comes_as_soon_as_the_run_ends_elsewhere(self):
+    def test_result_returns_when_another_thread_ends_the_run(self):
         run = echo.enqueue(1)
         elsewhere = threading.Thread(target=_drain_elsewhere)
         elsewhere.start()
         assert run.result(timeout=60) == 1
         elsewhere.join()
 
-    def test_awaiting_it_is_the_same(self):
+    def test_aresult_returns_the_result_of_the_run(self):
         async def wait():
             return await run.aresult(timeout=60)
 

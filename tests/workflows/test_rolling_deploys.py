@@ -79,7 +79,7 @@ def test_an_old_worker_leaves_a_marked_run_to_newer_ones(deploy, drain, newer, c
     assert len(hits) == len(set(hits))
 
 
-def test_it_costs_no_attempt_and_no_claim(deploy, drain):
+def test_deferring_a_run_to_newer_workers_spends_no_attempt_or_claim(deploy, drain):
     run, change = deploy(new)
     claims = run.record.claims
     send(run, 1, "go")
@@ -90,7 +90,7 @@ def test_it_costs_no_attempt_and_no_claim(deploy, drain):
     assert (run.record.attempt, run.record.claims) == (0, claims)
 
 
-def test_a_body_that_swallows_it_is_left_to_others_all_the_same(deploy, drain):
+def test_a_run_with_an_unknown_patch_is_deferred_even_if_its_body_swallows_the_error(deploy, drain):
     def stubborn():
         do("first")
         try:
@@ -105,7 +105,7 @@ def test_a_body_that_swallows_it_is_left_to_others_all_the_same(deploy, drain):
     assert run.status == Status.DELAYED
 
 
-def test_deprecated_patches_are_known(deploy, drain):
+def test_code_that_deprecates_a_patch_continues_a_run_that_recorded_it(deploy, drain):
     def later():
         do("first")
         deprecate_patch("check")
@@ -120,7 +120,7 @@ def test_deprecated_patches_are_known(deploy, drain):
     assert run.result() == "later"
 
 
-def test_another_change_is_still_refused(deploy, drain):
+def test_a_changed_step_after_a_known_patch_still_raises_unexpected_step(deploy, drain):
     def other():
         do("first")
         patch("check")
@@ -134,7 +134,7 @@ def test_another_change_is_still_refused(deploy, drain):
         run.result()
 
 
-def test_a_replay_by_hand_tells_of_the_patch(deploy):
+def test_control_replay_names_the_unknown_patch(deploy):
     run, change = deploy(new)
     change(old)
     assert "patch('check')" in control.replay(run).divergence

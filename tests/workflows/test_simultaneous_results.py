@@ -24,7 +24,7 @@ async def turns_of(deliveries: ResultOrder, calls: int) -> list[int]:
     return given
 
 
-def test_branches_have_time_to_act_on_one_before_the_next_comes():
+def test_branches_have_time_to_act_on_one_result_before_the_next_arrives():
     numbering = Numbering("branching")
     numbering.body.started()
     first, second, third = asyncio.run(turns_of(ResultOrder({}, numbering), 3))
@@ -33,7 +33,7 @@ def test_branches_have_time_to_act_on_one_before_the_next_comes():
     assert third - second >= TURNS
 
 
-def test_one_that_comes_alone_waits_for_nothing():
+def test_a_result_that_arrives_alone_is_delivered_at_once():
     numbering = Numbering("branching")
     numbering.body.started()
     deliveries = ResultOrder({}, numbering)

@@ -53,7 +53,9 @@ def test_a_parent_in_a_queue_of_one_waits_for_ever_and_a_warning_says_so_once(dr
 
 
 @pytest.mark.parametrize("way_out", ["another queue", "waiting_holds_slot=False"])
-def test_either_way_out_of_it_lets_the_parent_end_without_a_warning(drain, nested, caplog, way_out):
+def test_a_child_in_another_queue_or_a_parent_that_frees_its_place_avoids_the_warning(
+    drain, nested, caplog, way_out
+):
     holds = way_out == "another queue"
     own = QueueFactory(name=f"one {uuid4()}", concurrency=1, waiting_holds_slot=holds).name
     other = QueueFactory(name=f"two {uuid4()}", concurrency=1).name if holds else own
@@ -67,9 +69,7 @@ def test_either_way_out_of_it_lets_the_parent_end_without_a_warning(drain, neste
     assert warnings(caplog) == []
 
 
-def test_a_parent_whose_child_needs_its_place_under_a_limit_is_named_once_with_the_key_and_the_cure(
-    drain, caplog
-):
+def test_a_parent_that_blocks_its_child_under_a_limit_key_gets_one_warning_with_the_fix(drain, caplog):
     key = f"key {uuid4()}"
     Limit.objects.set(key, max_running=1)
 
@@ -90,7 +90,7 @@ def test_a_parent_whose_child_needs_its_place_under_a_limit_is_named_once_with_t
         assert part in warning
 
 
-def test_a_parent_whose_child_finds_a_place_is_not(drain, caplog):
+def test_a_parent_whose_child_finds_a_place_gets_no_warning(drain, caplog):
     Limit.objects.set("two", max_running=2)
 
     @workflow(name="child")
@@ -109,7 +109,7 @@ def test_a_parent_whose_child_finds_a_place_is_not(drain, caplog):
     assert "two" not in caplog.text
 
 
-def test_who_waits_for_none_of_its_children_is_not_warned(drain, caplog):
+def test_a_parent_that_does_not_wait_for_its_children_gets_no_warning(drain, caplog):
     @workflow(name="walker")
     def walker(left):
         if left:

@@ -335,7 +335,7 @@ def test_an_idempotency_key_that_the_caller_gives_or_a_plain_call_has_a_default_
     assert charge(1) == "plain"
 
 
-def test_a_method_can_be_a_step_and_a_step_is_told_which_run_it_serves(drain):
+def test_a_method_can_be_a_step_and_a_step_can_read_its_run_id_and_number(drain):
     class Shop:
         @step
         def ship(self, parcel):

@@ -68,7 +68,7 @@ def test_a_cancelled_writer_ends_its_streams(drain, writer):
     assert list(read_stream(run.id, "log")) == ["first", None]
 
 
-def test_more_values_than_one_look_reads_come_in_order(drain):
+def test_a_stream_longer_than_one_batch_is_read_in_order(drain):
     @workflow(name="floods")
     def floods():
         for number in range(250):
@@ -79,7 +79,7 @@ def test_more_values_than_one_look_reads_come_in_order(drain):
     assert list(read_stream(run.id, "log")) == list(range(250))
 
 
-def test_an_async_reader_reads_the_same(drain):
+def test_aread_stream_reads_the_values_in_order(drain):
     @workflow(name="writes")
     async def writes():
         for number in range(3):

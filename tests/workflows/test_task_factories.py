@@ -64,7 +64,7 @@ def test_a_factory_that_calls_the_one_before_is_fine(die_once):
     assert run.result() == [["slow1", "slow2"], ["quick1", "quick2"]]
 
 
-def test_a_task_without_a_factory_is_refused_as_is_one_that_shares_a_branch(drain):
+def test_a_task_that_bypasses_the_task_factory_is_refused(drain):
     @workflow
     async def straying():
         async def branch():

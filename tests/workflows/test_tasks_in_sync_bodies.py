@@ -85,7 +85,7 @@ def in_a_body(die_once, calls):
 
 
 @pytest.mark.parametrize("calls", [several_calls_each, beside_the_body, one_call_in_a_gap_of_another])
-def test_calls_whose_order_is_chance_are_refused(die_once, calls):
+def test_calls_in_an_unpredictable_order_are_refused(die_once, calls):
     run = in_a_body(die_once, calls)
     drain_all()
     assert run.status == Status.ERROR

@@ -35,7 +35,7 @@ async def started_with_one_for_all(branches):
 
 
 @pytest.mark.parametrize("start", [started_with_copies, in_a_group, started_with_one_for_all])
-def test_each_gets_its_own_results_at_a_replay(die_once, start):
+def test_each_task_gets_its_own_results_at_a_replay(die_once, start):
     gates: list[asyncio.Event] = [asyncio.Event()]
 
     @step
@@ -61,7 +61,7 @@ def test_each_gets_its_own_results_at_a_replay(die_once, start):
     assert seen == [run.result()] * 2
 
 
-def test_what_a_task_sets_in_the_context_that_it_was_given_is_there(drain):
+def test_a_task_sets_its_variables_in_the_context_that_it_was_given(drain):
     @step
     async def work():
         return tenant.get()

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
+import inspect
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -12,6 +14,7 @@ from asgiref.sync import async_to_sync
 from django_durable import Status, set_event, sleep, step, workflow
 from django_durable.exceptions import AnotherThread
 from django_durable.models import StepOutput
+from django_durable.workflows import threads_of_bodies
 
 pytestmark = pytest.mark.django_db
 
@@ -64,7 +67,7 @@ def test_threads_inside_a_step_call_steps_plainly(drain):
     assert StepOutput.objects.count() == 1
 
 
-def test_a_loop_that_a_plain_body_runs_itself_is_refused_in_words(drain):
+def test_calls_on_an_event_loop_that_a_sync_body_runs_itself_are_refused(drain):
     @workflow(name="threads.loop")
     def body():
         async def both():
@@ -92,3 +95,30 @@ def test_async_code_of_a_plain_body_is_numbered_in_the_order_of_its_calls(drain)
     assert run.result() == [3, 2, 6]
     names = StepOutput.objects.order_by("step").values_list("name", flat=True)
     assert list(names) == ["triple", "double", "triple"]
+
+
+def test_threads_of_a_body_are_noticed_although_another_library_has_patched_thread_start(drain, monkeypatch):
+    original, refused = inspect.unwrap(threading.Thread.start), []
+
+    def traced(thread):
+        original(thread)
+
+    monkeypatch.setattr(threading.Thread, "start", traced)
+    monkeypatch.setattr(ThreadPoolExecutor, "submit", ThreadPoolExecutor.submit)  # restored afterwards
+    monkeypatch.setattr(threads_of_bodies, "_watching", threading.Event())
+
+    def call_step():
+        with pytest.raises(AnotherThread) as raised:
+            double(1)
+        refused.append(raised.value)
+
+    @workflow(name="threads.patched")
+    def body():
+        thread = threading.Thread(target=call_step)
+        thread.start()
+        thread.join()
+
+    threads_of_bodies.watch()
+    body.enqueue()
+    drain()
+    assert len(refused) == 1

@@ -95,7 +95,7 @@ def test_the_wake_instant_is_recorded_before_the_wait(drain):
 
 
 @pytest.mark.parametrize("delay", [0, 0.01, timedelta(0)])
-def test_a_short_sleep_stays(drain, delay):
+def test_a_short_sleep_does_not_suspend_the_run(drain, delay):
     @workflow(name="naps")
     def naps():
         sleep(delay)
@@ -148,7 +148,7 @@ def test_a_receiver_without_timeout_waits_for_ever_and_wakes(drain):
     assert run.result() == 3
 
 
-def test_a_receiver_gets_none_after_its_timeout_and_a_replay_too(drain, woken):
+def test_recv_returns_none_after_its_timeout_and_again_at_a_replay(drain, woken):
     @workflow(name="receives")
     def receives():
         got = recv("x", timeout=HOUR - timedelta(minutes=1))
@@ -176,7 +176,7 @@ def test_a_message_with_the_same_key_arrives_once(drain):
     assert run.result() == [1, None]
 
 
-def test_a_message_to_nobody_is_refused_and_the_transaction_goes_on():
+def test_a_message_to_a_missing_run_is_refused_and_the_transaction_stays_usable():
     with pytest.raises(WorkflowNotFound):
         send("nobody", 1)
     with connection.cursor() as cursor:
@@ -218,7 +218,7 @@ def test_the_error_of_a_send_is_recorded_like_any_step_error(drain):
     assert StepOutput.objects.get(workflow_id=run.id).error is not None
 
 
-def test_an_event_is_read_outside_and_wakes_who_waits_for_it(drain):
+def test_an_event_can_be_read_from_outside_and_wakes_a_run_that_waits_for_it(drain):
     @workflow(name="publishes")
     def publishes():
         set_event("stage", "first")
@@ -271,7 +271,7 @@ def test_an_event_set_inside_a_step_is_kept_with_the_number_of_the_step(drain):
 
 
 @pytest.mark.parametrize("call", [lambda: sleep(1), lambda: recv("a"), lambda: set_event("a", 1)])
-def test_what_needs_a_body_is_refused_outside(call):
+def test_calls_that_need_a_body_are_refused_outside_a_workflow(call):
     with pytest.raises(OutsideWorkflow):
         call()
 
@@ -377,7 +377,7 @@ def test_a_listing_in_a_body_is_refused(drain):
         run.result()
 
 
-def test_a_retry_of_the_whole_begins_a_failed_wait_anew(drain, woken):
+def test_a_retry_of_the_run_restarts_a_wait_that_timed_out(drain, woken):
     @workflow(name="child")
     def child():
         recv()

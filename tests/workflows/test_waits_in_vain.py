@@ -51,7 +51,7 @@ def answers():
 
 
 @pytest.mark.parametrize("look", LOOKS)
-def test_a_run_that_appears_later_was_not_there_for_a_replay_either(drain, answers, look):
+def test_a_run_that_was_missing_is_still_missing_at_a_replay_even_if_it_exists_by_then(drain, answers, look):
     said = []
 
     @workflow(name="looks")
@@ -75,7 +75,7 @@ def test_a_run_that_appears_later_was_not_there_for_a_replay_either(drain, answe
     assert StepOutput.objects.get(workflow_id=run.id, name="durable.recv").step > 1
 
 
-def test_a_retry_of_the_whole_looks_for_the_run_again(drain, answers):
+def test_a_retry_finds_a_run_that_was_missing_before(drain, answers):
     @workflow(name="gathers")
     def gathers():
         return gather(control.handle("there"), control.handle("late"))
@@ -112,7 +112,7 @@ FOR_ITSELF = {
 
 
 @pytest.mark.parametrize("how", FOR_ITSELF)
-def test_a_body_that_waits_for_its_own_end_is_reported(drain, answers, how):
+def test_a_body_that_waits_for_its_own_result_fails(drain, answers, how):
     @workflow(name="waits")
     def waits():
         return FOR_ITSELF[how]()
@@ -125,7 +125,7 @@ def test_a_body_that_waits_for_its_own_end_is_reported(drain, answers, how):
     assert "its own result" in run.record.error
 
 
-def test_an_async_body_that_gathers_itself_is_reported(drain):
+def test_an_async_body_that_gathers_its_own_result_fails(drain):
     @workflow(name="waits")
     async def waits():
         return await agather(control.handle(workflow_id()))
@@ -157,7 +157,7 @@ def test_an_event_that_its_run_never_set_is_none_once_the_run_has_ended(drain, e
     assert watcher.result() == [1, None]
 
 
-def test_a_cancelled_publisher_wakes_who_waits_for_its_event(drain):
+def test_cancelling_a_run_wakes_the_runs_that_wait_for_its_event(drain):
     @workflow(name="publishes")
     def publishes():
         sleep(3600)

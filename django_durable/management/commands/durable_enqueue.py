@@ -11,10 +11,10 @@ from django.utils import timezone
 from django.utils.module_loading import import_string
 
 from django_durable import control
-from django_durable.management.choosing import plain
 from django_durable.management.command import DurableCommand
 from django_durable.management.moments import length
 from django_durable.management.one_run import failure
+from django_durable.management.run_filters import plain
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.statuses import Status
 from django_durable.workflow_function import Enqueuer
@@ -38,14 +38,14 @@ class Command(DurableCommand):
         parser.add_argument("--queue")
         parser.add_argument("--priority", type=int)
         parser.add_argument("--delay", type=length, metavar="TIME", help="start it 10m from now, or 1d")
-        parser.add_argument("--id", help="its id, which makes sure that it is there once")
+        parser.add_argument("--id", help="the run's id; an existing id adds no second run")
         parser.add_argument(
             "--wait",
             nargs="?",
             type=length,
-            const=0,
+            const=True,
             metavar="TIME",
-            help="print its result; 30s: at most so long",
+            help="wait for its result and print it; a TIME such as 30s limits the wait",
         )
 
     def work(self, using: str, options: dict[str, Any]) -> None:
@@ -62,9 +62,9 @@ class Command(DurableCommand):
             self.stdout.write(json.dumps(result, default=str, ensure_ascii=False))
 
 
-def _result(run: Handle, wait: timedelta | int) -> Any:
+def _result(run: Handle, wait: timedelta | bool) -> Any:
     try:
-        return run.result(timeout=wait or None)
+        return run.result(timeout=None if wait is True else wait)
     except Exception:
         record = run.record
         if record.status != Status.ERROR or record.error is None:
@@ -92,6 +92,6 @@ def _arguments(texts: list[str]) -> dict[str, Any]:
     for text in texts:
         name, equals, value = text.partition("=")
         if not (equals and name.isidentifier()):
-            raise CommandError(f"{text!r} is no NAME=VALUE, nor one JSON object for all arguments")
+            raise CommandError(f"{text!r} is neither NAME=VALUE nor one JSON object for all arguments")
         named[name] = plain(value)
     return named

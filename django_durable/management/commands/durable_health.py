@@ -16,7 +16,7 @@ from django_durable.management.moments import length
 
 class Command(BaseCommand):
     requires_system_checks = []  # a probe runs often and reports problems itself
-    help = "Exit 1 with the reasons if no worker is alive, or runs wait that nobody takes."
+    help = "Exit 1 with the reasons if no worker is alive, or queued runs have no worker."
 
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument(
@@ -27,7 +27,7 @@ class Command(BaseCommand):
             help="how long a run may be queued (15m)",
         )
         parser.add_argument(
-            "--app-version", metavar="NAME", help="all workers have to be of this one, as after a deploy"
+            "--app-version", metavar="NAME", help="require all workers to run this version, as after a deploy"
         )
         parser.add_argument("--format", choices=["text", "json"], default="text")
         add_database_option(parser, default="all")

@@ -25,19 +25,19 @@ class Command(DurableCommand):
 
     def add_arguments(self, parser: CommandParser) -> None:
         verbs = parser.add_subparsers(dest="verb", required=True, metavar="list | set | clear")
-        of_list = verbs.add_parser("list", help="every limit, what is in use of it, and what waits for it")
+        of_list = verbs.add_parser("list", help="list the limits with their running and waiting runs")
         of_list.add_argument("keys", nargs="*", metavar="KEY", help="only these")
         of_list.add_argument("--format", choices=["text", "json"], default="text")
         of_set = verbs.add_parser(
-            "set", help="make a limit or edit it: what is not named stays, 'none' takes it away"
+            "set", help="add or edit a limit: omitted values stay, and 'none' removes a value"
         )
         of_set.add_argument("key", metavar="KEY")
-        of_set.add_argument("--running", metavar="N", help="so many in flight over all queues")
-        of_set.add_argument("--starts", metavar="N", help="so many starts within --per")
+        of_set.add_argument("--running", metavar="N", help="the most runs in flight, over all queues")
+        of_set.add_argument("--starts", metavar="N", help="the most starts within --per")
         of_set.add_argument(
             "--per", metavar="TIME", help="the sliding window of --starts: 30s, 1m, 1h30m, 1d"
         )
-        of_clear = verbs.add_parser("clear", help="let a key be unlimited")
+        of_clear = verbs.add_parser("clear", help="remove the limit of a key")
         of_clear.add_argument("key", metavar="KEY")
         for verb in (of_list, of_set, of_clear):
             verb.add_argument("--database", metavar="ALIAS", help="the database that the limits are in")

@@ -10,11 +10,11 @@ from django.utils import timezone
 from django_durable.conf import settings
 from django_durable.durations import in_words
 from django_durable.maintenance.retention import Pruner
-from django_durable.management.choosing import status_named
 from django_durable.management.command import DurableCommand
 from django_durable.management.databases import add_database_option
 from django_durable.management.moments import length
 from django_durable.management.progress import ProgressBar
+from django_durable.management.run_filters import status_named
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import FINAL, LABELS, Status
 
@@ -27,7 +27,7 @@ class Command(DurableCommand):
             "--older-than",
             type=length,
             metavar="TIME",
-            help="ended so long ago, as 7d, whatever RETENTION says",
+            help="delete runs that ended longer ago than this, such as 7d; overrides RETENTION",
         )
         parser.add_argument(
             "--status", type=status_named, action="append", metavar="STATUS", help="only these; repeatable"
@@ -37,6 +37,9 @@ class Command(DurableCommand):
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         wanted = set(options["status"] or FINAL) & FINAL
+        if not wanted:
+            ended = ", ".join(label.lower() for status, label in LABELS.items() if status in FINAL)
+            raise CommandError(f"only runs that have ended are deleted; choose --status from {ended}")
         if options["older_than"] is None:
             retention = {status: age for status, age in settings().retention.items() if status in wanted}
         else:

@@ -10,13 +10,13 @@ from django.utils import timezone
 
 from django_durable import control
 from django_durable.exceptions import TransitionRefused
-from django_durable.management.choosing import SelectedRuns, add_filters, filters
 from django_durable.management.command import DurableCommand
 from django_durable.management.databases import add_database_option
 from django_durable.management.moments import ago
 from django_durable.management.one_run import describe, facts
 from django_durable.management.progress import ProgressBar
 from django_durable.management.run_document import read_document, run_document, write_run
+from django_durable.management.run_filters import SelectedRuns, add_filters, filters
 from django_durable.management.table import printable
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import LABELS, Status
@@ -34,7 +34,7 @@ ALL_VERBS = " | ".join(["list", "show", *VERBS, "export", "import"])
 
 
 class Command(DurableCommand):
-    help = "Find runs of workflows, see what they did, and let them end, continue or go away."
+    help = "List and inspect runs, and cancel, resume, retry, fork or delete them."
 
     def add_arguments(self, parser: CommandParser) -> None:
         verbs = parser.add_subparsers(dest="verb", required=True, metavar=ALL_VERBS)
@@ -58,7 +58,7 @@ class Command(DurableCommand):
         of_export = verbs.add_parser("export", help="write all that is recorded of a run as a JSON document")
         of_export.add_argument("id", metavar="ID")
         of_import = verbs.add_parser(
-            "import", help="take in such a document; the run does not start by itself"
+            "import", help="import such a document; the run does not start by itself"
         )
         of_import.add_argument("file", metavar="FILE", help="- for standard input")
         of_import.add_argument("--id", metavar="ID", help="under this id instead of its own")
@@ -106,7 +106,7 @@ class Command(DurableCommand):
                 progress.advance(len(ids))
         self.stdout.write(f"{changed:,} {done}")
         if (left := total - changed) > 0:  # a cascade changes more than were chosen
-            why = "their status does not allow it, or they are not there"
+            why = "their status does not allow it, or they do not exist"
             self.stderr.write(f"{left:,} left as they were: {why}", self.style.WARNING)
 
     def _one_batch(self, verb: str, ids: list[str], options: dict[str, Any]) -> int:

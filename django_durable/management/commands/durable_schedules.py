@@ -18,7 +18,14 @@ from django_durable.management.table import printable
 from django_durable.models.schedule import Schedule
 from django_durable.schedule_times import time_zone
 from django_durable.schedules import celery_beat
-from django_durable.schedules.rows import backfill_in_parts, is_in_code, missed, schedule_named, upcoming
+from django_durable.schedules.rows import (
+    BACKFILL,
+    backfill_in_parts,
+    is_in_code,
+    missed,
+    schedule_named,
+    upcoming,
+)
 from django_durable.schedules.sync import sync
 
 HEADS = ("schedule", "next", "last", "when")
@@ -39,9 +46,7 @@ class Command(DurableCommand):
         for verb, text in ON_EACH.items():
             of_verb = verbs.add_parser(verb, help=text or "delete them; their runs stay")
             of_verb.add_argument("names", nargs="+", metavar="NAME")
-        of_backfill = verbs.add_parser(
-            "backfill", help="start the runs of a range in the past that have none"
-        )
+        of_backfill = verbs.add_parser("backfill", help="start the missing runs of a range in the past")
         of_backfill.add_argument("name", metavar="NAME")
         of_backfill.add_argument(
             "--since", type=instant, required=True, metavar="TIME", help="7d, 2027-03-01"
@@ -107,7 +112,7 @@ class Command(DurableCommand):
         with ProgressBar(total, self.stderr) as progress:
             for part in backfill_in_parts(row, start, end):
                 new += len(part)
-                progress.advance(min(500, total))
+                progress.advance(min(BACKFILL, total))
         self.stdout.write(f"{new} started, {total - new} were there before")
 
     def _import_beat(self, using: str, options: dict[str, Any]) -> None:

@@ -48,7 +48,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Command(BaseCommand):
-    help = "Run workflows from the queues. TERM or INT drain it; a second one gives back and ends at once."
+    help = "Run workflows from the queues. TERM or INT drains the worker; a second signal stops it at once."
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -112,7 +112,7 @@ class Command(BaseCommand):
         except TooFewConnections as error:
             raise CommandError(str(error)) from None
         except OperationalError as error:  # the database is down; the worker waits for it
-            logger.warning("the connections that are left were not counted: %s", first_line(error))
+            logger.warning("could not count the available connections: %s", first_line(error))
         _close_idle_connections()
         if options["child"]:
             child_processes.watch_parent(self.requests)
@@ -158,7 +158,7 @@ class Command(BaseCommand):
         if connections[using].in_atomic_block:
             self.stderr.write(self.style.WARNING(UNSEEN.format(using)))
         if self.unchecked:
-            self.stderr.write(self.style.WARNING(f"The system checks were left out: {self.unchecked}"))
+            self.stderr.write(self.style.WARNING(f"The system checks were skipped: {self.unchecked}"))
 
 
 def _postgres_aliases() -> list[str]:
@@ -187,7 +187,7 @@ def _parse_options(options: dict[str, Any]) -> WorkerOptions:
     except ImproperlyConfigured as error:  # happens if the system checks were skipped
         raise CommandError(first_line(error)) from None
     if parsed.serves_nothing:
-        raise CommandError(f"--exclude leaves out all that --queue names: {', '.join(parsed.queues)}")
+        raise CommandError(f"--exclude removes every queue that --queue names: {', '.join(parsed.queues)}")
     return parsed
 
 

@@ -20,13 +20,12 @@ WITH given AS MATERIALIZED (
     ON CONFLICT DO NOTHING
     RETURNING forked_from AS original, id
 ), steps AS (
-    INSERT INTO durable_step_output (
-        workflow_id, step, name, output, error, serialization, child, key, attempts, started_at, completed_at
-    )
-    SELECT copied.id, s.step, s.name, s.output, s.error, s.serialization, s.child, s.key, s.attempts, s.started_at,
-        s.completed_at
+    INSERT INTO durable_step_output
+    SELECT copy.*
     FROM copied
     JOIN durable_step_output AS s ON s.workflow_id = copied.original
+    -- every column as it is, except for the run's id
+    CROSS JOIN LATERAL jsonb_populate_record(s, jsonb_build_object('workflow_id', copied.id)) AS copy
     WHERE s.step > 0 AND (s.step < %(step)s OR EXISTS (
         SELECT FROM older WHERE older.id = s.workflow_id AND s.step BETWEEN older.first AND older.last
     ))

@@ -1,9 +1,9 @@
 -- Read the checkpoints of a run after a step. Large results are left out, and loaded when the body needs them.
 --   rides on   durable_step_output_pkey
 --   locks      nothing
---   returns    step, name, output, error, serialization, child, completed_at, key, whether its result is left out, checksum
-SELECT s.step, s.name, CASE WHEN size.is_large THEN NULL ELSE s.output END, s.error, s.serialization, s.child,
-    extract(epoch FROM s.completed_at)::float8, s.key, size.is_large, {{step_checksum}}
+--   returns    the fields of StoredCheckpoint, whether its result is left out, checksum
+SELECT s.step, s.name, CASE WHEN size.is_large THEN NULL ELSE s.output END, s.error, {{step_facts}},
+    size.is_large, {{step_checksum}}
 FROM durable_step_output AS s
 CROSS JOIN LATERAL (SELECT coalesce(octet_length(s.output), 0) > %(large)s AS is_large) AS size
 WHERE s.workflow_id = %(id)s AND s.step > %(mark)s

@@ -1,9 +1,9 @@
 -- Read the first checkpoints of several runs. Large results and errors are left out.
 --   rides on   durable_step_output_pkey, one seek per run
 --   locks      nothing
---   returns    the run's id, whether something is left out, and the columns of a checkpoint; in step order per run
+--   returns    the run's id, whether something is left out, and the fields of StoredCheckpoint; in step order per run
 SELECT run.id, s.is_large, s.step, s.name, CASE WHEN NOT s.is_large THEN s.output END,
-    CASE WHEN NOT s.is_large THEN s.error END, s.serialization, s.child, extract(epoch FROM s.completed_at)::float8, s.key
+    CASE WHEN NOT s.is_large THEN s.error END, {{step_facts}}
 FROM unnest(%(ids)s::text[]) AS run (id)
 CROSS JOIN LATERAL (
     SELECT s.*, greatest(octet_length(s.output), octet_length(s.error), 0) > %(large)s AS is_large

@@ -35,7 +35,7 @@ def run_all():
         thread.submit(drain).result()
 
 
-def test_1_see_the_newest_failures(hands):
+def test_1_an_operator_sees_the_newest_failures(hands):
     failed("long ago", completed_at=Now() - timedelta(minutes=50))
     failed("just now")
     hands.open().click("link", "2", within="#durable-queues")
@@ -44,14 +44,14 @@ def test_1_see_the_newest_failures(hands):
     assert hands.clicks <= 1
 
 
-def test_2_how_long_does_a_new_one_wait_in_each_queue(hands):
+def test_2_an_operator_sees_how_long_runs_wait_in_a_queue(hands):
     QueueFactory(name="mail")
     WorkflowFactory(status=Status.ENQUEUED, queue="mail", updated_at=Now() - timedelta(hours=2))
     hands.open().sees("2 h")
     assert hands.clicks <= 1
 
 
-def test_3_why_is_this_one_still_queued(hands):
+def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
     QueueFactory(name="mail", concurrency=1)
     WorkflowFactory(status=Status.PENDING, queue="mail", id="holder")
     WorkflowFactory(status=Status.ENQUEUED, queue="mail", id="queued")
@@ -63,14 +63,14 @@ def test_3_why_is_this_one_still_queued(hands):
     assert hands.clicks <= 3
 
 
-def test_4_is_any_worker_there_for_it(hands):
+def test_4_an_operator_sees_that_no_worker_serves_a_queue(hands):
     QueueFactory(name="unserved")
     WorkflowFactory(status=Status.ENQUEUED, queue="unserved")
     hands.open().sees("No worker serves queue 'unserved'.")
     assert hands.clicks <= 1
 
 
-def test_5_find_the_run_of_an_order(hands):
+def test_5_an_operator_finds_the_run_of_an_order(hands):
     WorkflowFactory(id="of-4711", attributes={"order": 4711})
     WorkflowFactory(id="of-4712", attributes={"order": 4712})
     hands.open().search("order=4711")
@@ -79,7 +79,7 @@ def test_5_find_the_run_of_an_order(hands):
     assert hands.clicks <= 1
 
 
-def test_6_find_it_by_the_beginning_of_its_id(hands):
+def test_6_an_operator_finds_a_run_by_the_beginning_of_its_id(hands):
     WorkflowFactory(id="0199aabb-1")
     WorkflowFactory(id="0199ccdd-2")
     hands.open().search("0199aa")
@@ -88,7 +88,7 @@ def test_6_find_it_by_the_beginning_of_its_id(hands):
     assert hands.clicks <= 1
 
 
-def test_7_retry_all_that_failed_in_the_outage(hands):
+def test_7_an_operator_retries_all_runs_that_failed_in_an_outage(hands):
     for number in range(3):
         failed(name=f"shop.work{number}")
     hands.open().click("link", "Retry all…")
@@ -98,7 +98,7 @@ def test_7_retry_all_that_failed_in_the_outage(hands):
     assert count(Status.ENQUEUED) == 3
 
 
-def test_8_retry_only_those_with_this_error(hands):
+def test_8_an_operator_retries_only_the_runs_with_one_error(hands):
     failed(name="shop.pay")
     failed(name="shop.pay", kind=ValueError)
     hands.open().click("link", "Retry ValueError of shop.pay")
@@ -108,7 +108,7 @@ def test_8_retry_only_those_with_this_error(hands):
     assert count(Status.ERROR) == 1
 
 
-def test_9_drop_many_wrong_ones_of_a_paused_queue(hands, monkeypatch):
+def test_9_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
     monkeypatch.setattr(run_page, "REFRESH", 1)
     QueueFactory(name="mail", paused_at=Now())
     WorkflowFactory.create_batch(150, status=Status.ENQUEUED, queue="mail")
@@ -122,7 +122,7 @@ def test_9_drop_many_wrong_ones_of_a_paused_queue(hands, monkeypatch):
     assert count(Status.CANCELLED) == 150
 
 
-def test_10_it_runs_they_say_but_its_worker_is_dead(hands):
+def test_10_an_operator_sees_that_the_worker_of_a_running_run_is_silent(hands):
     worker = ExecutorFactory(hostname="lost", lost=True, heartbeat_at=Now() - timedelta(minutes=2))
     WorkflowFactory(status=Status.PENDING, executor_id=worker.pk)
     hands.open().click("link", "1", within="#durable-queues td[data-label=Running]")
@@ -130,7 +130,7 @@ def test_10_it_runs_they_say_but_its_worker_is_dead(hands):
     assert hands.clicks <= 4
 
 
-def test_11_stop_a_running_one(hands):
+def test_11_an_operator_cancels_a_running_run(hands):
     run = WorkflowFactory(status=Status.PENDING)
     hands.open().click("link", "1", within="#durable-queues td[data-label=Running]")
     hands.click("button", f"Cancel {run.pk}")
@@ -139,7 +139,7 @@ def test_11_stop_a_running_one(hands):
     assert count(Status.CANCELLED) == 1
 
 
-def test_12_mend_the_arguments_and_run_again(hands):
+def test_12_an_operator_runs_a_workflow_again_with_corrected_arguments(hands):
     failed(name="shop.pay", input='{"args": [1], "kwargs": {}}')
     hands.open().click("link", "ago", within="#durable-failures")
     hands.click("link", "Run again…")
@@ -150,7 +150,7 @@ def test_12_mend_the_arguments_and_run_again(hands):
     assert '"args":[2]' in WorkflowStatus.objects.get(status=Status.ENQUEUED).input.replace(" ", "")
 
 
-def test_13_start_many_again_from_an_earlier_point(hands):
+def test_13_an_operator_forks_many_runs_from_an_earlier_step(hands):
     for run in (failed(), failed()):
         for number in (1, 2, 3):
             StepFactory(workflow=run, step=number)
@@ -164,7 +164,7 @@ def test_13_start_many_again_from_an_earlier_point(hands):
     assert [copy.steps.count() for copy in copies] == [1, 1]
 
 
-def test_14_go_through_failures_one_by_one_and_stay_in_the_list(hands):
+def test_14_an_operator_retries_runs_one_by_one_without_leaving_the_list(hands):
     runs = [failed(), failed(), failed()]
     hands.open().click("link", "3", within="#durable-queues")
     listed = hands.page.url
@@ -177,7 +177,7 @@ def test_14_go_through_failures_one_by_one_and_stay_in_the_list(hands):
     assert count(Status.ENQUEUED) == 3
 
 
-def test_15_who_did_that(hands):
+def test_15_an_operator_sees_who_cancelled_a_run(hands):
     run = WorkflowFactory(status=Status.ENQUEUED, id="dropped")
     hands.open().search(run.pk)
     hands.click("button", "Cancel dropped")

@@ -5,8 +5,10 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Mapping
 
-LONGEST = 0.5  # seconds to reserve; after that, assume that the other queue has no worker with a free slot
-AGAIN = 10.0  # seconds of back-off before reserving again after a reservation went unused
+LONGEST_RESERVATION = (
+    0.5  # seconds to reserve; after that, assume that the other queue has no worker with a free slot
+)
+BACKOFF_IF_UNUSED = 10.0  # seconds of back-off before reserving again after a reservation went unused
 
 
 class UrgentElsewhere:
@@ -20,10 +22,12 @@ class UrgentElsewhere:
         """Return how much capacity of each key to reserve; `urgent` counts the runs waiting elsewhere."""
         now = time.monotonic()
         for key in keys:
-            if key not in urgent or now - self._since.get(key, now) > AGAIN:
+            if key not in urgent or now - self._since.get(key, now) > BACKOFF_IF_UNUSED:
                 self._since.pop(key, None)
         left = {
-            key: count for key, count in urgent.items() if now - self._since.setdefault(key, now) < LONGEST
+            key: count
+            for key, count in urgent.items()
+            if now - self._since.setdefault(key, now) < LONGEST_RESERVATION
         }
         self.has_reserved = bool(left)
         return left

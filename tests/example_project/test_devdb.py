@@ -73,7 +73,7 @@ def test_processes_of_one_folder_share_a_server_that_the_last_one_ends(root):
         _answer(first.url)
 
 
-def test_a_killed_user_leaves_the_server_to_the_others_and_then_to_nobody(root):
+def test_the_server_survives_a_killed_process_and_stops_when_the_last_one_is_killed(root):
     with using(root) as other:
         with using(root) as killed:
             killed.process.kill()
@@ -108,13 +108,13 @@ def test_a_server_for_tests_gives_up_durability(root):
         assert _answer(user.url, "SHOW fsync") == "off"
 
 
-def test_a_folder_that_cannot_be_written_is_named_with_the_way_out(tmp_path):
+def test_the_error_for_an_unwritable_folder_names_it_and_suggests_database_url(tmp_path):
     (tmp_path / "file").write_text("")
     with pytest.raises(devdb.DevDBError, match=r"file.* cannot hold a server .*DATABASE_URL"):
         devdb.url(tmp_path / "file" / "below")
 
 
-def test_a_read_only_folder_is_named_with_the_way_out(tmp_path, monkeypatch):
+def test_the_error_for_a_read_only_folder_suggests_database_url(tmp_path, monkeypatch):
     def refuse(*args: object, **kwargs: object) -> None:
         raise OSError(30, "Read-only file system")
 
@@ -170,7 +170,7 @@ def test_a_socket_folder_in_the_url_becomes_the_host():
         "postgres://u:s3cret@h:x y",
     ],
 )
-def test_a_url_that_will_not_do_is_refused_without_repeating_it(url):
+def test_an_invalid_url_is_refused_without_showing_its_password(url):
     with pytest.raises(ImproperlyConfigured, match="DATABASE_URL") as refused:
         database(url)
     assert "s3cret" not in str(refused.value)

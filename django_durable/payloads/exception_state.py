@@ -176,7 +176,7 @@ class ObjectWriter:
 
     def _begun(self, value: object, depth: int) -> Data:
         if depth and (not is_importable(type(value)) or hasattr(value, "__next__")):
-            raise Unwritable("no other process could go on with it")
+            raise Unwritable("another process could not rebuild it")
         self._numbers[id(value)] = len(self._objects)
         self._objects.append(value)
         return {"class": path_of(type(value))}
@@ -259,7 +259,7 @@ def _known(path: str) -> type:
 
 def _new(kind: Any, args: list[Any]) -> Any:
     if not kind.__flags__ & HEAP_TYPE:
-        raise TypeError(f"{kind} says itself how it is made")
+        raise TypeError(f"{kind} is a built-in type that defines its own pickling")
     return kind.__new__(kind, *args)
 
 
@@ -267,7 +267,7 @@ def _called(kind: Any, args: list[Any]) -> Any:
     """Create an object by calling its class, but only if the class defines how it is copied."""
     own = (vars(base) for base in kind.__mro__[:-1])
     if hasattr(kind, "__next__") or not any("__reduce__" in each or "__reduce_ex__" in each for each in own):
-        raise TypeError(f"{kind} is not made by a call")
+        raise TypeError(f"{kind} cannot be rebuilt by calling it")
     return kind(*args)
 
 

@@ -25,7 +25,7 @@ TEXTS = {
     "schedule": "schedule that started them",
     "limit_key": "limit key",
     "partition_key": "partition key",
-    "app_version": "release they are bound to",
+    "app_version": "the app version that they are bound to",
 }
 TIMES = {"created_after": "--since", "created_before": "--until"}
 
@@ -102,7 +102,7 @@ def status_named(text: str) -> Status:
 def _attribute(text: str) -> tuple[str, Any]:
     key, equals, value = text.partition("=")
     if not (key and equals):
-        raise ArgumentTypeError(f"{text!r} is no KEY=VALUE")
+        raise ArgumentTypeError(f"{text!r} is not KEY=VALUE")
     return key, plain(value)
 
 

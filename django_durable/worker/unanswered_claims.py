@@ -40,5 +40,5 @@ class UnansweredClaims:
         self.due = time.monotonic() + self._pause
         if found:
             extra = {"event": "strays_found", "runs": len(found)}
-            logger.warning("%d workflows of a claim whose answer was lost go on", len(found), extra=extra)
+            logger.warning("continuing %d runs of a claim whose response was lost", len(found), extra=extra)
         return [Run(*row) for row in found]

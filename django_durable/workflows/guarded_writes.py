@@ -11,12 +11,24 @@ from typing import Any, TypeVar
 
 from django.db import transaction
 
+from django_durable.database import statements
+from django_durable.database.outages import through_outages
 from django_durable.database.transactions import read_committed, through_conflicts
+from django_durable.exceptions import Superseded
 from django_durable.runs.ownership import lock_own_run
 from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow
 from django_durable.workflows.step_context import step_number
 
 R = TypeVar("R")
+
+
+def write_own_run(context: WorkflowContext, statement: str, **values: object) -> statements.Rows:
+    """Send a statement that the run's claim guards, through outages. Raises Superseded if it finds no row."""
+    params = {"id": context.run.id, "token": context.run.token, **values}
+    rows = through_outages(lambda: statements.fetch(statement, params, context.using), context.using)
+    if not rows:
+        raise Superseded(context.fence)
+    return rows
 
 
 def fenced(do: Callable[[int], Any]) -> Any:

@@ -68,7 +68,7 @@ def test_an_atomic_step_whose_commit_was_not_answered_does_not_fail_on_its_own_r
     assert run.result() == 7
 
 
-def test_an_atomic_step_that_lost_its_connection_before_the_commit_is_done_anew(drain):
+def test_an_atomic_step_that_lost_its_connection_before_the_commit_runs_again(drain):
     tries = []
 
     @step(atomic=True)
@@ -189,7 +189,7 @@ def test_an_atomic_step_is_not_called_again_while_its_commit_is_still_under_way(
     assert len(tries) == 1
 
 
-def test_a_verb_that_was_done_before_its_answer_got_lost_is_no_refusal(drain):
+def test_a_cancel_whose_commit_was_not_answered_still_returns_the_cancelled_run(drain):
     @workflow(name="test.stop")
     def stop(other: str) -> list[str]:
         return control.cancel([other])

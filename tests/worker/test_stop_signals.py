@@ -1,0 +1,62 @@
+"""What signals ask of a worker."""
+
+from __future__ import annotations
+
+import os
+import signal
+import threading
+from collections.abc import Iterator
+
+import pytest
+
+from django_durable.worker.stop_signals import StopRequests
+
+SECONDS = 30
+
+
+CODES = [(signal.SIGTERM, 143), (signal.SIGINT, 130), (signal.SIGHUP, 129)]
+
+
+class TestStopRequests:
+    @pytest.fixture
+    def requests(self) -> Iterator[StopRequests]:
+        requests = StopRequests()
+        requests.install()
+        yield requests
+        requests.restore()
+
+    @pytest.mark.parametrize(("number", "code"), CODES)
+    def test_the_first_signal_requests_a_stop_and_the_second_forces_it(self, requests, number, code):
+        os.kill(os.getpid(), number)
+        assert requests.wakeup.wait(SECONDS)
+        assert (requests.wants_stop, requests.wants_force, requests.exit_code) == (True, False, 0)
+        os.kill(os.getpid(), number)
+        assert requests.wakeup.wait(SECONDS)
+        assert (requests.wants_force, requests.exit_code) == (True, code)
+
+    def test_a_call_of_stop_does_not_count_as_the_first_signal(self, requests):
+        requests.stop()
+        os.kill(os.getpid(), signal.SIGTERM)
+        assert requests.wakeup.wait(SECONDS)
+        assert not requests.wants_force
+
+    def test_sigquit_requests_only_the_stacks(self, requests):
+        os.kill(os.getpid(), signal.SIGQUIT)
+        assert requests.wakeup.wait(SECONDS)
+        assert (requests.wants_stacks, requests.wants_stop) == (True, False)
+
+    def test_restore_reinstalls_the_previous_signal_handler(self):
+        former = signal.getsignal(signal.SIGTERM)
+        requests = StopRequests()
+        requests.install()
+        requests.install()
+        requests.restore()
+        assert signal.getsignal(signal.SIGTERM) == former
+
+    def test_no_signal_handler_is_installed_outside_the_main_thread(self):
+        requests = StopRequests()
+        former = signal.getsignal(signal.SIGTERM)
+        thread = threading.Thread(target=requests.install)
+        thread.start()
+        thread.join(SECONDS)
+        assert signal.getsignal(signal.SIGTERM) == former
