@@ -15,8 +15,9 @@ from pathlib import Path
 from typing import Any
 
 from tests.planned import EXPECTED, QUEUE, Wanted
+from tests.sizes import size
 
-ROWS = 100_000
+ROWS = size(25_000, thorough=100_000)
 PINNED, PRUNED = "pinned horizon", "pinned horizon, pruned"
 JOINED = "\x1f"
 STATES = ("fresh statistics", PINNED, PRUNED)
@@ -94,7 +95,7 @@ def load(cursor: Any) -> None:
     cursor.execute(LOAD_RUNNING.format(queue=QUEUE, column="limit_key"), [[f"k{n}" for n in range(400)]])
     cursor.execute(LOAD_OTHERS)
     for text in (*LOAD_WHAT_HANGS, LOAD_STARTS):
-        cursor.execute(text)
+        cursor.execute(text.format(rows=ROWS))
 
 
 def explain(name: str, wanted: Wanted, places: dict[str, Any], *, is_general: bool) -> dict[str, Any]:
@@ -199,7 +200,7 @@ LOAD_WHAT_HANGS = (
         code_owned, created_at, updated_at
     )
     SELECT
-        's' || i, 'benchmark', interval '1 hour', 'UTC', '[[], {}]', 'json', '{}', 'latest',
+        's' || i, 'benchmark', interval '1 hour', 'UTC', '[[], {{}}]', 'json', '{{}}', 'latest',
         now() + i * interval '1 hour', false, now(), now()
     FROM generate_series(1, 10000) AS i
     """,
@@ -208,26 +209,26 @@ LOAD_WHAT_HANGS = (
         workflow_id, step, name, output, attempts, started_at, completed_at, serialization
     )
     SELECT 'ended' || i / 5, i % 5 + 1, 'step', 'null', 1, now(), now(), 'json'
-    FROM generate_series(1, 100000) AS i
+    FROM generate_series(1, {rows}) AS i
     """,
     """
     INSERT INTO durable_message (workflow_id, topic, payload, serialization, sent_at)
-    SELECT 'ended' || i / 5, 't', '1', 'json', now() FROM generate_series(1, 100000) AS i
+    SELECT 'ended' || i / 5, 't', '1', 'json', now() FROM generate_series(1, {rows}) AS i
     """,
     """
     INSERT INTO durable_event (workflow_id, key, value, serialization, updated_at)
-    SELECT 'ended' || i, 'key', '1', 'json', now() FROM generate_series(1, 100000) AS i
+    SELECT 'ended' || i, 'key', '1', 'json', now() FROM generate_series(1, {rows}) AS i
     """,
     """
     INSERT INTO durable_event_history (workflow_id, key, step, value, serialization, set_at)
-    SELECT 'ended' || i / 5, 'key', i % 5, '1', 'json', now() FROM generate_series(1, 100000) AS i
+    SELECT 'ended' || i / 5, 'key', i % 5, '1', 'json', now() FROM generate_series(1, {rows}) AS i
     """,
     """
     INSERT INTO durable_stream_entry (
         workflow_id, key, position, step, value, serialization, closes, written_at
     )
     SELECT 'ended' || i / 5, 'log', i % 5, i % 5, '1', 'json', false, now()
-    FROM generate_series(1, 100000) AS i
+    FROM generate_series(1, {rows}) AS i
     """,
 )
 

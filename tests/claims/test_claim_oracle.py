@@ -17,8 +17,9 @@ from django_durable.models import RateStart, WorkflowStatus
 from django_durable.queues import claim_plan
 from django_durable.queues.limits import limit_bucket
 from tests.queue_world import ELSEWHERE, HERE, PEER, PERIOD, QueueWorld, Row, random_world
+from tests.sizes import size
 
-SEEDS = int(os.environ.get("CLAIM_WORLDS", "500"))
+SEEDS = int(os.environ.get("CLAIM_WORLDS", size(200, thorough=500)))
 A_TEST = 100
 MARKS = ("line", "group_line", "enqueued_xid")
 

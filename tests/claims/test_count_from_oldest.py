@@ -27,15 +27,15 @@ from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.queues.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
 from tests.claims.test_cursors import ALWAYS, History, closing_peers, differences
-from tests.sizes import IS_THOROUGH
+from tests.sizes import size
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
-HISTORIES = range(25 if IS_THOROUGH else 10)
+HISTORIES = range(size(5, thorough=25))
 QUEUE = "default"
-DEAD = 20_000
-FEW = 400  # buffers of a claim that takes one row; its counts alone would walk some 1 900 of the graveyard
+DEAD = size(10_000, thorough=20_000)
+FEW = 400  # buffers of a claim that takes one row; its counts alone would walk one for every ten dead rows
 
 
 @pytest.fixture(autouse=True)
@@ -113,8 +113,8 @@ def test_no_run_in_flight_is_behind_the_oldest():
     assert missed(HISTORIES) == []
 
 
-def test_what_is_counted_from_the_oldest_on_is_what_ranking_the_whole_queue_counts():
-    assert differences(range(200, 260 if IS_THOROUGH else 210)) == []
+def test_counts_from_the_oldest_run_agree_with_ranking_the_whole_queue():
+    assert differences(range(200, size(205, thorough=260))) == []
 
 
 def test_a_claim_that_knew_of_no_limit_counts_once_it_is_committed():
@@ -171,7 +171,7 @@ def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_lat
             cursor.execute("ALTER SEQUENCE durable_claim_seq CACHE 1")
 
 
-def test_a_look_is_made_once_a_while(monkeypatch):
+def test_claim_numbers_are_read_only_once_per_interval(monkeypatch):
     monkeypatch.setattr(count_from_oldest, "POLL_INTERVAL", 3600.0)
     known = ClaimNumbers("default")
     with CaptureQueriesContext(connection) as sent:
@@ -190,13 +190,13 @@ SHAPES = {
 
 
 @pytest.mark.parametrize("limits", SHAPES.values(), ids=SHAPES)
-def test_a_graveyard_is_walked_by_the_first_counts_alone(limits):
+def test_only_the_first_claims_read_the_dead_rows(limits):
     with graveyard(limits), override_settings(DURABLE=ALWAYS):
         touched = buffers_of_claims()
     assert max(touched[3:]) < FEW < max(touched[:3]), touched
 
 
-def test_without_the_oldest_each_claim_walks_it(monkeypatch):
+def test_every_claim_reads_the_dead_rows_if_the_oldest_run_is_unknown(monkeypatch):
     monkeypatch.setattr(OldestInFlight, "of", lambda self, bucket: FROM_NOTHING)
     with graveyard({"concurrency": 5}), override_settings(DURABLE=ALWAYS):
         assert min(buffers_of_claims()) > FEW

@@ -26,7 +26,7 @@ from django_durable.queues.free_capacity import FreeCapacity
 from django_durable.queues.waiting_run import Candidate
 from django_durable.runs.group_commit import record_and_settle
 from tests import oracle
-from tests.sizes import IS_THOROUGH
+from tests.sizes import size
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -320,4 +320,4 @@ def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("kind", [History, PlainHistory])
 def test_claims_from_cursors_take_what_ranking_the_whole_queue_would_take(kind: type[History]) -> None:
-    assert differences(range(100 if IS_THOROUGH else 12), kind=kind) == []
+    assert differences(range(size(6, thorough=100)), kind=kind) == []

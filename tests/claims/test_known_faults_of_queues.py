@@ -26,6 +26,7 @@ from django_durable.claims.claim_runs import Claimer
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.models import Limit, Queue, WorkflowStatus
+from tests.sizes import size
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -72,7 +73,7 @@ def peer() -> psycopg.Connection[Any]:
 def test_a_run_committed_while_the_limit_frees_is_claimed_by_the_next_poll(ends_first: bool) -> None:
     Limit.objects.create(key="one", max_running=1)
     worker = claimer()
-    for _ in range(20):
+    for _ in range(size(5, thorough=20)):
         first = echo.using(limit_key="one").enqueue(1)
         assert claimed(worker) == [first.id]
         assert claimed(worker) == []
@@ -108,7 +109,7 @@ FROM (SELECT *, nextval('durable_line_seq') AS place FROM durable_workflow_statu
 """
 
 
-def test_what_is_put_back_keeps_its_arguments_its_attempts_and_its_place() -> None:
+def test_a_released_run_keeps_its_arguments_its_attempts_and_its_position() -> None:
     Queue.objects.filter(name="default").update(worker_concurrency=3)
     given = {"none": None, "word": "Grüße \U0001f600", "deep": {"list": [1, [2, {"three": 3.0}]]}}
     ids = [echo.enqueue({**given, "long": "x" * 100_000, "n": n}).id for n in range(9)]
@@ -146,7 +147,7 @@ WHENS: dict[str, Callable[[datetime], datetime]] = {
 }
 
 
-def test_what_is_delayed_is_not_claimed_before_it_is_due_and_what_is_past_keeps_its_order() -> None:
+def test_a_delayed_run_is_not_claimed_early_and_runs_that_are_due_keep_their_order() -> None:
     now = now_there()
     runs = {name: echo.using(run_at=when(now)).enqueue() for name, when in WHENS.items()}
     worker = claimer()
@@ -214,11 +215,11 @@ def test_a_version_that_becomes_the_newest_takes_what_it_had_passed_over(
         assert claimed(worker) == [run.id]
 
 
-def test_an_idle_poll_asks_as_much_for_a_hundred_queues_as_for_one() -> None:
-    """Also where each had work once, in a thousand partitions."""
+def test_an_idle_poll_sends_as_many_queries_for_a_hundred_queues_as_for_one() -> None:
+    """Also where each had work once, in many partitions."""
     names = [f"queue-{number}" for number in range(100)]
     Queue.objects.bulk_create([Queue(name=name, partition_concurrency=1) for name in names])
-    for number in range(1000):
+    for number in range(size(100, thorough=1000)):
         echo.using(queue=names[number % 100], partition_key=f"p{number}").enqueue()
     worker = claimer()
     while ready := worker.queues_with_work(names):
@@ -255,7 +256,7 @@ def test_a_delayed_run_of_a_key_or_partition_holds_back_nobody() -> None:
     assert claimed(worker) == [ready.id]
 
 
-def test_what_runs_elsewhere_takes_nothing_of_this_workers_concurrency() -> None:
+def test_runs_of_other_workers_do_not_count_against_the_concurrency_of_this_worker() -> None:
     Queue.objects.filter(name="default").update(worker_concurrency=2)
     others, worker = claimer(), claimer()
     runs = [echo.enqueue(number).id for number in range(7)]

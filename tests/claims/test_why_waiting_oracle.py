@@ -10,6 +10,7 @@ from django_durable import Status, control
 from django_durable.control import Cause
 from django_durable.models import WorkflowStatus
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
+from tests.sizes import size
 from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -36,8 +37,8 @@ def a_world(dice):
     return queue
 
 
-@pytest.mark.parametrize("seed", range(8))
-def test_what_a_worker_takes_was_next_and_what_it_leaves_has_a_full_limit(seed):
+@pytest.mark.parametrize("seed", range(size(3, thorough=8)))
+def test_a_worker_claims_the_runs_reported_as_next_and_the_others_report_a_full_limit(seed):
     queue = a_world(random.Random(seed))
     worker = ExecutorFactory.create()
     waiting = list(WorkflowStatus.objects.filter(status=Status.ENQUEUED).values_list("pk", flat=True))

@@ -1,9 +1,9 @@
 """Each statement on a big table rides on the indexes that its header names, whatever the statistics say.
 
-In three states: with 100 000 rows and fresh statistics, and twice with a graveyard of claimed rows that a
+In three states: with many rows and fresh statistics, and twice with a graveyard of claimed rows that a
 held snapshot keeps in every index, while the statistics say that none stands in line, or, where they were
-pruned after, that the table is as good as empty. On the wheel's PostgreSQL, and with THOROUGH=1 on this
-machine's own too.
+pruned after, that the table is as good as empty. On the wheel's PostgreSQL, with 25,000 rows;
+with THOROUGH=1, with 100,000 and on this machine's own too.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ import pytest
 from django_durable import sql
 from tests.planned import EXPECTED, NOT_EXPLAINED
 from tests.plans import BIG, HOW, STATES
-from tests.sizes import IS_THOROUGH
+from tests.sizes import size
 
 ROOT = Path(__file__).resolve().parents[2]
 FRESH = STATES[0]
 KEYS = ("durable_workflow_status_pkey", "durable_limit_pkey", "durable_step_output_pkey")
 NEVER_RUN = re.compile(r"-> +Sort [^>]*-> +Result [^>]*One-Time Filter: false")  # no row comes to be sorted
-SERVERS = ["wheel", "system"] if IS_THOROUGH else ["wheel"]
+SERVERS = size(["wheel"], thorough=["wheel", "system"])
 
 
 @pytest.fixture(scope="module", params=SERVERS)
@@ -56,7 +56,7 @@ def plans_of(server: str) -> dict[str, dict[str, dict[str, Any]]]:
 
 @pytest.mark.parametrize("state", STATES)
 @pytest.mark.parametrize("statement", EXPECTED)
-def test_a_statement_rides_on_the_indexes_of_its_header(plans, state, statement):
+def test_a_statement_uses_only_the_indexes_that_its_header_names(plans, state, statement):
     for facts in (plans[state][statement + how] for how in HOW):
         assert facts["indexes"] or EXPECTED[statement].inserts, facts["plan"]
         assert set(facts["indexes"]) <= promised(statement), facts["plan"]

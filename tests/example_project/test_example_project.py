@@ -18,9 +18,11 @@ import pytest
 from psycopg import sql
 
 from tests.dispositions import as_from_a_terminal
+from tests.sizes import IS_THOROUGH, size
 
 MANAGE = Path(__file__).parents[2] / "example_project" / "manage.py"
 PROCESS = re.compile(r"\(process (\d+)\)")
+STOPS = [(signal.SIGINT, 130), (signal.SIGTERM, 143)]
 
 
 class Shop(NamedTuple):
@@ -90,7 +92,7 @@ def test_its_own_tests_pass(shop: Shop) -> None:
     assert re.search(r"Ran [1-9]\d* tests", output)
 
 
-def test_the_demo_loses_and_doubles_nothing_and_a_second_one_keeps_its_data(shop: Shop) -> None:
+def test_the_demo_loses_and_doubles_nothing(shop: Shop) -> None:
     code, output = shop.run("demo", "--quick")
     assert code == 0, output
     assert re.search(r"kill -9 worker [AB] \(process \d+\)\n +[1-9]\d* workflows were running in it", output)
@@ -100,6 +102,11 @@ def test_the_demo_loses_and_doubles_nothing_and_a_second_one_keeps_its_data(shop
     assert "runserver" in output
     assert "ok    support" in output
     assert_nobody_left(output)
+
+
+@pytest.mark.skipif(not IS_THOROUGH, reason="two whole demos: run with THOROUGH=1")
+def test_a_second_demo_keeps_the_data_of_the_first(shop: Shop) -> None:
+    shop.run("demo", "--quick")
     again, output = shop.run("demo", "--quick")
     assert again == 0, output
     assert "user admin, as you left it" in output
@@ -116,7 +123,7 @@ def test_a_demo_whose_work_is_left_undone_says_so_and_fails(shop: Shop) -> None:
     assert_nobody_left(output)
 
 
-@pytest.mark.parametrize(("number", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 143)])
+@pytest.mark.parametrize(("number", "code"), size(STOPS[:1], thorough=STOPS))
 def test_a_demo_that_is_stopped_stops_its_workers(shop: Shop, number: signal.Signals, code: int) -> None:
     demo = shop.start("demo", "--quick")
     assert demo.stdout is not None
@@ -131,8 +138,8 @@ def test_a_demo_that_is_stopped_stops_its_workers(shop: Shop, number: signal.Sig
     assert_nobody_left(seen)
 
 
-@pytest.mark.parametrize("lines", [1, 8])
-def test_a_demo_whose_reader_goes_away_ends_without_a_word(shop: Shop, lines: int) -> None:
+@pytest.mark.parametrize("lines", size([1], thorough=[1, 8]))
+def test_the_demo_exits_silently_when_its_output_pipe_is_closed(shop: Shop, lines: int) -> None:
     complaints = shop.files / "complaints"
     with complaints.open("wb") as stderr:
         demo = subprocess.Popen(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -18,7 +19,7 @@ def start(transactional_db: None, tmp_path: Path) -> Iterator[Start]:
     workers: list[WorkerProcess] = []
     Probe.objects.all().delete()  # of tests that were rolled back: their steps left theirs all the same
 
-    def start_worker(*arguments: str, **environment: str) -> WorkerProcess:
+    def start_worker(*arguments: str, **environment: Any) -> WorkerProcess:
         workers.append(WorkerProcess(tmp_path, *arguments, **environment))
         return workers[-1]
 

@@ -10,6 +10,7 @@ from django.db import connection
 
 from django_durable import Status
 from tests.lifecycle.workers import are_all, database_url, until
+from tests.sizes import size
 from tests.testapp.lifecycle_workflows import (
     books,
     iterates_and_awaits,
@@ -20,7 +21,7 @@ from tests.testapp.lifecycle_workflows import (
 from tests.testapp.models import Probe
 
 ROLE = "durable_few_connections"
-RUNS = 60
+RUNS = size(30, thorough=60)
 MINUTE = 60.0
 POOL_TIMEOUT = 30.0  # seconds that psycopg waits for a connection
 
@@ -40,7 +41,7 @@ def url(request, transactional_db) -> Iterator[str]:
         cursor.execute(f"DROP ROLE {ROLE}")
 
 
-@pytest.mark.parametrize("url", [6, 12, 20], indirect=True)
+@pytest.mark.parametrize("url", size([6, 12], thorough=[6, 12, 20]), indirect=True)
 def test_two_workers_finish_all_runs_and_say_how_many_connections_are_missing(start, url):
     books.enqueue_many([((), {})] * RUNS)
     workers = [start(DATABASE_URL=url) for _ in range(2)]
@@ -49,7 +50,7 @@ def test_two_workers_finish_all_runs_and_say_how_many_connections_are_missing(st
 
 
 @pytest.mark.parametrize("url", [2], indirect=True)
-def test_with_too_few_to_do_anything_a_worker_says_so_and_ends(start, url):
+def test_a_worker_with_too_few_connections_reports_that_and_exits(start, url):
     worker = start(DATABASE_URL=url)
     assert worker.wait() == 1
     assert "needs at least 3 connections" in worker.lines

@@ -7,7 +7,7 @@ import pytest
 from django_durable import Status
 from django_durable.models import StepOutput
 from tests.lifecycle.workers import are_all, hits, statuses, until
-from tests.sizes import IS_THOROUGH
+from tests.sizes import size
 from tests.testapp.lifecycle_workflows import six_steps
 from tests.testapp.models import Ledger, Probe
 
@@ -16,7 +16,7 @@ PLACES = ("one", "three", "four", "six")
 MOMENTS = (1, 9, 23, 55, 90, 134, 180, 230, 280, 330)  # traces left of 480, at which the worker is killed
 
 
-@pytest.mark.parametrize("moment", MOMENTS if IS_THOROUGH else MOMENTS[::3])
+@pytest.mark.parametrize("moment", size(MOMENTS[::3], thorough=MOMENTS))
 def test_a_kill_at_any_moment_loses_and_doubles_nothing(start, moment):
     runs = {handle.id for handle in six_steps.enqueue_many([((), {})] * RUNS)}
     victim = start("--slots=4")

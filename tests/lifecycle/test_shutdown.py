@@ -120,7 +120,7 @@ def test_a_stop_signal_at_any_moment_of_the_start_ends_the_worker(start, number)
     gated.enqueue("g")
     workers = []
     for delay in STORM[::3]:
-        worker = start("--shutdown-timeout=0")
+        worker = start("--shutdown-timeout=0", is_cold=True)
         time.sleep(delay)
         worker.send(number)
         workers.append(worker)

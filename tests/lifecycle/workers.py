@@ -18,7 +18,9 @@ from django.db import connection
 
 from django_durable.models import Executor, WorkflowStatus
 from tests.dispositions import as_from_a_terminal
+from tests.sizes import IS_THOROUGH
 from tests.testapp.models import Probe
+from tests.warm_start import WarmProcess
 
 LONGEST = 30.0
 GLANCE = 0.02
@@ -38,22 +40,20 @@ def until(fact: Callable[[], T], seconds: float = LONGEST) -> T:
 
 
 class WorkerProcess:
-    """`run_queues` in a process group of its own."""
+    """`run_queues` in a process group of its own.
 
-    def __init__(self, folder: Path, *arguments: str, **environment: str) -> None:
+    It is forked from a process that has loaded Django, unless it `is_cold` or starts its own command again.
+    """
+
+    def __init__(self, folder: Path, *arguments: str, is_cold: bool = False, **environment: str) -> None:
         number = next(_numbers)
         self.name = f"durable-worker-{os.getpid()}-{number}"
         self.log = folder / f"worker-{number}.log"
-        with self.log.open("wb") as log:
-            self.process = subprocess.Popen(
-                [sys.executable, "-m", "django", "run_queues", *arguments],
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=subprocess.STDOUT,
-                env=_environment(PGAPPNAME=self.name, **environment),
-                start_new_session=True,
-                preexec_fn=as_from_a_terminal,
-            )
+        is_cold = is_cold or IS_THOROUGH or any(each.startswith("--processes") for each in arguments)
+        start = _start_cold if is_cold else WarmProcess
+        self.process = start(
+            ["run_queues", *arguments], _environment(PGAPPNAME=self.name, **environment), self.log
+        )
 
     @property
     def pid(self) -> int:
@@ -110,6 +110,19 @@ class WorkerProcess:
         said = re.search(text, self.lines) is not None
         assert said or is_running, f"it ended without {text!r}:\n{self.lines}"
         return said
+
+
+def _start_cold(arguments: list[str], environment: dict[str, str], log: Path) -> subprocess.Popen[bytes]:
+    with log.open("wb") as output:
+        return subprocess.Popen(
+            [sys.executable, "-m", "django", *arguments],
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=subprocess.STDOUT,
+            env=environment,
+            start_new_session=True,
+            preexec_fn=as_from_a_terminal,
+        )
 
 
 def open_gate(gate: str) -> None:

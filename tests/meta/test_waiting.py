@@ -11,6 +11,7 @@ import pytest
 from tests.meta.tree import ROOT, Module, modules, plant
 
 MAY_SLEEP = (
+    "tests/warm_start.py",
     "tests/benchmarks/",
     "tests/conformance/",
     "tests/lifecycle/",
@@ -77,7 +78,7 @@ def test_no_test_waits_for_a_time():
         "import asyncio\nasync def f():\n    await asyncio.sleep(1)",
     ],
 )
-def test_a_sleep_is_told_but_where_it_is_allowed(tmp_path, text):
+def test_a_sleep_is_reported_except_in_folders_that_allow_it(tmp_path, text):
     plant(tmp_path, "tests/lifecycle/test_a.py", text)
     assert sleeping_tests(tmp_path) == []
     plant(tmp_path, "tests/test_a.py", text)
@@ -88,6 +89,6 @@ def test_a_sleep_is_told_but_where_it_is_allowed(tmp_path, text):
     "text",
     ["from django_durable import sleep\nsleep(3600)", "import asyncio\nasyncio.sleep(0)", "clock.sleep(1)"],
 )
-def test_the_durable_sleep_and_a_mere_turn_are_no_waits(tmp_path, text):
+def test_a_durable_sleep_and_a_sleep_of_0_are_not_reported(tmp_path, text):
     plant(tmp_path, "tests/test_a.py", text)
     assert sleeping_tests(tmp_path) == []

@@ -7,11 +7,15 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from itertools import count
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from urllib.parse import urlsplit
 
 import psycopg
 import pytest
 from psycopg import sql
+
+from tests.warm_start import WarmProcess
 
 SERVER = os.environ["DATABASE_URL"]
 OVERRIDING = """
@@ -29,16 +33,32 @@ _numbers = count()
 class Scratch:
     """One database, and `manage.py` on it."""
 
-    def __init__(self, name: str) -> None:
+    def __init__(self, name: str, folder: Path) -> None:
+        self.folder = folder
         self.name = name
         self.url = urlsplit(SERVER)._replace(path=f"/{name}").geturl()
 
     def connect(self) -> psycopg.Connection:
         return psycopg.connect(self.url, autocommit=True)
 
-    def start(self, *command: str, **overrides: object) -> subprocess.Popen[str]:
-        """Begin a management command under the tests' settings, some of them overridden."""
-        return subprocess.Popen(
+    def start(self, *command: str) -> tuple[WarmProcess, Path]:
+        """Begin a management command under the tests' settings; returns it and the file of its output."""
+        log = self.folder / f"{next(_numbers)}.log"
+        environment = {"DATABASE_URL": self.url, "DJANGO_SETTINGS_MODULE": "tests.settings"}
+        return WarmProcess(command, environment, log), log
+
+    def manage(self, *command: str, **overrides: object) -> str:
+        """Run a management command to its end; raises AssertionError with what it said, if it failed."""
+        if overrides:
+            code, said = self._run_with(overrides, command)
+        else:
+            process, log = self.start(*command)
+            code, said = process.wait(), log.read_text()
+        assert code == 0, said
+        return said
+
+    def _run_with(self, overrides: dict[str, object], command: tuple[str, ...]) -> tuple[int, str]:
+        done = subprocess.run(
             [sys.executable, "-c", OVERRIDING.format(overrides=overrides), *command],
             env={
                 **os.environ,
@@ -49,13 +69,7 @@ class Scratch:
             stderr=subprocess.STDOUT,
             text=True,
         )
-
-    def manage(self, *command: str, **overrides: object) -> str:
-        """Run a management command to its end; raises AssertionError with what it said, if it failed."""
-        process = self.start(*command, **overrides)
-        said, _ = process.communicate()
-        assert process.returncode == 0, said
-        return said
+        return done.returncode, done.stdout
 
     def tables(self) -> set[str]:
         with self.connect() as connection:
@@ -92,5 +106,6 @@ def migrated(template: str) -> Iterator[Scratch]:
 def _database(statement: str, *more: str) -> Iterator[Scratch]:
     name = f"scratch_{os.getpid()}_{next(_numbers)}"
     _administer(statement, name, *more)
-    yield Scratch(name)
+    with TemporaryDirectory() as folder:
+        yield Scratch(name, Path(folder))
     _administer("DROP DATABASE {} WITH (FORCE)", name)

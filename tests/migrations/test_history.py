@@ -49,7 +49,7 @@ def test_no_project_gets_a_migration_of_its_own_to_make(migrated, overrides):
     )
 
 
-def test_what_migrating_to_zero_took_away_comes_back(migrated):
+def test_migrating_to_zero_and_back_recreates_the_tables(migrated):
     tables = migrated.tables()
     with migrated.connect() as connection:
         connection.execute(INSERT_RUN)
@@ -65,9 +65,8 @@ def test_what_migrating_to_zero_took_away_comes_back(migrated):
 def test_two_processes_that_migrate_at_once_leave_the_tables_whole(empty):
     empty.manage("migrate", "contenttypes", "--verbosity=0")
     both = [empty.start("migrate", "durable"), empty.start("migrate", "durable")]
-    said = [process.communicate()[0] for process in both]
-    codes = sorted(process.returncode for process in both)
-    assert codes in ([0, 0], [0, 1]), said
+    codes = sorted(process.wait() for process, _ in both)
+    assert codes in ([0, 0], [0, 1]), [log.read_text() for _, log in both]
     assert "No migrations to apply" in empty.manage("migrate", "durable")
     assert "No changes detected" in empty.manage("makemigrations", "durable", "--check", "--dry-run")
     with empty.connect() as connection:
@@ -80,10 +79,9 @@ def test_a_migration_that_meets_a_long_transaction_gives_up_within_seconds(migra
     )  # the later ones build indexes, for which nobody has to wait
     with migrated.connect() as connection, connection.transaction():
         connection.execute("LOCK TABLE durable_workflow_status IN ROW SHARE MODE")
-        process = migrated.start("migrate", "durable", "zero")
-        said, _ = process.communicate(timeout=30)
-    assert process.returncode != 0
-    assert "LockNotAvailable" in said
+        process, log = migrated.start("migrate", "durable", "zero")
+        assert process.wait(30) != 0
+    assert "LockNotAvailable" in log.read_text()
     assert "[X] 0001_initial" in migrated.manage("showmigrations", "durable")
     assert migrated.tables()
 

@@ -36,6 +36,7 @@ from django_durable.payloads.recorded_exceptions import (
 from django_durable.payloads.serializer import decode, encode
 from tests.payloads import broken, stored
 from tests.payloads.stored import Quiet
+from tests.sizes import size
 
 
 def caught(error):
@@ -95,7 +96,7 @@ def test_an_error_comes_back_with_type_arguments_and_attributes(error):
     ],
     ids=["file", "errno", "unicode", "iterator", "syntax", "import", "process", "json"],
 )
-def test_what_python_itself_raises_comes_back_whole(provoke, attribute, value):
+def test_built_in_errors_come_back_with_their_type_message_and_attributes(provoke, attribute, value):
     with pytest.raises(Exception) as raised:  # noqa: PT011 - the kind is checked below
         provoke()
     back = again(raised.value)
@@ -105,7 +106,7 @@ def test_what_python_itself_raises_comes_back_whole(provoke, attribute, value):
 
 
 @pytest.mark.parametrize("kind", [broken.Careful, broken.Brief, broken.Evasive, broken.Disguised])
-def test_no_constructor_runs(kind):
+def test_restoring_an_error_does_not_call_its_constructor(kind):
     error = kind(7, hint="x")
     made = broken.Careful.made
     assert plain(again(error)) == plain(error)
@@ -154,7 +155,7 @@ def test_an_attribute_that_cannot_be_stored_is_absent_and_reported():
 @pytest.mark.parametrize(
     "error", [KeyboardInterrupt(), SystemExit(2), GeneratorExit(), Fail("enough")], ids=repr
 )
-def test_what_ends_programs_comes_back_as_a_step_failure(error):
+def test_exit_exceptions_come_back_as_step_failed_outside_a_body(error):
     back = again(error)
     assert type(back) is StepFailed
     assert back.path.endswith(type(error).__name__)
@@ -168,12 +169,12 @@ def test_what_ends_programs_comes_back_as_a_step_failure(error):
     ],
     ids=repr,
 )
-def test_what_ends_programs_comes_back_as_itself_where_that_is_asked_for(error):
+def test_exit_exceptions_come_back_with_their_own_type_in_a_body(error):
     back = restore(describe(error), in_body=True)
     assert (type(back), repr(back)) == (type(error), repr(error))
 
 
-def test_what_says_how_a_run_shall_end_is_no_error_to_come_back():
+def test_fail_comes_back_as_step_failed_even_in_a_body():
     assert type(restore(describe(Fail("enough")), in_body=True)) is StepFailed
 
 
@@ -218,7 +219,7 @@ def test_causes_contexts_and_notes_come_back():
     assert "no money" in summary(describe(error)).traceback
 
 
-def test_only_so_many_notes_come_back():
+def test_a_limited_number_of_notes_comes_back():
     error = ValueError()
     for number in range(NOTES + 10):
         error.add_note(f"{number}")
@@ -266,7 +267,7 @@ def test_the_errors_of_all_attempts_come_back():
     assert list(map(plain, back.errors)) == list(map(plain, errors))
 
 
-def test_errors_held_by_an_error_are_described_shorter():
+def test_nested_errors_get_shorter_tracebacks_and_notes():
     long = broken.Renamed()
     long.add_note("a" * 10**6)
     (back,) = again(StepRetriesExhausted("charge", [caught(long)])).errors
@@ -274,7 +275,7 @@ def test_errors_held_by_an_error_are_described_shorter():
     assert len(back.__notes__[0]) < MESSAGE // LISTED_TEXT_DIVISOR + 100
 
 
-def test_all_relatives_together_have_room_for_so_much():
+def test_an_error_and_its_causes_share_one_size_budget():
     error = broken.Declined(1, "x")
     for _ in range(10):
         cause, error = error, broken.Declined(1, "x")
@@ -332,7 +333,7 @@ def test_an_argument_that_is_too_large_is_cut_and_reported():
     assert back.__notes__ == ["not stored with this error: all of args[0] (list)"]
 
 
-def test_an_attribute_behind_one_that_was_dropped_is_not_called_incomplete():
+def test_an_attribute_after_a_dropped_one_is_not_reported_as_incomplete():
     error = ValueError()
     error.large, error.small = [str(number) * 10**6 for number in range(200)], 1
     assert again(error).__notes__ == ["not stored with this error: large (list)"]
@@ -465,7 +466,7 @@ def test_text_that_is_no_record_is_its_own_message():
     assert str(restore("disk full")) == "unknown: disk full"
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=size(100, thorough=300), deadline=None)
 @example(message=stored.Kind.CARD, note="")
 @given(message=st.one_of(stored.values, stored.texts), note=stored.texts)
 def test_every_error_with_storable_arguments_comes_back(message, note):

@@ -22,8 +22,11 @@ from django_durable.payloads.json_values import MAX_DEPTH
 from django_durable.payloads.serializer import decode, decode_call, encode, encode_call, json_serializer
 from tests.payloads import stored
 from tests.payloads.stored import same
+from tests.sizes import size
 
-slow = settings(max_examples=400, deadline=None, suppress_health_check=[HealthCheck.too_slow])
+slow = settings(
+    max_examples=size(150, thorough=400), deadline=None, suppress_health_check=[HealthCheck.too_slow]
+)
 
 
 @pytest.fixture
@@ -67,7 +70,7 @@ def test_plain_values_are_written_as_any_json_writer_would(value):
 
 
 @pytest.mark.parametrize("value", stored.EXAMPLES, ids=ascii)
-def test_known_traps_come_back(value):
+def test_known_edge_case_values_come_back_unchanged(value):
     assert same(decode(write(value), "json"), value)
 
 
@@ -89,7 +92,7 @@ def test_an_int_beyond_the_digits_json_may_write_comes_back():
     assert decode(write({"n": 10**140_000}), "json") == {"n": 10**140_000}
 
 
-def test_an_object_that_stands_twice_comes_back_as_two():
+def test_an_object_that_appears_twice_comes_back_as_two_objects():
     shared = [1]
     first, second = decode(write([shared, shared]), "json")
     assert first == second
@@ -197,7 +200,7 @@ def test_the_path_of_an_error_shows_keys_without_calling_their_repr():
     [list, tuple, stored.Money, lambda values: {1: values}],
     ids=["list", "tuple", "dataclass", "pairs"],
 )
-def test_a_circle_is_refused_with_the_place_it_closes(wrap):
+def test_a_circular_reference_is_refused_with_its_path(wrap):
     circle: list[object] = [1]
     circle.append(wrap([circle]))
     error = refusal({"k": circle})
@@ -220,14 +223,14 @@ def test_the_deepest_nesting_allowed_comes_back_and_the_next_is_refused():
 @pytest.mark.skipif(
     sys.version_info >= (3, 12), reason="json's C code has a stack of its own since Python 3.12"
 )
-def test_what_is_too_deep_for_the_stack_left_is_refused():
+def test_a_value_nested_too_deeply_for_the_remaining_stack_is_refused():
     def from_below(frames):
         return from_below(frames - 1) if frames else refusal((nested(400),))
 
     assert "nested too deeply" in str(from_below(sys.getrecursionlimit() - 400))
 
 
-def test_a_tangle_that_would_fill_the_memory_is_refused(monkeypatch):
+def test_a_value_whose_shared_parts_expand_to_too_many_items_is_refused(monkeypatch):
     for module in ("json_fast_path", "json_values"):
         monkeypatch.setattr(f"django_durable.payloads.{module}.MAX_VALUES", 20_000)
     tangle: list[object] = []
@@ -357,7 +360,7 @@ def test_a_serializer_that_refuses_only_the_whole_call_names_the_arguments(use):
     assert caught.value.where == "the arguments"
 
 
-def test_a_serializer_that_cannot_read_is_told_apart_from_a_broken_connection(use):
+def test_a_serializer_error_means_an_unreadable_payload_but_a_connection_error_does_not(use):
     use(Foreign(fault=ValueError("bad")))
     with pytest.raises(PayloadUnreadable, match="'foreign' refuses it"):
         decode("x", "foreign")
@@ -366,7 +369,7 @@ def test_a_serializer_that_cannot_read_is_told_apart_from_a_broken_connection(us
         decode("x", "foreign")
 
 
-def test_the_default_serializer_names_the_value_if_nobody_does():
+def test_the_default_serializer_uses_a_default_name_for_an_unnamed_value():
     with pytest.raises(NotSerializable) as caught:
         json_serializer.dumps(object())
     assert caught.value.where == "value"

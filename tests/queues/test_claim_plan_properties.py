@@ -14,9 +14,9 @@ from django_durable.queues.priority_and_fairness import RankedLine, Ranking
 from django_durable.queues.waiting_run import Candidate
 from tests import oracle
 from tests.queues.test_random_worlds import Claim, Reader, World, random_world
-from tests.sizes import IS_THOROUGH
+from tests.sizes import size
 
-WORLDS = 12_000 if IS_THOROUGH else 6_000
+WORLDS = size(3_000, thorough=12_000)
 BLOCK = 600
 
 
@@ -42,13 +42,13 @@ def test_the_line_is_read_in_a_bounded_number_of_passes(block):
 
 
 @pytest.mark.parametrize("block", range(3))
-def test_an_unsettled_plan_respects_every_room_as_well(block):
+def test_an_unsettled_plan_exceeds_no_capacity(block):
     for seed in worlds(block):
         world = random_world(seed)
         planner = Planner(world.capacity, fair=world.fair, busy=world.busy, served=world.served)
         reader = Reader(world)
-        for size in world.windows[:-1]:
-            planner.read(*reader.window(planner.cursor, planner.exclusions, size))
+        for rows in world.windows[:-1]:
+            planner.read(*reader.window(planner.cursor, planner.exclusions, rows))
             assert not overrun(planner.plan, world.capacity), seed
 
 
@@ -65,7 +65,7 @@ def overrun(plan: list[Candidate], capacity: FreeCapacity) -> list[str]:
 
 
 @pytest.mark.parametrize("block", range(3))
-def test_turns_grow(block):
+def test_the_turns_of_a_ranking_strictly_increase(block):
     for seed in worlds(block):
         world = random_world(seed)
         line = RankedLine(world.capacity, world.busy, world.fair, world.served)

@@ -34,9 +34,10 @@ from django_durable.queues import claim_plan
 from tests import oracle
 from tests.queue_world import HERE, QueueWorld, random_world
 from tests.races.stage import PATIENCE, Stage, empty_tables
+from tests.sizes import size
 
-WORLDS = int(os.environ.get("CLAIM_WORLDS", "600"))
-WORLDS_A_TEST = 100
+WORLDS = int(os.environ.get("CLAIM_WORLDS", size(200, thorough=600)))
+WORLDS_A_TEST = 50
 MOST_CLAIMERS = 3
 MOST_CLAIMS = 3  # of each: its first may find the queue held, and its second leave the keys to the peers
 WAIT = 0.002  # seconds for a peer that cannot move until the wait is over

@@ -11,6 +11,7 @@ import pytest
 
 from django_durable.exceptions import InvalidOption
 from django_durable.schedule_times import Cron, Every, between, latest, time_zone, times_of
+from tests.sizes import size
 
 ZONES = (
     "Europe/Berlin",
@@ -64,7 +65,7 @@ def test_a_time_that_the_clock_shows_twice_comes_once(start, expression, expecte
     assert after(start, expression, "Europe/Berlin", 2) == expected
 
 
-def test_a_schedule_of_every_hour_goes_by_elapsed_time():
+def test_a_schedule_for_every_hour_follows_elapsed_time_when_clocks_change():
     through_the_long_night = ["10-31 00:00", "10-31 00:30", "10-31 01:00", "10-31 01:30", "10-31 02:00"]
     assert after("2027-10-30T23:45", "*/30 * * * *", "Europe/Berlin", 5) == through_the_long_night
     assert after("2027-03-28T00:15", "30 * * * *", "Europe/Berlin", 2) == ["03-28 00:30", "03-28 01:30"]
@@ -86,9 +87,9 @@ EXPRESSIONS = (
 )
 
 
-def test_occurrences_are_those_that_a_look_at_the_clock_at_each_minute_finds():
+def test_occurrences_match_a_check_of_every_minute():
     chance = random.Random(7)
-    for _ in range(60):
+    for _ in range(size(15, thorough=60)):
         numbers = {"m": chance.randrange(60), "h": chance.randrange(4), "s": chance.choice([5, 7, 20, 30])}
         expression = chance.choice(EXPRESSIONS).format(
             d=chance.randint(1, 28), w=chance.randrange(7), **numbers
@@ -169,12 +170,12 @@ def test_an_expression_that_names_no_times_is_refused(expression):
         ("30 0 0 * * *", "2027-01-01T00:00:30"),
     ],
 )
-def test_what_cron_knows_is_known(expression, first):
+def test_standard_cron_syntax_is_supported(expression, first):
     assert Cron(expression).after(at("2027-01-01T00:00")) == at(first)
 
 
 @pytest.mark.parametrize("name", ["Mars/X", "", None, "+02:00", "../../etc/passwd", "localtime", "Europe"])
-def test_what_is_no_time_zone_is_refused(name):
+def test_an_unknown_time_zone_is_refused(name):
     with pytest.raises(InvalidOption, match="there is no time zone"):
         time_zone(name)
 
@@ -191,14 +192,14 @@ def test_an_interval_is_a_second_or_longer(length):
         Every(length)
 
 
-def test_a_schedule_goes_by_one_rule():
+def test_a_schedule_needs_either_a_cron_expression_or_an_interval():
     with pytest.raises(InvalidOption, match="one of the two"):
         times_of("* * * * *", timedelta(1), "UTC")
     with pytest.raises(InvalidOption, match="one of the two"):
         times_of(None, None, "UTC")
 
 
-def test_the_latest_of_millions_is_found():
+def test_the_latest_of_millions_of_occurrences_is_found():
     times = Cron("* * 9 * * *", "Europe/Berlin")
     assert latest(times, at("1990-01-01T00:00"), at("2027-01-01T20:00")) == at("2027-01-01T08:59:59")
     assert latest(times, at("2027-01-01T09:00"), at("2027-01-01T20:00")) is None

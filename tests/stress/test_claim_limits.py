@@ -1,4 +1,4 @@
-"""Ten claimers, two queues that meet their keys in opposite orders, limits edited: none is passed.
+"""Many claimers, two queues that meet their keys in opposite orders, limits edited: none is passed.
 
 A longer run: CLAIM_SECONDS=300 python -m pytest tests/stress/test_claim_limits.py --timeout 900
 """
@@ -19,10 +19,11 @@ from django.db import connection, transaction
 from django_durable.models import Limit
 from tests.factories import QueueFactory
 from tests.queue_world import Row, load_rows
+from tests.sizes import size
 from tests.stress.claimers import Crew, Ran, most_at_once, most_starts, prepare_record, read_record
 
-SECONDS = float(os.environ.get("CLAIM_SECONDS", "8"))
-CLAIMERS = 10
+SECONDS = float(os.environ.get("CLAIM_SECONDS", size(5, thorough=8)))
+CLAIMERS = size(6, thorough=10)
 KEYS = [f"key{number:02}" for number in range(20)]
 RATED = KEYS[:4]
 STARTS, WINDOW = 10, timedelta(seconds=1)
@@ -54,7 +55,7 @@ def _line(queue: str, keys: list[str], first: int) -> list[Row]:
     return [Row(f"{queue}{n}", first + n, queue=queue, key=keys[n % len(keys)]) for n in numbers]
 
 
-def test_no_limit_is_passed_at_any_instant(crew):
+def test_no_limit_is_exceeded_at_any_instant(crew):
     deadlocks = count_deadlocks()
     crew.start()
     history = edit_limits(time.monotonic() + SECONDS)
@@ -98,13 +99,13 @@ def count_deadlocks() -> int:
         return int(cursor.fetchone()[0])
 
 
-def test_the_sweep_sees_what_overlaps():
+def test_most_at_once_counts_overlapping_runs():
     at = [datetime(2026, 1, 1, tzinfo=connection.timezone) + timedelta(seconds=n) for n in range(5)]
     runs = [Ran("k", at[0], at[2]), Ran("k", at[1], at[3]), Ran("k", at[3], at[4])]
     assert [level for _, level in most_at_once(runs)["k"]] == [1, 2, 1]
 
 
-def test_the_sweep_sees_starts_within_one_window():
+def test_most_starts_counts_the_starts_within_one_window():
     at = [datetime(2026, 1, 1, tzinfo=connection.timezone) + timedelta(seconds=n) for n in (0, 1, 2, 5)]
     assert most_starts(at, timedelta(seconds=2)) == 2
     assert most_starts(at, timedelta(seconds=2, microseconds=1)) == 3
