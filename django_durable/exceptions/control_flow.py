@@ -54,8 +54,7 @@ class UnknownPatch(ControlFlow):
         super().__init__(
             f"workflow {workflow!r} was marked by patch({name!r}) as its call {number}, and the code here "
             f"{called}; it is left to workers with newer code. If there are none, put patch({name!r}) back, "
-            "or "
-            f"deprecate_patch({name!r}) in its place"
+            f"or deprecate_patch({name!r}) in its place"
         )
 
 

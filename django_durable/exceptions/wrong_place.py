@@ -47,9 +47,8 @@ class AnotherThread(DurableError, RuntimeError):
         super().__init__(
             f"a durable call of workflow {workflow_id!r} came from another thread than its body's; calls "
             "from several threads are numbered in the order of their arrival, and a replay would mix them "
-            "up. Use them "
-            "inside a step, or make the body an async def and use asyncio.gather; async code that a plain "
-            "body needs is run by asgiref's async_to_sync"
+            "up. Use them inside a step, or make the body an async def and use asyncio.gather; async code "
+            "that a plain body needs is run by asgiref's async_to_sync"
         )
         self.workflow_id = workflow_id
 
@@ -73,9 +72,8 @@ class UncountedTask(DurableError, RuntimeError):
         super().__init__(
             f"a task of workflow {workflow_id!r} makes durable calls that cannot be numbered: it was "
             "created by another task factory or by asyncio.Task, so a replay could not tell its calls from "
-            "those of "
-            "others; start it with asyncio.create_task, gather or a TaskGroup, and let a factory that the "
-            "body sets call the previous one"
+            "those of others; start it with asyncio.create_task, gather or a TaskGroup, and let a factory "
+            "that the body sets call the previous one"
         )
         self.workflow_id = workflow_id
 
@@ -86,8 +84,7 @@ class TooManyBranches(DurableError, RuntimeError):
     def __init__(self, workflow_id: str, number: int) -> None:
         super().__init__(
             f"two calls of workflow {workflow_id!r} got the same step number {number}: its body makes too "
-            "many "
-            "calls in tasks within tasks; move some of them into child workflows"
+            "many calls in tasks within tasks; move some of them into child workflows"
         )
         self.workflow_id = workflow_id
         self.number = number

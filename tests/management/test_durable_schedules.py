@@ -82,7 +82,7 @@ def test_a_newly_declared_schedule_is_available_before_a_worker_starts():
 
 def test_the_list_shows_why_a_schedule_cannot_run():
     Schedule.objects.update(problem="no such workflow")
-    assert "nightly rests: no such workflow" in command("list")
+    assert "nightly is skipped: no such workflow" in command("list")
 
 
 def test_a_misspelt_name_gets_a_suggestion_and_other_bad_input_gets_a_reason():

@@ -55,6 +55,13 @@ def test_the_status_shows_queues_and_what_failed(add):
     assert [failure["times"] for failure in now["failures"]] == [2]  # of both queues
 
 
+def test_the_status_counts_more_failures_than_it_has_lines_for(add):
+    add.enqueue_many([((1, "gone"), {"fails": True})] * 12)
+    drain()
+    (failure,) = json.loads(command("durable_status", "--format", "json"))["failures"]
+    assert failure["times"] == 12
+
+
 def test_the_commands_work_in_a_project_without_time_zones(add, settings):
     settings.USE_TZ, settings.TIME_ZONE = False, "Asia/Kolkata"
     ExecutorFactory()

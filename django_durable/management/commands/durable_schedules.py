@@ -76,11 +76,11 @@ class Command(DurableCommand):
                 [(row.name, _next(row), _on_its_clock(row, row.last_fired_at), row.in_words) for row in rows],
             )
         else:
-            self.stdout.write("There is no schedule. The code declares one by @schedule, or schedules.set().")
+            self.stdout.write("There is no schedule. Add one with @schedule or schedules.set().")
         for row in rows:
             if row.problem and options["format"] == "text":
                 self.stderr.write(
-                    self.style.WARNING(f"{printable(row.name)} rests: {printable(row.problem)}")
+                    self.style.WARNING(f"{printable(row.name)} is skipped: {printable(row.problem)}")
                 )
 
     def _next(self, using: str, options: dict[str, Any]) -> None:

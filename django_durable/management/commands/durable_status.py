@@ -23,7 +23,7 @@ from django_durable.models import Executor, WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.rows import is_in_code
 
-MOST_FAILURES = 10_000  # failures that are counted
+MOST_COUNTED = 10_000  # failures that are counted
 MOST_FAILURES = 10
 MOST_WORKERS = 20  # only the newest are shown
 CLEAR = "\x1b[H\x1b[2J"
@@ -93,7 +93,7 @@ def status(using: str) -> dict[str, Any]:
                 "last": failed.ago.total_seconds(),
                 "id": failed.last,
             }
-            for failed in recent_failures(using, MOST_FAILURES).alike[:MOST_FAILURES]
+            for failed in recent_failures(using, MOST_COUNTED).alike[:MOST_FAILURES]
         ],
     }
 
