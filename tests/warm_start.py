@@ -1,7 +1,8 @@
 """Runs management commands in processes that are forked from one which has loaded Django.
 
 Loading takes most of the time of a short test, and the kill tests start many workers. A forked process reads
-its own database and `DURABLE` from its environment, and ends as any other Python process does.
+its own database and `DURABLE` from its environment, and ends as any other Python process does. All share
+one hash seed.
 """
 
 from __future__ import annotations
@@ -17,7 +18,9 @@ import subprocess
 import sys
 import time
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from functools import cache
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -29,6 +32,7 @@ PRELOADED = (
     "django_durable.management.commands.run_queues",
     "tests.urls",
 )
+_numbers = count()
 
 
 class WarmProcess:
@@ -59,9 +63,10 @@ class WarmProcess:
 
 
 def _ask(**request: object) -> Any:
-    parent = _parent()
-    print(json.dumps(request), file=parent.stdin, flush=True)
-    return json.loads(parent.stdout.readline())
+    parent, number = _parent(), next(_numbers)
+    print(json.dumps([number, request]), file=parent.stdin, flush=True)
+    replies = map(json.loads, parent.stdout)
+    return next(reply for replied, reply in replies if replied == number)  # an interrupted test leaves one
 
 
 @cache
@@ -73,6 +78,7 @@ def _parent() -> Any:
         text=True,
         cwd=Path(__file__).resolve().parents[1],
         env={**os.environ, "DJANGO_SETTINGS_MODULE": "tests.lifecycle.settings", "PYTHONUNBUFFERED": "1"},
+        start_new_session=True,  # it outlives a Ctrl-C, to end the processes that are left
         preexec_fn=as_from_a_terminal,
     )
     atexit.register(parent.communicate)
@@ -87,17 +93,32 @@ def serve() -> None:
     for name in PRELOADED:
         importlib.import_module(name)
     gc.freeze()
-    for request in map(json.loads, sys.stdin):
+    running: set[int] = set()
+    for number, request in map(json.loads, sys.stdin):
         if "pid" in request:
             ended, status = os.waitpid(request["pid"], os.WNOHANG)
-            print(json.dumps(os.waitstatus_to_exitcode(status) if ended else None))
-        elif pid := os.fork():
-            while os.getpgid(pid) != pid:  # the test may signal the group as soon as it has the id
-                time.sleep(0.001)
-            print(pid)
+            running.discard(ended)
+            reply = os.waitstatus_to_exitcode(status) if ended else None
+        elif reply := _fork_a_session():
+            running.add(reply)
         else:
             _run(**request)
             return
+        print(json.dumps([number, reply]))
+    for pid in running:
+        with suppress(ProcessLookupError):
+            os.killpg(pid, signal.SIGKILL)
+
+
+def _fork_a_session() -> int:
+    """Fork, and return once the child has a process group of its own, which a test may signal."""
+    reader, writer = os.pipe()
+    if not (pid := os.fork()):
+        os.setsid()
+    os.close(writer)
+    os.read(reader, 1)
+    os.close(reader)
+    return pid
 
 
 def _run(arguments: list[str], environment: dict[str, str], log: str) -> None:
@@ -105,7 +126,6 @@ def _run(arguments: list[str], environment: dict[str, str], log: str) -> None:
     from django.db import connections
     from django.test.utils import override_settings
 
-    os.setsid()
     with open(os.devnull) as nothing, open(log, "wb") as output:
         for file, number in ((nothing, 0), (output, 1), (output, 2)):
             os.dup2(file.fileno(), number)
