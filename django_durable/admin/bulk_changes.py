@@ -34,6 +34,7 @@ from django_durable.statuses import FINAL
 from django_durable.workflows.handle import Handle
 
 NAME = "django_durable.change_runs"
+AT_ONCE = 100  # the most runs changed within the request; more are changed in the background
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +63,12 @@ class BulkProgress:
     @property
     def failed_in_words(self) -> str:
         return failures_in_words(self.failed)
+
+
+def ids_if_few(chosen: ChosenRuns, using: str) -> list[str] | None:
+    """Return the ids of the runs if the request can change them itself; None if they need `start`."""
+    ids = list(ordered(chosen.rows(using)).values_list("pk", flat=True)[: AT_ONCE + 1])
+    return ids if len(ids) <= AT_ONCE else None
 
 
 def start(command: str, chosen: ChosenRuns, order: CommandInput, count: int) -> Handle:

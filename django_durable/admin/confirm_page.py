@@ -23,7 +23,6 @@ from django_durable.admin.rights import require
 from django_durable.database import routing, statements
 from django_durable.models import WorkflowStatus
 
-AT_ONCE = 100  # the most runs changed within the request; more are changed in the background
 MOST_COUNTED = 10_000
 
 
@@ -85,12 +84,10 @@ class ConfirmPage:
         return TemplateResponse(self.request, "admin/durable/workflowstatus/question.html", context)
 
     def _do(self, from_step: int) -> HttpResponse:
-        ids = list(
-            bulk_changes.ordered(self.chosen.rows(self.using)).values_list("pk", flat=True)[: AT_ONCE + 1]
-        )
+        ids = bulk_changes.ids_if_few(self.chosen, self.using)
         order = CommandInput(by=str(self.request.user), from_step=from_step)
         title = f"{self.command.label}: {self.chosen.in_words(self.using)}"
-        if len(ids) <= AT_ONCE:
+        if ids is not None:
             self._do_at_once(ids, order, title)
             return redirect(self.links.runs(**self.chosen.filters))
         count = self._counted().total()

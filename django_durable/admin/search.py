@@ -81,9 +81,7 @@ def _attribute(path: str, value: str) -> SearchResult:
         values.append(json.loads(value))
     wanted = Q(pk__in=[])
     for each in values:
-        with contextlib.suppress(
-            InvalidOption
-        ):  # no run has what `using()` refuses, such as NaN
+        with contextlib.suppress(InvalidOption):  # no run has what `using()` refuses, such as NaN
             wanted |= Q(attributes__contains=Options(attributes=_nested(path.split("."), each)).attributes)
     return SearchResult(f"{path} = {value}", wanted & ~Q(attributes={}))
 

@@ -37,9 +37,7 @@ from django_durable.instrumentation import instrument
 from django_durable.queues.limits import QueueLimits
 from django_durable.queues.limits_reached import StoppedBy
 
-USUAL_CLAIM_SIZE = (
-    20  # runs; a larger claim's time is scaled down to this many, so it does not count as a slow read
-)
+USUAL_CLAIM_SIZE = 20  # a larger claim's time is scaled down to so many runs, or it would seem a slow read
 
 
 __all__ = ["ClaimResult", "Claimer"]

@@ -13,9 +13,7 @@ from django_durable.database import statements
 from django_durable.queues.cursor_positions import Arrival
 
 ResultSets = Sequence[list[tuple[Any, ...]]]
-EXPECTED_ARRIVALS = (
-    1000  # arrivals that a poll expects; so few are read in index order whatever the statistics say
-)
+EXPECTED_ARRIVALS = 1000  # per poll; so few are read in index order whatever the statistics say
 NO_LIMIT = 2**31 - 1
 DUMMY_IDS = (0,)  # a dummy id: with an empty list, PostgreSQL could choose any partial index
 

@@ -1,4 +1,7 @@
-"""Counts starts under rate limits, and computes when the next run may start."""
+"""Computes when a rate limit allows the next start, and counts or takes back starts outside of a claim.
+
+A claim itself counts starts in `count_running`, together with the runs in flight.
+"""
 
 from __future__ import annotations
 
@@ -13,9 +16,7 @@ from django_durable.models import Limit
 from django_durable.queues.limits import SEPARATOR, QueueLimits, limit_bucket, rates_by_bucket
 from django_durable.queues.limits_reached import StoppedBy
 
-MOST_CHECKED = (
-    100  # partitions and keys checked, in queue order; the rest are retried after the queue's interval
-)
+MOST_CHECKED = 100  # partitions and keys, in queue order; the rest wait for the queue's interval
 
 
 def seconds_to_next_start(

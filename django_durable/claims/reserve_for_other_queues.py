@@ -5,9 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Mapping
 
-LONGEST_RESERVATION = (
-    0.5  # seconds to reserve; after that, assume that the other queue has no worker with a free slot
-)
+LONGEST_RESERVATION = 0.5  # seconds; after that, assume that the other queue has no worker with a free slot
 BACKOFF_IF_UNUSED = 10.0  # seconds of back-off before reserving again after a reservation went unused
 
 

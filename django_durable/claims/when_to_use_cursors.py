@@ -26,9 +26,7 @@ SLOW_READ = 0.003  # seconds; cursors are worth their upkeep when a read takes l
 MOST_CURSORS = 20_000  # cursors per queue; with more, one full pass takes a third of a second
 SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
 BACKOFF_IF_NO_GAIN = 60.0  # seconds of back-off before cursors are tried again where they did not help
-BACKOFF_IF_NO_DEAD_ROWS = (
-    600.0  # seconds of back-off where reads were slow without dead rows, as on a distant server
-)
+BACKOFF_IF_NO_DEAD_ROWS = 600.0  # seconds, where reads were slow without dead rows, as on a distant server
 OVERHEAD = 0.03  # the most seconds of a poll and a claim that planning and the network explain
 CLEARLY_SLOWER = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
 POLL_MAX_AGE = 0.02  # seconds for which the first claim after a poll can reuse its result

@@ -6,7 +6,6 @@ rebuild are omitted and listed by name. Credentials, such as those in request he
 
 from __future__ import annotations
 
-import re
 import threading
 from collections.abc import Callable, Iterable
 from itertools import islice
@@ -21,15 +20,13 @@ from django_durable.payloads.dataclasses_and_enums import (
 )
 from django_durable.payloads.exception_classes import attributes_of, made
 from django_durable.payloads.json_fast_path import ENCODER, from_json, to_json
+from django_durable.payloads.mask_credentials import masked, may_name_a_header
 from django_durable.text import excerpt, quoted
 
 ARGUMENT = 16 * 1024  # characters of a text argument; a longer one loses its middle
 TEXT = 64 * 1024  # length of a nested string or bytes value; a longer one is shortened
 MOST_OBJECTS = 5_000
 DEEPEST = 40
-SECRET = re.compile(r"authorization|cookie|token|secret|password|api.?key", re.IGNORECASE)
-SECRET_HEADER = re.compile(r"[\w-]{0,40}(authorization|cookie|-token|api-key)", re.IGNORECASE)
-HIDDEN = "********"
 # A lock belongs to one process, so a restored object gets a new one.
 LOCKS: dict[str, Callable[[], Any]] = {
     type(make()).__name__: make
@@ -87,8 +84,8 @@ class ObjectWriter:
         if depth > DEEPEST or len(self._objects) > MOST_OBJECTS:
             raise Unwritable("it holds too much")
         if kind is list or kind is tuple:
-            if len(value) > 1 and _may_name_a_header(value[0]):
-                value = _without_credentials(value[0], value)
+            if len(value) > 1 and may_name_a_header(value[0]):
+                value = masked(value[0], value)
             return {kind.__name__: self._parts(value, depth)}
         if kind is dict:
             return {"dict": self._pairs(value.items(), depth)}
@@ -145,7 +142,7 @@ class ObjectWriter:
 
     def _pairs(self, pairs: Iterable[tuple[Any, Any]], depth: int) -> list[Any]:
         few = islice(pairs, MOST_OBJECTS)
-        return [self._parts((key, _without_credentials(key, value)), depth) for key, value in few]
+        return [self._parts((key, masked(key, value)), depth) for key, value in few]
 
     def _forget(self, count: int) -> None:
         """Forget all but the first `count` objects, because the value that held them is dropped."""
@@ -278,17 +275,3 @@ def _set_state(value: Any, state: Any) -> None:
     attributes, slots = state if isinstance(state, tuple) else (state, None)
     for name, part in {**(attributes or {}), **(slots or {})}.items():
         object.__setattr__(value, name, part)
-
-
-def _may_name_a_header(first: object) -> bool:
-    return isinstance(first, bytes) or (isinstance(first, str) and SECRET_HEADER.fullmatch(first) is not None)
-
-
-def _without_credentials(key: object, value: Any) -> Any:
-    if not isinstance(key, str | bytes) or not SECRET.search(f"{key!r}"):
-        return value
-    if isinstance(value, str | bytes):
-        return HIDDEN if isinstance(value, str) else HIDDEN.encode()
-    if isinstance(value, tuple) and value:
-        return (*value[:-1], _without_credentials(key, value[-1]))
-    return {} if key == "_cookies" else value

@@ -37,9 +37,7 @@ SIZE_BUDGET = 512 * 1024  # for the arguments and attributes of an error and its
 # more. Errors in a list within a list can be displayed, but not rebuilt.
 LISTED_TEXT_DIVISOR = 8
 DEEPEST_LIST = 2
-INSIDE_OTHER_ERROR = (
-    -1
-)  # inside any other error: a nested error is stored as a held object, not as its own record
+INSIDE_OTHER_ERROR = -1  # there, a nested error is stored as an object, not as a record of its own
 RECORDED_TRACEBACK = "__durable_traceback__"
 
 

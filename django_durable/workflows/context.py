@@ -25,8 +25,6 @@ from django_durable.exceptions import (
     InsideTransaction,
     InsideWorkflow,
     OutsideWorkflow,
-    UnexpectedStep,
-    UnknownPatch,
 )
 from django_durable.runs.step_record import Checkpoint, Receipt, Recorder, StepNumber, StoredCheckpoint
 from django_durable.runs.steps_to_repeat import FailureOrigin, SeenFailures
@@ -34,7 +32,8 @@ from django_durable.workflows.branches import Branches
 from django_durable.workflows.durable_call import NonBlocking, Operation, Raised
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.refused_calls import slow_down
-from django_durable.workflows.replay import ResultOrder, is_light
+from django_durable.workflows.replay import is_light, mismatch
+from django_durable.workflows.result_order import ResultOrder
 from django_durable.workflows.step_context import step_here
 from django_durable.workflows.step_numbers import LAST, Numbering, current_task
 from django_durable.workflows.tasks_of_sync_bodies import SyncBodyTasks
@@ -42,7 +41,6 @@ from django_durable.workflows.tasks_of_sync_bodies import SyncBodyTasks
 AwaitOnLoop = Callable[["WorkflowContext", Awaitable[Any]], Any]
 StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]
 
-PATCH = "durable.patch:"  # prefix of the name of a patch marker
 GIVEN_UP = "durable.given_up"  # the recorded name of a cancelled call in an async body
 
 
@@ -149,12 +147,9 @@ class WorkflowContext:
         recorded = self.history.get(number)
         if recorded is not None and recorded.name == GIVEN_UP and self.is_async:
             return None  # `give_up_again` waits for the cancellation first
-        if recorded is not None and recorded.name != name:
-            if recorded.name.startswith(PATCH):
-                self.broken_by = UnknownPatch(self.run.id, number, recorded.name, f"calls {name!r} there")
-            else:
-                self.broken_by = UnexpectedStep(self.run.id, number, recorded.name, name)
-            raise self.broken_by
+        if recorded is not None and (error := mismatch(self.run.id, recorded, name)) is not None:
+            self.broken_by = error
+            raise error
         return recorded
 
     def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from django_durable.ids_and_keys import check_identifier
 from django_durable.workflows.calls_that_write import record_value
-from django_durable.workflows.context import PATCH, WorkflowContext, required
+from django_durable.workflows.context import WorkflowContext, required
 from django_durable.workflows.durable_call import Operation, at_once
+from django_durable.workflows.replay import PATCH
 
 
 def patch(name: str) -> Operation:

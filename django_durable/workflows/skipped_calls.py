@@ -5,7 +5,8 @@ from __future__ import annotations
 import logging
 
 from django_durable.exceptions import CallLeftBehind, UnknownPatch
-from django_durable.workflows.context import PATCH, WorkflowContext
+from django_durable.workflows.context import WorkflowContext
+from django_durable.workflows.replay import PATCH
 
 FEWER_CALLS = (
     "the body of workflow %s %s ended without a call of %r, which its history holds as number %d: was the "

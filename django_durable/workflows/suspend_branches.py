@@ -9,7 +9,7 @@ from django_durable.claimed_run import Wait
 from django_durable.exceptions import Suspended
 from django_durable.workflows.branches import Branches
 from django_durable.workflows.context import WorkflowContext
-from django_durable.workflows.replay import LEAVING
+from django_durable.workflows.result_order import LEAVING
 from django_durable.workflows.skipped_calls import refuse_left_behind
 
 POLL_TAKES = 0.002  # seconds that one poll of a waiting branch takes

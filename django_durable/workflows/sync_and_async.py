@@ -30,7 +30,8 @@ from django_durable.workflows.durable_call import (
     Pause,
     Raised,
 )
-from django_durable.workflows.replay import LAST, EndOfHistory, replayed
+from django_durable.workflows.replay import EndOfHistory, replayed
+from django_durable.workflows.result_order import LAST
 from django_durable.workflows.suspend_branches import suspend_or_linger, suspend_soon
 from django_durable.workflows.tasks_of_sync_bodies import cancelled_when
 from django_durable.workflows.threads_of_bodies import refuse_threads_of_bodies

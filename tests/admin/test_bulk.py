@@ -13,7 +13,7 @@ from django.db.models.functions import Now
 from django.urls import reverse
 
 from django_durable import Status, control
-from django_durable.admin import bulk_changes, confirm_page
+from django_durable.admin import bulk_changes
 from django_durable.models import WorkflowStatus
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 
@@ -42,7 +42,7 @@ def statuses(**filters):
 @pytest.fixture
 def _few_at_once(monkeypatch):
     """As if three runs were many."""
-    monkeypatch.setattr(confirm_page, "AT_ONCE", 2)
+    monkeypatch.setattr("django_durable.admin.bulk_changes.AT_ONCE", 2)
     monkeypatch.setattr(bulk_changes, "BATCH", 2)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
-from django_durable.workflows.replay import TURNS, ResultOrder
+from django_durable.workflows.result_order import TURNS, ResultOrder
 from django_durable.workflows.step_numbers import Numbering
 
 
