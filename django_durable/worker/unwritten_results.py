@@ -18,7 +18,7 @@ from django_durable.database.error_codes import ErrorKind, kind_of
 from django_durable.database.transactions import is_conflict
 from django_durable.exceptions import Superseded
 from django_durable.runs.step_record import Checkpoint, Ended, Ending
-from django_durable.worker.thread_events import wakeup_of_this_thread
+from django_durable.worker.thread_events import Wakeup
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -40,9 +40,9 @@ class UnwrittenCheckpoint:
         """Wait for the commit, or raise the error that prevented it."""
         if not self._is_answered:
             end_a_fork(self.pid)
-            wakeup = wakeup_of_this_thread()
+            wakeup = Wakeup()
             self._then.append(wakeup.set)
-            while not self._is_answered:  # check after the append: it is set before the callbacks run
+            if not self._is_answered:  # check after the append: it is set before the callbacks run
                 wakeup.wait()
         if self.refusal is not None:
             raise self.refusal
