@@ -1,16 +1,14 @@
-"""Releases the runs that a worker does not finish, and tells other workers of capacity that it leaves."""
+"""Releases the runs that a worker does not finish."""
 
 from __future__ import annotations
 
 import logging
 import math
 import time
-from collections import Counter, deque
+from collections import deque
 from collections.abc import Callable, Iterable, Sequence
 
 from django_durable.claimed_run import Fence, Run
-from django_durable.conf import settings
-from django_durable.database import statements
 from django_durable.maintenance.release import release
 from django_durable.runs.ownership import free_places, still_owned
 from django_durable.worker.background_loop import Job
@@ -25,7 +23,7 @@ HELD_ELSEWHERE = 0.5  # seconds until the next try to free the limits of runs wh
 class Releaser(Job):
     """Releases runs, and retries during an outage. A locked row delays only its own run."""
 
-    name = "returns"
+    name = "releasing runs"
 
     def __init__(self, using: str, wake: Callable[[], None] = lambda: None) -> None:
         self.using = using
@@ -34,8 +32,6 @@ class Releaser(Job):
         self._runs: deque[Run] = deque()
         self._begun: set[Fence] = set()
         self._ended: set[Fence] = set()
-        self._keys: set[str] = set()
-        self._unfilled: Counter[str] = Counter()  # places that were freed since the last tick, by queue
         self._locked: LockedWrites[Run] = LockedWrites()
         self._give_up_at = math.inf
 
@@ -54,29 +50,11 @@ class Releaser(Job):
         self._ended.add(run.fence)
         self.wake()
 
-    def limit_freed(self, limit_key: str) -> None:
-        """Notify other workers that this limit has capacity: their queues may be waiting for it."""
-        if settings().notify:
-            self._keys.add(limit_key)
-            self.wake()
-
-    def queue_freed(self, queue: str) -> None:
-        """Notify other workers of a free place in this queue, unless this worker fills it first."""
-        if settings().notify:
-            self._unfilled[queue] += 1
-            self.wake()
-
-    def note_claimed(self, runs: Sequence[Run]) -> None:
-        """Note the places that this worker has filled itself."""
-        if self._unfilled:
-            self._unfilled.subtract(run.queue for run in runs)
-
     @property
     def backlog(self) -> int:
         return len(self._runs) + len(self._locked) + len(self._ended)
 
     def tick(self) -> float:
-        self._notify_of_capacity()
         ended = self._ended.copy()
         self._ended -= ended - free_places(ended, self.using)
         self._runs.extend(self._locked.take(time.monotonic()))
@@ -95,13 +73,6 @@ class Releaser(Job):
                     self._begun.discard(run.fence)
         rest = self._locked.due_in(time.monotonic())
         return min(rest, HELD_ELSEWHERE) if self._ended else rest
-
-    def _notify_of_capacity(self) -> None:
-        keys, self._keys = self._keys, set()
-        unfilled, self._unfilled = self._unfilled, Counter()
-        params = {"keys": list(keys), "of_queue": any(count > 0 for count in unfilled.copy().values())}
-        if any(params.values()):
-            statements.fetch("notify_of_capacity", params, self.using)
 
     def give_up_at(self, instant: float) -> None:
         """Set the monotonic time at which `finish` leaves runs with locked rows to recovery."""

@@ -22,6 +22,7 @@ from django_durable.database.notices import give_notice
 from django_durable.maintenance.retention import Pruner
 from django_durable.worker.background_loop import LONGEST_PAUSE, Job, JobThread
 from django_durable.worker.blocked_loop import ReportBlockedLoop
+from django_durable.worker.capacity_notices import CapacityNotices
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.lease import Heartbeat, Registration
 from django_durable.worker.listener import Listener
@@ -57,6 +58,9 @@ class WorkerThreads:
         self.listener = Listener(routing.for_listening(self.using), on_notice=self._noticed)
         self.writer = ResultWriter(self.using, wake=self._wake_poller)
         self.releaser: Releaser = Releaser(self.using, wake=lambda: self._wake("poller", self.releaser))
+        self.capacity_notices: CapacityNotices = CapacityNotices(
+            self.using, wake=lambda: self._wake("poller", self.capacity_notices)
+        )
         self.slots = self._slots()
         self.held_slots = ReportHeldSlots(self.slots, self.using)
         self.heartbeat = self._heartbeat()
@@ -167,7 +171,14 @@ class WorkerThreads:
                 ReportBlockedLoop(self.slots.event_loop),
                 longest_pause=min(LONGEST_PAUSE, self.settings.lease / PAUSES_PER_LEASE),
             ),
-            thread("poller", self.write_and_claim, self.served_queues, self.releaser, longest_pause=1.0),
+            thread(
+                "poller",
+                self.write_and_claim,
+                self.served_queues,
+                self.capacity_notices,
+                self.releaser,
+                longest_pause=1.0,
+            ),
         ]
         if self.options.maintains:
             threads.append(thread("maintenance", *self._maintenance_jobs(), gives_way=True))
@@ -197,7 +208,7 @@ class WorkerThreads:
         return maintenance is None or maintenance.rounds > 0 or time.monotonic() > self._opens_at
 
     def _claimed(self, runs: list[Run]) -> None:
-        self.releaser.note_claimed(runs)
+        self.capacity_notices.note_claimed(runs)
         self._keep_deadlines(runs)
 
     def _keep_deadlines(self, runs: list[Run]) -> None:
@@ -220,9 +231,9 @@ class WorkerThreads:
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
         self.poller.run_ended(run.queue, run.limit_key)
         if self.poller.shares_places(run.queue):
-            self.releaser.queue_freed(run.queue)
+            self.capacity_notices.queue_freed(run.queue)
         if run.limit_key is not None:
-            self.releaser.limit_freed(run.limit_key)
+            self.capacity_notices.limit_freed(run.limit_key)
         if outcome is None or isinstance(outcome, Waiting):
             self.poller.run_waits()
         if isinstance(outcome, (Deferred, Waiting)):
