@@ -152,6 +152,16 @@ def test_a_deploy_can_wait_until_all_workers_have_its_version():
     assert problems() == []
 
 
+def test_the_metrics_view_accepts_only_a_user_who_may_view_queues(django_user_model):
+    view, request = MetricsView.as_view(), RequestFactory().get("/")
+    request.user = django_user_model.objects.create_user("ada")
+    with pytest.raises(PermissionDenied):
+        view(request)
+    request.user.user_permissions.add(Permission.objects.get(codename="view_queue"))
+    request.user = django_user_model.objects.get()  # permissions are cached on the instance
+    assert view(request).status_code == 200
+
+
 def test_the_metrics_view_accepts_the_token_and_refuses_an_anonymous_user():
     pytest.importorskip("prometheus_client")
     view, request = MetricsView.as_view(token="secret"), RequestFactory().get("/")

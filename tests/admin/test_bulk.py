@@ -76,8 +76,7 @@ def test_a_run_that_failed_after_the_confirmation_page_was_shown_is_not_retried(
 def test_a_command_on_many_runs_enqueues_a_background_run_and_redirects_to_its_page(admin_client, drain):
     ExecutorFactory()
     QueueFactory(name="mail")
-    failed(5, queue="mail")
-    WorkflowFactory(status=Status.SUCCESS, queue="mail")
+    WorkflowFactory.create_batch(5, status=Status.ENQUEUED, queue="mail")
     response = admin_client.post(ask(admin_client, "cancel", queue="mail").context["address"], follow=True)
     assert not WorkflowStatus.objects.filter(status=Status.CANCELLED).exists()
     run = WorkflowStatus.objects.get(name=bulk_changes.NAME)

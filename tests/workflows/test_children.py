@@ -155,6 +155,7 @@ def test_enqueue_many_in_a_body_is_one_step(drain, double):
     run = parent.enqueue()
     drain()
     assert run.result() == [0, 2, 4, 6, 8]
+    assert [step.name for step in run.steps()] == ["durable.enqueue_many", *["durable.result"] * 5]
 
 
 def test_a_pinned_id_in_a_body_returns_the_existing_run_or_raises_a_conflict(drain, double, obeys):
