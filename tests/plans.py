@@ -19,6 +19,7 @@ from tests.sizes import size
 
 ROWS = size(25_000, thorough=100_000)
 PINNED, PRUNED = "pinned horizon", "pinned horizon, pruned"
+UNANALYZED = "no statistics"
 JOINED = "\x1f"
 STATES = ("fresh statistics", PINNED, PRUNED)
 HOW = ("", ", planned in general")  # with its parameters at hand, or for any, as one that is sent often
@@ -62,6 +63,7 @@ def states() -> Iterator[tuple[str, dict[str, Any]]]:
     with closing(connection.copy()) as pin, connection.cursor() as cursor:
         load(cursor)
         places = arrive(cursor)
+        yield UNANALYZED, places
         cursor.execute("VACUUM ANALYZE")
         yield STATES[0], places
         for state, changes in ((PINNED, f"{CLAIM_ALL}; {SETTLE_ALL}"), (PRUNED, PRUNE_ALL)):

@@ -1,8 +1,8 @@
 """Sends the statements of sql/ and returns their rows.
 
-Statements in UNSORTED must read in index order, so they run with sorts disabled. While an old snapshot holds
-back vacuum, statistics may show a queue or table as empty. The planner then rates a full scan and sort as
-cheap as reading a few rows from the index, and could choose either.
+Statements in UNSORTED must read in index order, so they run with sorts disabled. Before the first ANALYZE,
+or while an old snapshot holds back vacuum, statistics may show a queue or table as empty. The planner then
+rates a full scan and sort as cheap as reading a few rows from the index, and could choose either.
 """
 
 from __future__ import annotations
@@ -168,6 +168,9 @@ UNSORTED = frozenset(
     {
         "update_claimed_from_front",
         "update_claimed_after_cursor",
+        "select_waiting_runs",
+        "select_waiting_except_full",
+        "select_waiting_groups",
         "select_waiting_after_cursor",
         "select_waiting_of_groups_after_cursor",
         "select_new_arrivals",

@@ -20,7 +20,7 @@ import pytest
 
 from django_durable import sql
 from tests.planned import EXPECTED, NOT_EXPLAINED
-from tests.plans import BIG, HOW, STATES
+from tests.plans import BIG, HOW, STATES, UNANALYZED
 from tests.sizes import size
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -94,4 +94,17 @@ def test_a_statement_touches_few_buffers(plans, state, statement):
 @pytest.mark.parametrize("statement", [name for name, wanted in EXPECTED.items() if not wanted.sorts])
 def test_a_statement_sorts_nothing(plans, state, statement):
     for plan in (plans[state][statement + how]["plan"] for how in HOW):
+        assert not re.search(r"\bSort\b", NEVER_RUN.sub("", plan)), plan
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        name
+        for name, wanted in EXPECTED.items()
+        if name.startswith(("select_waiting_", "update_claimed_")) and not wanted.sorts
+    ],
+)
+def test_a_claim_does_not_sort_the_queue_of_a_table_that_was_never_analyzed(plans, statement):
+    for plan in (plans[UNANALYZED][statement + how]["plan"] for how in HOW):
         assert not re.search(r"\bSort\b", NEVER_RUN.sub("", plan)), plan
