@@ -51,15 +51,15 @@ class DurableConfig(AppConfig):
     def ready(self) -> None:
         # these need the models, which are loaded by now; checks register themselves
         from django_durable import checks, logs  # noqa: F401
-        from django_durable.database import connections
+        from django_durable.database import session_settings
         from django_durable.models import loaded_runs
         from django_durable.models.queues_from_settings import sync_queues
         from django_durable.payloads import model_references
         from django_durable.registry import workflows
-        from django_durable.schedules.sync import sync_after_migrate
+        from django_durable.schedules.sync_with_code import sync_after_migrate
 
         model_references.register()
-        connections.register()
+        session_settings.register()
         loaded_runs.register()
         logs.connect()
         workflows.register_finder(_find_task)

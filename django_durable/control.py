@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 
 from django_durable import find_runs
 from django_durable.claims import why_waiting as reasons
-from django_durable.claims.waiting_reasons import Cause, Reason
+from django_durable.claims.reason_types import Cause, Reason
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidOption

@@ -7,7 +7,7 @@ from datetime import timedelta
 
 from django.db import DatabaseError
 
-from django_durable.claims.able_workers import AbleWorkers
+from django_durable.claims.workers_for_a_run import AbleWorkers
 from django_durable.database import routing
 from django_durable.durations import in_words
 from django_durable.find_queues import queues_at_work

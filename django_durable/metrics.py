@@ -12,7 +12,7 @@ from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
 from django_durable.database import routing
-from django_durable.database.instants import aware
+from django_durable.database.aware_datetimes import aware
 from django_durable.find_queues import MOST_COUNTED, queues_at_work
 from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Limit, WorkflowStatus

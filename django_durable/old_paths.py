@@ -10,6 +10,7 @@ from types import ModuleType
 
 FOLDERS = {f"django_durable.{name}" for name in ("core", "core.payloads", "engine", "engine.execution")}
 MODULES = {
+    "django_durable.claims.waiting_reasons": "django_durable.claims.reason_types",
     "django_durable.core.options": "django_durable.options",
     "django_durable.core.payloads.codecs": "django_durable.payloads.supported_types",
     "django_durable.core.payloads.serialization": "django_durable.payloads.serializer",

@@ -12,8 +12,8 @@ from django_durable.claims.claim_runs import Claimer
 from django_durable.database import statements
 from django_durable.exceptions import ControlFlow
 from django_durable.models import Executor, Queue, WorkflowStatus
+from django_durable.runs.checkpoints import Ended, Ending
 from django_durable.runs.save_results import DirectRecorder
-from django_durable.runs.step_record import Ended, Ending
 from django_durable.workflows.handle import Handle
 from django_durable.workflows.runner import Runner
 from tests.factories import ExecutorFactory

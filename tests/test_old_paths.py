@@ -13,6 +13,7 @@ from django_durable import Status, old_paths
 from django_durable.payloads import serializer
 
 FORMER = [
+    ("django_durable.claims.waiting_reasons", "Reason"),
     ("django_durable.core.options", "Options"),
     ("django_durable.core.payloads.codecs", "register_codec"),
     ("django_durable.core.payloads.serialization", "json_serializer"),

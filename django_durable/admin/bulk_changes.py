@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from django_durable import step, workflow
 from django_durable.admin.chosen_runs import ChosenRuns
-from django_durable.admin.commands import (
+from django_durable.admin.command_definitions import (
     BATCH,
     COMMANDS,
     CommandInput,
@@ -24,7 +24,7 @@ from django_durable.admin.commands import (
     carry_out,
     failures_in_words,
 )
-from django_durable.claims.able_workers import AbleWorkers
+from django_durable.claims.workers_for_a_run import AbleWorkers
 from django_durable.database import routing
 from django_durable.ids_and_keys import PRIORITIES
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus

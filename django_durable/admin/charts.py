@@ -9,8 +9,8 @@ from typing import NamedTuple
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from django_durable.admin.time_scale import WIDTH as FULL_WIDTH
-from django_durable.admin.time_scale import TimeScale
+from django_durable.admin.timeline_scale import WIDTH as FULL_WIDTH
+from django_durable.admin.timeline_scale import TimeScale
 
 WIDTH, HEIGHT, GAP = 4, 24, 1
 LEAST = 3.0  # the minimum width of a bar, so that short steps are visible

@@ -17,9 +17,15 @@ from django.utils.translation import gettext_lazy
 from django_durable.admin import bulk_changes
 from django_durable.admin.base import log, log_once
 from django_durable.admin.chosen_runs import ChosenRuns, instant
-from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, result_messages
+from django_durable.admin.command_definitions import (
+    COMMANDS,
+    CommandInput,
+    RunCommand,
+    carry_out,
+    result_messages,
+)
 from django_durable.admin.links import Links
-from django_durable.admin.rights import require
+from django_durable.admin.permissions import require
 from django_durable.database import routing, statements
 from django_durable.models import WorkflowStatus
 

@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from django_durable.admin.links import DATABASE, Links, with_query
 from django_durable.database import routing
 from django_durable.models import WorkflowStatus
-from django_durable.workflows import locate
+from django_durable.workflows import database_of_run
 
 LAST_SHOWN = "durable_database"  # a key of the session
 
@@ -77,7 +77,7 @@ def _redirect_or_refuse(request: HttpRequest, run_id: str | None) -> Any:
     alias = requested_database(request)
     if run_id is not None:
         with routing.DatabaseScope(alias):
-            alias = locate.database_of(unquote(run_id))
+            alias = database_of_run.database_of(unquote(run_id))
     return HttpResponseRedirect(with_query(request.get_full_path(), urlencode({DATABASE: alias})))
 
 

@@ -13,10 +13,10 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
-from django_durable.admin.commands import COMMANDS
+from django_durable.admin.command_definitions import COMMANDS
 from django_durable.admin.links import Links
+from django_durable.admin.permissions import may
 from django_durable.admin.reasons import explain
-from django_durable.admin.rights import may
 from django_durable.admin.steps import first_starts
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorType

@@ -18,13 +18,13 @@ from django.utils.translation import gettext as _
 from django_durable.admin.approvals import waits_for_approval
 from django_durable.admin.charts import HistogramBar, bars
 from django_durable.admin.chosen_runs import APPROVAL, SPANS
-from django_durable.admin.commands import COMMANDS
+from django_durable.admin.command_definitions import COMMANDS
 from django_durable.admin.display import length
 from django_durable.admin.links import Links
-from django_durable.admin.rights import may
-from django_durable.claims.able_workers import AbleWorkers
-from django_durable.claims.waiting_reasons import Cause, Reason
+from django_durable.admin.permissions import may
+from django_durable.claims.reason_types import Cause, Reason
 from django_durable.claims.why_waiting import reasons_in_brief, why_queue_waits
+from django_durable.claims.workers_for_a_run import AbleWorkers
 from django_durable.database import routing, statements
 from django_durable.find_failures import AlikeFailures, FailureSummary, recent_failures
 from django_durable.find_queues import QueueAtWork, queues_at_work

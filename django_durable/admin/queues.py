@@ -20,8 +20,8 @@ from django_durable import control
 from django_durable.admin.base import DurableAdmin, log
 from django_durable.admin.display import chip
 from django_durable.admin.links import Links, back
+from django_durable.admin.permissions import may, require
 from django_durable.admin.reasons import ReasonsOnPage
-from django_durable.admin.rights import may, require
 from django_durable.claims.why_waiting import left_behind, why_queue_waits
 from django_durable.database import routing
 from django_durable.durations import in_words

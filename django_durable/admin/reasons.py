@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from django_durable.admin.display import short
 from django_durable.admin.links import Links
-from django_durable.claims.waiting_reasons import Cause, Reason, in_full
+from django_durable.claims.reason_types import Cause, Reason, in_full
 from django_durable.claims.why_waiting import reasons_in_brief
 from django_durable.statuses import FINAL
 

@@ -13,14 +13,14 @@ from django.utils.safestring import SafeString
 
 from django_durable.admin.approvals import calls_to_approve
 from django_durable.admin.bulk_changes import progress
-from django_durable.admin.commands import COMMANDS
+from django_durable.admin.command_definitions import COMMANDS
 from django_durable.admin.display import status_chip
+from django_durable.admin.events_streams_messages import PublishedValues
 from django_durable.admin.links import Links
 from django_durable.admin.payloads import Payload
-from django_durable.admin.published_values import PublishedValues
+from django_durable.admin.permissions import may
 from django_durable.admin.reasons import ReasonsOnPage
-from django_durable.admin.rights import may
-from django_durable.admin.run_commands import MessageForm, cannot_run_again
+from django_durable.admin.run_action_views import MessageForm, cannot_run_again
 from django_durable.admin.steps import Steps
 from django_durable.claims.why_waiting import why_waiting
 from django_durable.models import WorkflowStatus

@@ -18,15 +18,21 @@ from django.views.decorators.http import require_POST
 
 from django_durable.admin.base import ReadOnlyAdmin, log
 from django_durable.admin.chosen_runs import FILTERS
-from django_durable.admin.commands import COMMANDS, CommandInput, RunCommand, carry_out, result_messages
+from django_durable.admin.command_definitions import (
+    COMMANDS,
+    CommandInput,
+    RunCommand,
+    carry_out,
+    result_messages,
+)
 from django_durable.admin.confirm_page import ConfirmPage
 from django_durable.admin.display import length, moment, short
+from django_durable.admin.large_lists import RUN_FILTERS, BoundedList, BoundedPaginator
 from django_durable.admin.links import Links, with_query
 from django_durable.admin.list_rows import ListRows, why
-from django_durable.admin.lists import RUN_FILTERS, BoundedList, BoundedPaginator
 from django_durable.admin.payloads import LONGEST_RECORD, Payload
-from django_durable.admin.rights import may
-from django_durable.admin.run_commands import RunCommands
+from django_durable.admin.permissions import may
+from django_durable.admin.run_action_views import RunCommands
 from django_durable.admin.run_fields import RunPageFields, exactly, filled
 from django_durable.admin.run_page import RunPage
 from django_durable.database import statements

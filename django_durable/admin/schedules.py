@@ -22,13 +22,13 @@ from django_durable import schedules
 from django_durable.admin.base import DurableAdmin, log
 from django_durable.admin.display import chip, exact, moment
 from django_durable.admin.links import Links
-from django_durable.admin.rights import may
+from django_durable.admin.permissions import may
 from django_durable.database import routing
 from django_durable.exceptions import DurableError
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
 from django_durable.schedules.firing import schedulable_names
-from django_durable.schedules.rows import is_in_code
+from django_durable.schedules.set_pause_backfill import is_in_code
 
 if TYPE_CHECKING:
     Form = forms.ModelForm[Schedule]

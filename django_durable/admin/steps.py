@@ -14,7 +14,7 @@ from django_durable.admin.charts import TimelineBar, timeline
 from django_durable.admin.display import length, second, status_chip
 from django_durable.admin.links import Links
 from django_durable.admin.payloads import Payload
-from django_durable.admin.time_scale import TimeRange, TimeScale
+from django_durable.admin.timeline_scale import TimeRange, TimeScale
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 from django_durable.models.step import StepOutput

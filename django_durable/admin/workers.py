@@ -14,8 +14,8 @@ from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin
 from django_durable.admin.display import chip, length, moment
+from django_durable.admin.large_lists import MOST_CHOICES
 from django_durable.admin.links import Links
-from django_durable.admin.lists import MOST_CHOICES
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Queue, WorkflowStatus

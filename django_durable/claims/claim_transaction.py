@@ -22,7 +22,7 @@ from django.db import transaction
 from django_durable.claimed_run import Run
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.count_from_oldest import OldestInFlight
-from django_durable.claims.count_running import UsageCounter, counted_from
+from django_durable.claims.count_limit_usage import UsageCounter, counted_from
 from django_durable.claims.limited_queue import ClaimResult, FirstRead, LimitedClaim, QueueReader, open_queue
 from django_durable.claims.queues_with_work import QueueHints, ServedGroups
 from django_durable.claims.rate_limits import uncount_starts

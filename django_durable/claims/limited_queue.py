@@ -8,7 +8,7 @@ from typing import Any, Protocol
 
 from django_durable.claimed_run import Run
 from django_durable.claims.allowed_versions import WorkerIdentity
-from django_durable.claims.count_running import UsageCounter
+from django_durable.claims.count_limit_usage import UsageCounter
 from django_durable.claims.read_from_front import GroupHeads, Window
 from django_durable.database import statements
 from django_durable.database.statements import Rows

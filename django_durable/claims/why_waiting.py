@@ -12,15 +12,15 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from django_durable.claims import other_waits
-from django_durable.claims.able_workers import AbleWorkers
+from django_durable.claims import explain_other_waits
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.claims.count_from_oldest import OldestInFlight
-from django_durable.claims.count_running import UsageCounter
-from django_durable.claims.full_limits import FullLimits
+from django_durable.claims.count_limit_usage import UsageCounter
+from django_durable.claims.explain_full_limits import FullLimits
 from django_durable.claims.limited_queue import LimitedClaim
 from django_durable.claims.read_from_front import FrontReader
-from django_durable.claims.waiting_reasons import Cause, Reason, in_full
+from django_durable.claims.reason_types import Cause, Reason, in_full
+from django_durable.claims.workers_for_a_run import AbleWorkers
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import WorkflowNotFound
@@ -100,7 +100,7 @@ class WhyWaiting:
 
     def _reasons(self, run: Any) -> Iterator[Reason]:
         if run.status == Status.PENDING:
-            silent = other_waits.silent_worker(run, self.workers)
+            silent = explain_other_waits.silent_worker(run, self.workers)
             if silent is not None:
                 yield silent
             return
@@ -109,7 +109,7 @@ class WhyWaiting:
         if run.status == Status.ENQUEUED:
             yield from self._in_line(run, is_held=bool(obstacles))
         elif run.status == Status.DELAYED:
-            yield other_waits.why_delayed(run)
+            yield explain_other_waits.why_delayed(run)
         else:
             yield self._awaits(run)
 
@@ -173,7 +173,7 @@ class WhyWaiting:
         return Reason(cause=Cause.NEXT, text=text % words, queue=run.queue, used=count)
 
     def _awaits(self, run: Any) -> Reason:
-        wait = other_waits.why_suspended(run, self.using)
+        wait = explain_other_waits.why_suspended(run, self.using)
         if not wait.runs or self.in_brief or self.depth >= DEEPEST:
             return wait
         others = _readable(WorkflowStatus.objects.using(self.using).filter(pk__in=wait.runs))

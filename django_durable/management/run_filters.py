@@ -11,7 +11,7 @@ from django.core.management.base import CommandError
 from django.db.models import QuerySet
 
 from django_durable.find_runs import Filters, fitting
-from django_durable.management.moments import instant
+from django_durable.management.times_and_durations import instant
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import LABELS, Status, sources
 

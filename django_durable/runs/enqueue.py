@@ -29,7 +29,7 @@ from django_durable.options import Options, given_duration
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
 from django_durable.runs import duplicates, request_context
-from django_durable.runs.new_ids import free_ids, own_id, uuid7, uuid7s
+from django_durable.runs.run_and_child_ids import free_ids, own_id, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
 
 NO_COLUMNS = dict.fromkeys(

@@ -12,7 +12,7 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.options import Options
 from django_durable.runs.guarded_update import change_status, check_step, storable_ids
-from django_durable.runs.new_ids import uuid7
+from django_durable.runs.run_and_child_ids import uuid7
 
 
 def fork(

@@ -19,9 +19,9 @@ from django_durable.database.bulk_rows import text_array
 from django_durable.database.transactions import is_locked, read_committed
 from django_durable.exceptions import Refused
 from django_durable.models.transition_signal import has_receivers
+from django_durable.runs.checkpoints import Checkpoint, Ending, step_params
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.save_results import defer, settle_params, settle_waking
-from django_durable.runs.step_record import Checkpoint, Ending, step_params
 from django_durable.runs.suspend_and_wake import suspend_all
 
 WriteSome = Callable[[Sequence[Ending], str], set[Fence]]

@@ -29,8 +29,8 @@ from django_durable.database.outages import through_outages
 from django_durable.database.transactions import read_committed
 from django_durable.exceptions import Superseded
 from django_durable.models.transition_signal import SETTLE, announce, has_receivers, together
+from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt, step_params
 from django_durable.runs.ownership import free_places
-from django_durable.runs.step_record import Checkpoint, Ended, Ending, Receipt, step_params
 from django_durable.runs.suspend_and_wake import suspend_all, wake_waiters
 from django_durable.statuses import PARKED, Status
 

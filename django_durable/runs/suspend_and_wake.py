@@ -15,7 +15,7 @@ from functools import lru_cache
 from django.db import transaction
 
 from django_durable.claimed_run import Fence, Run, Wait
-from django_durable.claims.waiting_reasons import Cause
+from django_durable.claims.reason_types import Cause
 from django_durable.claims.why_waiting import why_waiting
 from django_durable.database import statements
 from django_durable.database.bulk_rows import text_array, uuid_array

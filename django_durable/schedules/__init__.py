@@ -12,8 +12,15 @@ from django_durable.schedules.declare import schedule
 from django_durable.schedules.own_occurrence import occurrence
 
 if TYPE_CHECKING:
-    from django_durable.schedules.rows import backfill, delete, next_times, pause, resume, run_now
-    from django_durable.schedules.rows import set_schedule as set
+    from django_durable.schedules.set_pause_backfill import (
+        backfill,
+        delete,
+        next_times,
+        pause,
+        resume,
+        run_now,
+    )
+    from django_durable.schedules.set_pause_backfill import set_schedule as set
 
 __all__ = [
     "backfill",
@@ -32,5 +39,5 @@ def __getattr__(name: str) -> Any:
     """Import the functions lazily, because the models may not be loaded when a schedule is declared."""
     if name not in __all__:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    rows = import_module("django_durable.schedules.rows")
+    rows = import_module("django_durable.schedules.set_pause_backfill")
     return rows.set_schedule if name == "set" else getattr(rows, name)

@@ -15,7 +15,7 @@ from django.db import transaction
 from django_durable.database import routing
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.registry import Call, workflows
-from django_durable.schedules.rows import set_schedule, why_not_schedulable
+from django_durable.schedules.set_pause_backfill import set_schedule, why_not_schedulable
 from django_durable.schedules.targets import Target, target_of
 
 APP = "django_celery_beat"

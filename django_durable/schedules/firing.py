@@ -33,7 +33,7 @@ from django_durable.runs.duplicates import find_existing
 from django_durable.runs.enqueue import ScheduledRun, enqueue_scheduled
 from django_durable.schedule_times import Times, between, latest, times_of
 from django_durable.schedules.declare import declared
-from django_durable.schedules.sync import declared_elsewhere
+from django_durable.schedules.sync_with_code import declared_elsewhere
 
 BATCH = 500  # schedules in one transaction
 MOST_AT_ONCE = 1000  # missed occurrences of one schedule that one transaction catches up on

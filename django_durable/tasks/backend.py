@@ -13,7 +13,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.db.models import Func
 from django.utils.module_loading import import_string
 
-from django_durable.database.instants import aware
+from django_durable.database.aware_datetimes import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.options import Options
 from django_durable.tasks.contract import (
@@ -77,7 +77,7 @@ class DurableBackend(BaseTaskBackend):
     def get_result(self, result_id: str) -> TaskResult[..., Any]:
         from django_durable.models import WorkflowStatus
         from django_durable.tasks.results import result_of
-        from django_durable.workflows.locate import database_of
+        from django_durable.workflows.database_of_run import database_of
 
         if not _may_be_an_id(result_id):
             raise TaskResultDoesNotExist(result_id)

@@ -14,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from subprocess import Popen
 
-from django_durable.worker.code_changes import CodeChanges
+from django_durable.worker.autoreload import CodeChanges
 from django_durable.worker.command_line import heartbeat_of
 from django_durable.worker.stop_signals import StopRequests, log_stacks
 

@@ -17,10 +17,10 @@ from typing import Any
 from django_durable.runs.request_context import default_context
 from django_durable.worker import connection_reset
 from django_durable.worker.database_threads import ClosingThreads, DatabaseThreads
-from django_durable.worker.loop_load import LoopLoad
+from django_durable.worker.event_loop_load import LoopLoad
+from django_durable.workflows.active_executions import Execution
 from django_durable.workflows.async_tasks import CountingTaskFactory
 from django_durable.workflows.context import WorkflowContext
-from django_durable.workflows.executions import Execution
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.tasks_of_sync_bodies import CHECK_INTERVAL
 

@@ -16,7 +16,7 @@ from django_durable.maintenance.deadlines import cancel_overdue
 from django_durable.maintenance.due_runs import enqueue_delayed, enqueue_woken
 from django_durable.maintenance.retention import Pruner
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
-from django_durable.schedules.sync import sync
+from django_durable.schedules.sync_with_code import sync
 from django_durable.worker.background_loop import Job
 from django_durable.worker.when_to_poll import LISTENING_INTERVAL, Backoff
 

@@ -21,8 +21,8 @@ from django_durable.database.error_codes import hang_up
 from django_durable.exceptions import Superseded
 from django_durable.models.transition_signal import has_receivers
 from django_durable.payloads import serializer
+from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt
 from django_durable.runs.group_commit import BatchResult, record_and_settle, settle_awaited, suspend_or_defer
-from django_durable.runs.step_record import Checkpoint, Ended, Ending, Receipt
 from django_durable.worker.background_loop import Job
 from django_durable.worker.unwritten_results import (
     LockedWrites,

@@ -31,8 +31,8 @@ from django_durable.models.transition_signal import announce_claims, has_claim_r
 from django_durable.options import Options
 from django_durable.registry import Call
 from django_durable.runs import enqueue
+from django_durable.runs.checkpoints import Ending
 from django_durable.runs.save_results import DirectRecorder
-from django_durable.runs.step_record import Ending
 from django_durable.worker.lease import Lease, Registration
 from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import current

@@ -16,7 +16,7 @@ from queue import Empty, SimpleQueue
 from django.db import connections
 
 from django_durable.worker import connection_reset
-from django_durable.workflows.executions import Execution
+from django_durable.workflows.active_executions import Execution
 
 logger = logging.getLogger("django_durable.worker")
 

@@ -14,15 +14,15 @@ from django_durable.claimed_run import (
     Outcome,
     Run,
 )
+from django_durable.runs.checkpoints import Recorder, StoredCheckpoint
 from django_durable.runs.request_context import default_context
-from django_durable.runs.step_record import Recorder, StoredCheckpoint
 from django_durable.worker import connection_reset
 from django_durable.worker.async_queues import AsyncQueues, is_async
 from django_durable.worker.event_loop import AsyncRuns, EventLoop
 from django_durable.worker.releaser import Releaser
 from django_durable.worker.run_counts import RunCounts, word_for
 from django_durable.worker.slot_threads import SlotThreads
-from django_durable.workflows.executions import Execution
+from django_durable.workflows.active_executions import Execution
 from django_durable.workflows.history import read_short_histories
 from django_durable.workflows.runner import Runner
 

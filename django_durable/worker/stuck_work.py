@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 
 from django_durable.claimed_run import Fence, Run
-from django_durable.claims.able_workers import AbleWorkers
+from django_durable.claims.workers_for_a_run import AbleWorkers
 from django_durable.database import statements
 from django_durable.models import Queue
 from django_durable.runs.ownership import still_owned

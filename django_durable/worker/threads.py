@@ -26,7 +26,6 @@ from django_durable.worker.capacity_notices import CapacityNotices
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.lease import Heartbeat, Registration
 from django_durable.worker.listener import Listener
-from django_durable.worker.lost_runs import StopLostRuns
 from django_durable.worker.maintenance_timer import (
     MaintenanceTimer,
     Prune,
@@ -39,6 +38,7 @@ from django_durable.worker.repeated_errors import OutageLog
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
+from django_durable.worker.stop_lost_runs import StopLostRuns
 from django_durable.worker.stuck_work import ReportHeldSlots, ReportUnservedQueues
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.write_and_claim import WriteAndClaim

@@ -17,7 +17,7 @@ from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT, ROWS_A_STA
 from django_durable.database.error_codes import ErrorKind, kind_of
 from django_durable.database.transactions import is_conflict
 from django_durable.exceptions import Superseded
-from django_durable.runs.step_record import Checkpoint, Ended, Ending
+from django_durable.runs.checkpoints import Checkpoint, Ended, Ending
 from django_durable.worker.thread_events import Wakeup
 
 logger = logging.getLogger("django_durable.worker")

@@ -12,10 +12,10 @@ import time
 from collections.abc import Callable
 
 from django_durable.worker.background_loop import Job
+from django_durable.worker.claim_ahead import Throughput
 from django_durable.worker.poller import Poller
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.slots import Slots
-from django_durable.worker.throughput import Throughput
 
 GATHER = 0.005  # seconds for more runs to end: to write many costs little more than to write one
 ENOUGH = 5  # stop gathering once one slot in this many is free

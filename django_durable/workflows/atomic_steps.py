@@ -10,9 +10,9 @@ from django_durable.database.outages import is_outage, through_outages
 from django_durable.database.transactions import Conflicts, read_committed
 from django_durable.exceptions import ControlFlow, NotSerializable, PayloadTooLarge
 from django_durable.payloads import serializer
+from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.ownership import lock_own_run
 from django_durable.runs.save_results import CommittedBefore, write_checkpoint
-from django_durable.runs.step_record import Checkpoint
 from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.durable_call import Operation, Pause
 from django_durable.workflows.history import has_step, read_step

@@ -21,15 +21,15 @@ from django_durable.exceptions import (
 )
 from django_durable.payloads import serializer
 from django_durable.runs import cancel as cancels
+from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.ownership import lock_own_run
 from django_durable.runs.save_results import CommittedBefore, write_checkpoint
-from django_durable.runs.step_record import Checkpoint
-from django_durable.workflows import locate
+from django_durable.workflows import database_of_run
 from django_durable.workflows.context import WorkflowContext, current, running_workflow
+from django_durable.workflows.database_of_run import RunAddress
 from django_durable.workflows.durable_call import Operation, at_once, converted
 from django_durable.workflows.guarded_writes import guarded
 from django_durable.workflows.history import read_step
-from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.replay import raised, replayed
 from django_durable.workflows.sync_and_async import is_plain_call, perform
 
@@ -117,7 +117,7 @@ def record_value(context: WorkflowContext, number: int, name: str, value: Any) -
 
 def record_error(context: WorkflowContext, number: int, name: str, error: Exception) -> Any:
     """Record the error and return it as `Raised`, or return the result that an earlier attempt committed."""
-    run, error = context.run, locate.explained(error, context.using)
+    run, error = context.run, database_of_run.explained(error, context.using)
     text = serializer.encode_error(error)
     checkpoint = Checkpoint.of(run, number, name, error=text)
     if through_outages(lambda: write_checkpoint(checkpoint, context.using), context.using):
@@ -150,7 +150,7 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
 
 def change_each(runs: Sequence[RunAddress], change: Callable[..., list[str]]) -> list[str]:
     """Call `change(ids, using=…)` once for each database, and return all ids that it changed."""
-    groups = locate.by_database(runs)
+    groups = database_of_run.by_database(runs)
     # a command raises for a single id, but a run that is alone in its database is still one of many
     skipped = (TransitionRefused, WorkflowNotFound) if len(groups) > 1 else ()
     changed: list[str] = []

@@ -14,8 +14,8 @@ from django.db import Error, connections, transaction
 
 from django_durable.claimed_run import Run, microseconds
 from django_durable.database import statements
+from django_durable.database.aware_datetimes import aware
 from django_durable.database.error_codes import is_read_only
-from django_durable.database.instants import aware
 from django_durable.exceptions import (
     StepFailed,
     UnexpectedStep,
@@ -27,7 +27,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import recorded_exceptions, serializer
 from django_durable.payloads.redaction import redacted_failure, redacts
 from django_durable.registry import WorkflowDeclaration, workflows
-from django_durable.runs.step_record import Checkpoint, Ended, Ending, Receipt, StoredCheckpoint
+from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt, StoredCheckpoint
 from django_durable.statuses import Status
 from django_durable.workflows.call_body import call_body
 from django_durable.workflows.calls_that_write import depth

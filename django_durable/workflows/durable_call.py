@@ -11,7 +11,7 @@ from collections.abc import Awaitable, Callable, Generator
 from functools import partial
 from typing import Any, NamedTuple
 
-from django_durable.runs.step_record import Receipt, StoredCheckpoint
+from django_durable.runs.checkpoints import Receipt, StoredCheckpoint
 
 Operation = Generator[Any, Any, Any]
 

@@ -13,12 +13,12 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.models import Event
 from django_durable.payloads import serializer
 from django_durable.runs.suspend_and_wake import wake_for_event
-from django_durable.workflows import locate
+from django_durable.workflows import database_of_run
 from django_durable.workflows.calls_that_write import WriteResult, effect, record_error, record_value
 from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow, required
+from django_durable.workflows.database_of_run import RunAddress
 from django_durable.workflows.durable_call import DurableCall, Operation, Pause, at_once
 from django_durable.workflows.guarded_writes import fenced
-from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.replay import replayed
 from django_durable.workflows.sleep import NOTHING, growing_pauses, poll_until, seconds_of, timer
 from django_durable.workflows.wait_for_result import settled
@@ -85,7 +85,7 @@ def _wait(context: WorkflowContext, event: tuple[str, str], until: float | None)
 def _read_outside(run: RunAddress, key: str, seconds: float | None) -> Operation:
     waited = 0.0
     for pause in growing_pauses():
-        found = _read(run.id, key, locate.database_of(*run))
+        found = _read(run.id, key, database_of_run.database_of(*run))
         if found is not NOTHING:
             return found
         if seconds is None or waited >= seconds:

@@ -27,10 +27,10 @@ from django_durable.payloads import serializer
 from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.suspend_and_wake import SuspendResult, suspend, warn_of_starvation
+from django_durable.workflows.active_executions import Execution
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.call_body import acall_body, call_body
 from django_durable.workflows.context import WorkflowContext
-from django_durable.workflows.executions import Execution
 from django_durable.workflows.outcome import outcome_of
 
 

@@ -19,12 +19,12 @@ from django_durable.exceptions import (
 )
 from django_durable.models import WorkflowStatus
 from django_durable.text import quoted
-from django_durable.workflows import locate
+from django_durable.workflows import database_of_run
 from django_durable.workflows.calls_that_write import record_error, record_value
 from django_durable.workflows.context import WorkflowContext, current
+from django_durable.workflows.database_of_run import RunAddress
 from django_durable.workflows.durable_call import Operation, Pause, Raised, converted
 from django_durable.workflows.handle import Handle, addresses_of, id_of
-from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.replay import replayed
 from django_durable.workflows.sleep import NOTHING, growing_pauses, poll_until
 from django_durable.workflows.wait_for_result import (
@@ -141,7 +141,7 @@ def _first(ids: Sequence[str], using: str) -> Any:
 
 
 def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
-    groups = locate.by_database(runs)
+    groups = database_of_run.by_database(runs)
 
     def poll() -> Any:
         firsts = {using: _first(ids, using) for using, ids in groups.items()}
@@ -154,8 +154,10 @@ def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
 
 
 def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Operation:
-    located = [RunAddress(run.id, using) for run, using in zip(runs, locate.databases_of(runs), strict=True)]
-    groups = locate.by_database(located)
+    located = [
+        RunAddress(run.id, using) for run, using in zip(runs, database_of_run.databases_of(runs), strict=True)
+    ]
+    groups = database_of_run.by_database(located)
 
     def poll() -> Any:
         parts = {using: _whole(ids, using, return_exceptions) for using, ids in groups.items()}

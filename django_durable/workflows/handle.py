@@ -25,11 +25,11 @@ from django_durable.runs import fork_delete_edit, resume_retry_rewind
 from django_durable.statuses import FINAL, Status
 from django_durable.template_safety import refuse_in_templates
 from django_durable.text import quoted
-from django_durable.workflows import calls_that_write, locate, recorded_steps, wait_for_result
+from django_durable.workflows import calls_that_write, database_of_run, recorded_steps, wait_for_result
 from django_durable.workflows.calls_that_write import observe
 from django_durable.workflows.context import current, refuse_inside
+from django_durable.workflows.database_of_run import RunAddress
 from django_durable.workflows.durable_call import DurableCall, Operation, Pause, at_once, converted
-from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.recorded_steps import RecordedStep
 from django_durable.workflows.sync_and_async import perform, twin
 
@@ -95,7 +95,7 @@ class Handle:
 
     @property
     def using(self) -> str:
-        self._using = self._using or locate.find([self.id]).get(self.id)
+        self._using = self._using or database_of_run.find([self.id]).get(self.id)
         return self._using or routing.current()
 
     @property

@@ -11,7 +11,7 @@ from django_durable.database import statements
 from django_durable.database.bulk_rows import text_array
 from django_durable.database.outages import through_outages
 from django_durable.database.statements import Rows
-from django_durable.runs.step_record import StoredCheckpoint
+from django_durable.runs.checkpoints import StoredCheckpoint
 
 LARGE_RESULT = 100_000  # bytes; larger results are loaded on demand
 FEW_STEPS, SMALL = 20, 2_000  # a short history has at most so many checkpoints, of so many bytes each

@@ -19,16 +19,16 @@ from django_durable.database.transactions import read_committed
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.ids_and_keys import check_identifier
 from django_durable.payloads import serializer
-from django_durable.runs.step_record import StepNumber
+from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.suspend_and_wake import wake_for_message
 from django_durable.statuses import FINAL
-from django_durable.workflows import locate
+from django_durable.workflows import database_of_run
 from django_durable.workflows.calls_that_write import WriteResult, effect, record_value
 from django_durable.workflows.context import WorkflowContext, current, required
+from django_durable.workflows.database_of_run import RunAddress
 from django_durable.workflows.durable_call import DurableCall, NonBlocking, Operation, at_once
 from django_durable.workflows.guarded_writes import guarded, write_own_run
 from django_durable.workflows.history import read_topics
-from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.replay import is_light, replayed
 from django_durable.workflows.sleep import NOTHING, poll_until, seconds_of, timer
 
@@ -121,7 +121,7 @@ def _take(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
 def _deliver_alone(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
     """Deliver from outside a body. Commits once all receivers are found; sorting prevents deadlocks."""
     with ExitStack() as transactions:
-        for using, ids in sorted(locate.by_database(runs).items()):
+        for using, ids in sorted(database_of_run.by_database(runs).items()):
             transactions.enter_context(read_committed(using))
             transactions.enter_context(transaction.atomic(using=using))
             _deliver(sorted(set(ids)), row, using)

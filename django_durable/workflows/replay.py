@@ -8,7 +8,7 @@ from django_durable.exceptions import ControlFlow, UnexpectedStep, UnknownPatch
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import may_hold
 from django_durable.payloads.recorded_exceptions import as_recorded
-from django_durable.runs.step_record import StoredCheckpoint
+from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.workflows.durable_call import Raised
 
 PATCH = "durable.patch:"  # prefix of the name of a patch marker

@@ -14,7 +14,7 @@ from heapq import heappop, heappush
 from itertools import count
 from typing import NamedTuple
 
-from django_durable.runs.step_record import StoredCheckpoint
+from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.workflows.step_numbers import Numbering
 
 TURNS = 24  # loop iterations for branches to get from a result to their next call

@@ -30,12 +30,12 @@ from django_durable.exceptions import (
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
 from django_durable.registry import WorkflowDeclaration, workflows
-from django_durable.runs.step_record import Ending, Recorder, StoredCheckpoint
+from django_durable.runs.checkpoints import Ending, Recorder, StoredCheckpoint
+from django_durable.workflows.active_executions import Execution, Executions
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.calls_that_write import depth
 from django_durable.workflows.context import AwaitOnLoop, WorkflowContext
 from django_durable.workflows.execute_once import aexecute_once, execute_once
-from django_durable.workflows.executions import Execution, Executions
 from django_durable.workflows.history import HistoryCache, read_topics
 from django_durable.workflows.missing_code import Deferrals
 from django_durable.workflows.steps import call_step

@@ -14,8 +14,8 @@ from django_durable.database import clock
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import DeadlinePassed, Superseded
 from django_durable.options import given_duration
+from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.ownership import still_owned
-from django_durable.runs.step_record import Checkpoint
 from django_durable.workflows.context import WorkflowContext, required
 from django_durable.workflows.durable_call import DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.guarded_writes import write_own_run

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from django_durable.exceptions import TooManyBranches, UncountedTask, UnorderedTask
-from django_durable.runs.step_record import StepNumber, StoredCheckpoint
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 
 FIRST = 1_000_000  # the lowest number that older releases gave to calls in tasks
 WIDTH = 1_000

@@ -19,7 +19,7 @@ from django_durable.database.outages import is_outage
 from django_durable.exceptions import NotSerializable, PayloadTooLarge
 from django_durable.payloads import serializer
 from django_durable.registry import StepDeclaration
-from django_durable.runs.step_record import Checkpoint, Receipt, StepNumber
+from django_durable.runs.checkpoints import Checkpoint, Receipt, StepNumber
 from django_durable.workflows.atomic_steps import AtomicStep
 from django_durable.workflows.blocking_calls import committed
 from django_durable.workflows.context import WorkflowContext

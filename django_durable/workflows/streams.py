@@ -15,12 +15,12 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.text import quoted
-from django_durable.workflows import locate
+from django_durable.workflows import database_of_run
 from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow, required
+from django_durable.workflows.database_of_run import RunAddress
 from django_durable.workflows.durable_call import DurableCall, at_once
 from django_durable.workflows.guarded_writes import fenced
-from django_durable.workflows.locate import RunAddress
 from django_durable.workflows.sleep import growing_pauses
 
 WRITE = "durable.write_stream"
@@ -104,7 +104,7 @@ def _first(run: RunAddress, key: str, position: int) -> tuple[StreamPage, Iterat
 
 def read_page(run: RunAddress, key: str, position: int) -> StreamPage:
     """Read the next values and the run's status in one query, so that no final value is missed."""
-    using = locate.database_of(*run)
+    using = database_of_run.database_of(*run)
     run = RunAddress(run.id, using)
     params = {"workflow": run.id, "key": key, "position": position, "batch": BATCH}
     rows = statements.fetch("select_stream", params, using)

@@ -24,10 +24,10 @@ from django_durable.exceptions import (
 from django_durable.exceptions.traceback_notes import show_traceback
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import recorded_exceptions, serializer
+from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.save_results import write_checkpoints
-from django_durable.runs.step_record import Checkpoint
 from django_durable.statuses import FINAL, PARKED, Status
-from django_durable.workflows import locate
+from django_durable.workflows import database_of_run
 from django_durable.workflows.context import WorkflowContext, required
 from django_durable.workflows.durable_call import DurableCall, Operation, Raised
 from django_durable.workflows.replay import replayed
@@ -145,7 +145,7 @@ def result_checkpoint(
     """Build the checkpoint for an awaited run's result. Its output is copied without decoding."""
     run = context.run
     error = (
-        locate.explained(found.error, context.using)
+        database_of_run.explained(found.error, context.using)
         if isinstance(found, Raised)
         else found.failure(ChildCancelled)
     )

@@ -11,7 +11,7 @@ from django.db.models.functions import Now
 from django.urls import reverse
 
 from django_durable import Status, send
-from django_durable.admin.time_scale import CUT, WIDTH, TimeRange, TimeScale
+from django_durable.admin.timeline_scale import CUT, WIDTH, TimeRange, TimeScale
 from django_durable.models import Message, Queue, WorkflowStatus
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo

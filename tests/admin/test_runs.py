@@ -15,7 +15,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from django_durable import Status
-from django_durable.admin import lists, steps
+from django_durable.admin import large_lists, steps
 from django_durable.models import Schedule, StepOutput, WorkflowStatus
 from django_durable.runs import duplicates
 from django_durable.statuses import LABELS, sources
@@ -108,7 +108,7 @@ class TestTheList:
         assert sorted(row.pk for row in response.context["cl"].result_list) == found
 
     def test_the_filters_offer_a_bounded_number_of_choices(self, admin_client, monkeypatch):
-        monkeypatch.setattr(lists, "MOST_CHOICES", 2)
+        monkeypatch.setattr(large_lists, "MOST_CHOICES", 2)
         for _ in range(5):
             QueueFactory()
         filters = {spec.title: spec for spec in admin_client.get(LIST).context["cl"].filter_specs}
@@ -124,7 +124,7 @@ class TestTheList:
         assert admin_client.get(f"{LIST}?{lookup}").status_code == 400
 
     def test_the_list_stops_counting_at_its_row_limit_and_says_so(self, admin_client, monkeypatch):
-        monkeypatch.setattr(lists, "MOST_ROWS", 3)
+        monkeypatch.setattr(large_lists, "MOST_ROWS", 3)
         for _ in range(3):
             run_in()
         assert "Only the first" not in admin_client.get(LIST).content.decode()

@@ -11,7 +11,7 @@ import pytest
 from django.db import connection
 
 from django_durable import Status
-from django_durable.claims import count_running, read_from_front
+from django_durable.claims import count_limit_usage, read_from_front
 from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.models import RateStart, WorkflowStatus
 from django_durable.queues import claim_plan
@@ -111,7 +111,7 @@ def test_a_claim_of_a_chosen_queue_takes_what_ranking_it_would_take(world, monke
 def read_in_smallest_parts(monkeypatch) -> None:
     monkeypatch.setattr(claim_plan, "FIRST_WINDOW", 1)
     monkeypatch.setattr(read_from_front, "STRETCH", 1)
-    monkeypatch.setattr(count_running, "MANY_FULL", 1)
+    monkeypatch.setattr(count_limit_usage, "MANY_FULL", 1)
 
 
 def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
@@ -119,9 +119,9 @@ def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
     monkeypatch.setattr(claim_plan, "FIRST_WINDOW", rng.choice([1, 1, 2, 4]))
     monkeypatch.setattr(read_from_front, "WINDOWS_BEFORE_DIRECTORY", rng.choice([1, 1, 2, 3]))
     monkeypatch.setattr(read_from_front, "STRETCH", rng.choice([1, 3, 10, 500]))
-    monkeypatch.setattr(count_running, "MANY_KEYS", rng.choice([1, 3, 100]))
-    monkeypatch.setattr(count_running, "MANY_FULL", rng.choice([1, 2, 20, 20]))
-    monkeypatch.setattr(count_running, "MOST_LIMITS", rng.choice([0, 0, 2, 2000]))
+    monkeypatch.setattr(count_limit_usage, "MANY_KEYS", rng.choice([1, 3, 100]))
+    monkeypatch.setattr(count_limit_usage, "MANY_FULL", rng.choice([1, 2, 20, 20]))
+    monkeypatch.setattr(count_limit_usage, "MOST_LIMITS", rng.choice([0, 0, 2, 2000]))
     monkeypatch.setattr(read_from_front, "GROUPS_A_STEP", rng.choice([1, 2, 5, 128]))
     monkeypatch.setattr(read_from_front, "MOST_GROUPS_AT_FIRST", rng.choice([0, 3, 1000]))
     monkeypatch.setattr(read_from_front, "GROWTH", rng.choice([1, 2, 4]))

@@ -13,8 +13,8 @@ from django_durable import control
 from django_durable.claimed_run import Deferred
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, WorkflowStatus
+from django_durable.runs.checkpoints import Ending
 from django_durable.runs.save_results import DirectRecorder
-from django_durable.runs.step_record import Ending
 from django_durable.testing import shift
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo

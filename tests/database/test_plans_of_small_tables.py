@@ -12,8 +12,8 @@ from django_durable.claimed_run import Completed, Fence
 from django_durable.claims.allowed_versions import WorkerIdentity
 from django_durable.database import statements
 from django_durable.database.statements import UNSORTED
+from django_durable.runs.checkpoints import Ending
 from django_durable.runs.save_results import settle_params
-from django_durable.runs.step_record import Ending
 from tests.testapp.workflows import echo
 
 

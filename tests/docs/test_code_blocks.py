@@ -13,7 +13,7 @@ from types import ModuleType
 import pytest
 
 from django_durable import conf, schedules
-from django_durable.schedules.sync import sync
+from django_durable.schedules.sync_with_code import sync
 from django_durable.statuses import LABELS, TRANSITIONS, Status
 from django_durable.testing import drain
 from django_durable.worker.command_line import add_arguments

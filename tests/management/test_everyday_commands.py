@@ -12,8 +12,8 @@ from django.core.management import CommandError, call_command
 from django.utils import timezone
 
 from django_durable import control, schedules, workflow
-from django_durable.management.moments import ago, instant
-from django_durable.management.progress import ProgressBar
+from django_durable.management.progress_bar import ProgressBar
+from django_durable.management.times_and_durations import ago, instant
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 from django_durable.workflows.handle import Handle

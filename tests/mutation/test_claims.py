@@ -9,7 +9,7 @@ import pytest
 from django.db import DatabaseError, connection
 
 from django_durable.claims import unlimited_queue as head_module
-from django_durable.claims.count_running import UsageCounter
+from django_durable.claims.count_limit_usage import UsageCounter
 from django_durable.claims.limited_queue import LimitedClaim
 from django_durable.claims.read_from_front import FrontReader, GroupHeads, Window
 from django_durable.queues.limits import Usage

@@ -26,7 +26,7 @@ from django.db import connection, connections, transaction
 from django_durable import Status
 from django_durable.claims import claim_runs as claimer_module
 from django_durable.claims import claim_transaction as attempt_module
-from django_durable.claims import count_running, read_from_front
+from django_durable.claims import count_limit_usage, read_from_front
 from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.claims.limited_queue import LimitedClaim
 from django_durable.models import RateStart, WorkflowStatus
@@ -161,7 +161,7 @@ def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
     monkeypatch.setattr(claim_plan, "FIRST_WINDOW", rng.choice([1, 2, 4]))
     monkeypatch.setattr(read_from_front, "STRETCH", rng.choice([1, 10, 500]))
     monkeypatch.setattr(read_from_front, "GROUPS_A_STEP", rng.choice([1, 5, 128]))
-    monkeypatch.setattr(count_running, "MANY_FULL", rng.choice([1, 2, 20]))
+    monkeypatch.setattr(count_limit_usage, "MANY_FULL", rng.choice([1, 2, 20]))
 
 
 def claim(world: QueueWorld, executor: int = 1) -> Account:

@@ -15,7 +15,7 @@ from django_durable import Status
 from django_durable.claimed_run import Completed, Deferred, Failed, Outcome, Run, Wait, Waiting
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.runs.step_record import Checkpoint, Ending
+from django_durable.runs.checkpoints import Checkpoint, Ending
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.releaser import Releaser
 from django_durable.worker.result_writer import ResultWriter

@@ -20,9 +20,9 @@ from django_durable.models import WorkflowStatus
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.blocked_loop import ReportBlockedLoop
 from django_durable.worker.event_loop import AsyncRuns, EventLoop
-from django_durable.worker.lost_runs import StopLostRuns
 from django_durable.worker.result_writer import ResultWriter
-from django_durable.workflows.executions import Execution
+from django_durable.worker.stop_lost_runs import StopLostRuns
+from django_durable.workflows.active_executions import Execution
 from django_durable.workflows.runner import Runner
 from tests.worker_jobs import claim_ready
 

@@ -20,7 +20,7 @@ from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
 from django_durable.worker.when_to_poll import FOLLOW_UP, LISTENING_INTERVAL, SOON
-from django_durable.workflows.executions import Execution
+from django_durable.workflows.active_executions import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
 from tests.still_clock import StillClock

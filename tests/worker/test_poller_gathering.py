@@ -9,7 +9,7 @@ import pytest
 from django_durable import Status
 from django_durable.claimed_run import Completed, Run
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.runs.step_record import Checkpoint, Ending
+from django_durable.runs.checkpoints import Checkpoint, Ending
 from django_durable.worker.write_and_claim import ENOUGH, GATHER, LONGEST_AHEAD, STALLED, WriteAndClaim
 from tests.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready

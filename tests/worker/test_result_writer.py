@@ -17,8 +17,8 @@ from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
+from django_durable.runs.checkpoints import Checkpoint, Ending
 from django_durable.runs.save_results import settle_params
-from django_durable.runs.step_record import Checkpoint, Ending
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.result_writer import ResultWriter
 from tests.factories import ExecutorFactory

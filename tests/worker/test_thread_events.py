@@ -11,7 +11,7 @@ from uuid import uuid4
 import pytest
 
 from django_durable.exceptions import Superseded
-from django_durable.runs.step_record import Checkpoint
+from django_durable.runs.checkpoints import Checkpoint
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.unwritten_results import UnwrittenCheckpoint
 

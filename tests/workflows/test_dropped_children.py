@@ -7,7 +7,7 @@ import pytest
 from django_durable import Status, gather, recv, send, step, workflow
 from django_durable.models import WorkflowStatus
 from django_durable.runs import enqueue
-from django_durable.runs.new_ids import free_ids
+from django_durable.runs.run_and_child_ids import free_ids
 from django_durable.testing import fail_step
 from tests.factories import WorkflowFactory
 

@@ -12,9 +12,9 @@ from django.utils.module_loading import import_string
 
 from django_durable import control
 from django_durable.management.command import DurableCommand
-from django_durable.management.moments import length
-from django_durable.management.one_run import failure
 from django_durable.management.run_filters import plain
+from django_durable.management.show_run import failure
+from django_durable.management.times_and_durations import length
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.statuses import Status
 from django_durable.workflow_function import Enqueuer

@@ -11,7 +11,7 @@ from django.core.management.base import BaseCommand, CommandError, CommandParser
 
 from django_durable.health import problems
 from django_durable.management.databases import add_database_option, chosen
-from django_durable.management.moments import length
+from django_durable.management.times_and_durations import length
 
 
 class Command(BaseCommand):

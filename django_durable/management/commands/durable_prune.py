@@ -12,9 +12,9 @@ from django_durable.durations import in_words
 from django_durable.maintenance.retention import Pruner
 from django_durable.management.command import DurableCommand
 from django_durable.management.databases import add_database_option
-from django_durable.management.moments import length
-from django_durable.management.progress import ProgressBar
+from django_durable.management.progress_bar import ProgressBar
 from django_durable.management.run_filters import status_named
+from django_durable.management.times_and_durations import length
 from django_durable.models import WorkflowStatus
 from django_durable.statuses import FINAL, LABELS, Status
 

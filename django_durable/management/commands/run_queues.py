@@ -28,8 +28,8 @@ from django_durable.management.databases import require_postgres
 from django_durable.management.missing_migrations import NOT_MIGRATED, missing_migrations
 from django_durable.text import first_line
 from django_durable.worker import child_processes
+from django_durable.worker.autoreload import CodeChanges
 from django_durable.worker.child_processes import ProcessSupervisor, start_again
-from django_durable.worker.code_changes import CodeChanges
 from django_durable.worker.command_line import WorkerOptions, add_arguments, child_arguments, worker_options
 from django_durable.worker.connecting import bound_waits, refused_for_good
 from django_durable.worker.missing_psycopg import REMEDY, fault_of_driver

@@ -7,8 +7,8 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from django_durable.claims.able_workers import AbleWorkers
-from django_durable.claims.waiting_reasons import Cause, Reason
+from django_durable.claims.reason_types import Cause, Reason
+from django_durable.claims.workers_for_a_run import AbleWorkers
 from django_durable.conf import settings
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import recorded_exceptions

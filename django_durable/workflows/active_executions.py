@@ -10,7 +10,7 @@ from typing import Any
 from django_durable.claimed_run import Fence, NoLongerOwned, Outcome, Run
 from django_durable.exceptions import Superseded
 from django_durable.instrumentation import Span, report
-from django_durable.runs.step_record import StoredCheckpoint
+from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import WorkflowContext
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django_durable.claimed_run import Fence
 from django_durable.runs.ownership import still_owned
 from django_durable.worker.background_loop import Job
-from django_durable.workflows.executions import Executions
+from django_durable.workflows.active_executions import Executions
 
 INTERVAL = 0.5
 

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 from django.utils import timezone
 from django.utils.dateparse import parse_date, parse_datetime
 
-from django_durable.database.instants import aware
+from django_durable.database.aware_datetimes import aware
 from django_durable.durations import LARGEST_FIRST, is_written_as_length, read
 from django_durable.exceptions import InvalidOption
 from django_durable.text import quoted

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from django_durable.claims.allowed_versions import WorkerIdentity
-from django_durable.claims.waiting_reasons import Cause, Reason
+from django_durable.claims.reason_types import Cause, Reason
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import AppVersion, Executor, WorkflowStatus

@@ -12,9 +12,9 @@ from django.db.models import Count, Q, QuerySet
 from django.utils.translation import gettext as _
 
 from django_durable.claims.count_from_oldest import OldestInFlight
-from django_durable.claims.count_running import UsageCounter
+from django_durable.claims.count_limit_usage import UsageCounter
 from django_durable.claims.rate_limits import seconds_to_next_start
-from django_durable.claims.waiting_reasons import Cause, Reason
+from django_durable.claims.reason_types import Cause, Reason
 from django_durable.durations import in_words
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.queues.limits import ScopeLimits, ScopeUsage

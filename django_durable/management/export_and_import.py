@@ -13,7 +13,7 @@ from django.core.management.base import CommandError
 from django.db import IntegrityError, models, transaction
 from django.utils import timezone
 
-from django_durable.database.instants import aware
+from django_durable.database.aware_datetimes import aware
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.statuses import FINAL, Status

@@ -16,9 +16,9 @@ from django.utils.translation import gettext_lazy
 
 from django_durable import api
 from django_durable.admin.base import log
-from django_durable.admin.commands import COMMANDS
+from django_durable.admin.command_definitions import COMMANDS
 from django_durable.admin.links import Links, with_query
-from django_durable.admin.rights import require
+from django_durable.admin.permissions import require
 from django_durable.database import routing, statements
 from django_durable.exceptions import DurableError
 from django_durable.models import WorkflowStatus

@@ -8,10 +8,10 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from django_durable import control
-from django_durable.database.instants import aware
+from django_durable.database.aware_datetimes import aware
 from django_durable.durations import in_words
-from django_durable.management.moments import shown
 from django_durable.management.table import printable, table
+from django_durable.management.times_and_durations import shown
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads.recorded_exceptions import restore, summary
 from django_durable.payloads.redaction import redacted, redacted_failure

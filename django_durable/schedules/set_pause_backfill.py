@@ -30,7 +30,13 @@ from django_durable.schedules.firing import (
     enqueue_runs,
     schedulable_names,
 )
-from django_durable.schedules.sync import declared_elsewhere, encoded_call, own_options, own_queue, sync
+from django_durable.schedules.sync_with_code import (
+    declared_elsewhere,
+    encoded_call,
+    own_options,
+    own_queue,
+    sync,
+)
 from django_durable.schedules.targets import Target, target_of
 from django_durable.text import closest, did_you_mean, quoted
 from django_durable.workflows.guarded_writes import guarded
