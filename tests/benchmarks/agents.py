@@ -7,7 +7,6 @@ package dbos is installed, the same agents run on its integration afterwards.
 
 from __future__ import annotations
 
-import json
 import os
 import subprocess
 import sys
@@ -70,11 +69,11 @@ def _on_dbos(runs: int, how: str) -> dict[str, float]:
     """The same agents on DBOS's integration, on the same server, in a database of their own."""
     url = urlsplit(os.environ["DATABASE_URL"])._replace(path=f"/dbos_{how}").geturl()
     command = [sys.executable, "-m", "tests.benchmarks.dbos_agents", str(runs), how]
-    done = subprocess.run(
-        command, env={**os.environ, "DBOS_DATABASE_URL": url}, stdout=subprocess.PIPE, check=True, cwd=ROOT
-    )
-    found: dict[str, float] = json.loads(done.stdout.splitlines()[-1])
-    return found
+    env = {**os.environ, "DBOS_DATABASE_URL": url}
+    with subprocess.Popen(command, env=env, stdout=subprocess.PIPE, cwd=ROOT) as worker:
+        most = _most_used(worker, lambda: worker.poll() is not None)
+        seconds = float(worker.communicate()[0].splitlines()[-1])
+    return {"seconds": seconds, "threads": most["threads"], "rss_mb": most["rss_mb"]}
 
 
 def _most_used(worker: subprocess.Popen[bytes], fact: Callable[[], bool]) -> dict[str, float]:

@@ -1,16 +1,15 @@
-"""The agents of `agents --scripted` on DBOS's integration, in a process of their own: its figures as JSON.
+"""The agents of `agents --scripted` on DBOS's integration, in a process of their own: prints their seconds.
 
-With `queued`, one transaction enqueues all of them, as for this package. With `started`, each is started
-directly once the start before it has returned, so that fewer are under way at a time.
+With `queued`, another process enqueues all of them in one transaction and waits for their end, as for this
+package. With `started`, each is started directly once the start before it has returned.
 """
 
 from __future__ import annotations
 
 import asyncio
-import json
 import os
+import subprocess
 import sys
-import threading
 import time
 
 from dbos import DBOS, DBOSClient
@@ -19,7 +18,7 @@ from pydantic_ai.durable_exec.dbos import DBOSDurability
 from pydantic_ai.models.function import FunctionModel
 from sqlalchemy import create_engine, text
 
-from tests.benchmarks.crew import rss_mb, threads, until
+from tests.benchmarks.crew import until
 from tests.benchmarks.scripted_agents import look_up, respond
 
 GLANCE = 0.1
@@ -40,9 +39,13 @@ async def scripted_agent() -> str:
 
 
 def queued(count: int) -> float:
+    DBOS.register_queue("agents", polling_interval_sec=GLANCE)
+    return float(subprocess.check_output([sys.executable, "-m", __spec__.name, str(count), "client"]))
+
+
+def enqueue_and_wait(count: int) -> float:
     """The seconds from the commit of the enqueues to the last result."""
     url = os.environ["DBOS_DATABASE_URL"]
-    DBOS.register_queue("agents", polling_interval_sec=GLANCE)
     client = DBOSClient(system_database_url=url)
     with create_engine(url.replace("postgresql://", "postgresql+psycopg://")).connect() as connection:
         for _ in range(count):
@@ -63,7 +66,9 @@ async def started(count: int) -> float:
     return time.monotonic() - began
 
 
-def main() -> None:
+def main(count: int, how: str) -> float:
+    if how == "client":
+        return enqueue_and_wait(count)
     DBOS(
         config={
             "name": "scripted",
@@ -72,24 +77,11 @@ def main() -> None:
         }
     )
     DBOS.launch()
-    most, ended = {"threads": 0.0, "rss_mb": 0.0}, threading.Event()
-
-    def look() -> None:
-        while not ended.wait(GLANCE):
-            most["threads"] = max(most["threads"], threads(os.getpid()) - 1)  # without this one
-            most["rss_mb"] = max(most["rss_mb"], rss_mb(os.getpid()))
-
-    looker = threading.Thread(target=look)
-    looker.start()
     try:
-        count = int(sys.argv[1])
-        seconds = queued(count) if sys.argv[2] == "queued" else asyncio.run(started(count))
+        return queued(count) if how == "queued" else asyncio.run(started(count))
     finally:
-        ended.set()
-        looker.join()
         DBOS.destroy()
-    print(json.dumps({"seconds": seconds, **most}))
 
 
 if __name__ == "__main__":
-    main()
+    print(main(int(sys.argv[1]), sys.argv[2]))
