@@ -8,7 +8,18 @@ import sys
 from importlib import import_module
 from pathlib import Path
 
-BENCHMARKS = ("admin", "agents", "claim", "load", "pinned", "schedules", "servers", "sleepers", "workflows")
+BENCHMARKS = (
+    "admin",
+    "agents",
+    "claim",
+    "load",
+    "peers",
+    "pinned",
+    "schedules",
+    "servers",
+    "sleepers",
+    "workflows",
+)
 ROOT = Path(__file__).resolve().parents[2]
 
 

@@ -13,6 +13,7 @@ SETTINGS = {
     "fsync": "on",
     "synchronous_commit": "on",
     "shared_buffers": "256MB",
+    "max_connections": "300",
     "max_wal_size": "4GB",
     "checkpoint_timeout": "30min",
     "autovacuum": "off",  # a benchmark vacuums where its text says so, and nothing else moves meanwhile
