@@ -122,14 +122,14 @@ def aread_stream(workflow_id: str | Handle, key: str, position: int = 0) -> Asyn
 
 def gather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]:
     """Wait for all runs and return their results in order; raises the first error of that order."""
-    from django_durable.workflows import gather as gathering
+    from django_durable.workflows import gather_and_wait_first as gathering
 
     return perform("gather()", lambda: gathering.gather(runs, return_exceptions=return_exceptions))
 
 
 def wait_first(*runs: str | Handle) -> Handle:
     """Wait until one of the runs has ended, and return it; the others go on."""
-    from django_durable.workflows import gather as gathering
+    from django_durable.workflows import gather_and_wait_first as gathering
 
     return perform("wait_first()", lambda: gathering.wait_first(runs))
 

@@ -51,7 +51,7 @@ class DurableConfig(AppConfig):
     def ready(self) -> None:
         # these need the models, which are loaded by now; checks register themselves
         from django_durable import checks, logs  # noqa: F401
-        from django_durable.database import session_settings
+        from django_durable.database import interval_style
         from django_durable.models import loaded_runs
         from django_durable.models.queues_from_settings import sync_queues
         from django_durable.payloads import model_references
@@ -59,7 +59,7 @@ class DurableConfig(AppConfig):
         from django_durable.schedules.sync_with_code import sync_after_migrate
 
         model_references.register()
-        session_settings.register()
+        interval_style.register()
         loaded_runs.register()
         logs.connect()
         workflows.register_finder(_find_task)

@@ -18,12 +18,12 @@ from django_durable import find_runs
 from django_durable.claims import why_waiting as reasons
 from django_durable.claims.reason_types import Cause, Reason
 from django_durable.database import routing
-from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidOption
 from django_durable.find_queues import QueueAtWork, queues_at_work
 from django_durable.find_runs import Counts, Filters
 from django_durable.ids_and_keys import check_identifier, check_priority
-from django_durable.models import AppVersion, Queue, WorkflowStatus
+from django_durable.models import Queue, WorkflowStatus
+from django_durable.models.app_version import set_latest
 from django_durable.models.queue import QueueQuerySet
 from django_durable.option_names import suggestion
 from django_durable.options import Options
@@ -176,7 +176,7 @@ def unpause(queues: str | Iterable[str]) -> int:
 def set_latest_version(name: str) -> None:
     """Choose the registered version that runs without a version go to; raises AppVersion.DoesNotExist."""
     version = check_identifier("app version", name)
-    promoted: Any = calls_that_write.as_step("set_latest_version", lambda: _set_latest(version))
+    promoted: Any = calls_that_write.as_step("set_latest_version", lambda: set_latest(version))
     return promoted  # None, or an awaitable for the async twin
 
 
@@ -245,17 +245,6 @@ def _existing(names: list[str]) -> list[QueueQuerySet]:
     if missing:
         raise Queue.DoesNotExist(f"there is no queue {', '.join(map(repr, missing))}; no queue was changed")
     return rows
-
-
-def _set_latest(name: str) -> None:
-    using = routing.current()
-    version = AppVersion.objects.using(using).filter(pk=name)
-    if not version.update(promoted_at=ClockTimestamp()):
-        known = ", ".join(map(repr, AppVersion.objects.using(using).values_list("pk", flat=True)[:10]))
-        raise AppVersion.DoesNotExist(
-            f"no version {name!r} is registered (there is {known or 'none'}); "
-            "a worker registers its own at its start"
-        )
 
 
 acancel = twin(cancel)

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from string import Formatter
+from typing import Any
 
 from django_durable.exceptions import InvalidOption
 
@@ -26,3 +27,8 @@ def check_template(option: str, key: str, parameters: Collection[str], owner: st
                 f"{option} {key!r} names {argument!r}, which is not an argument of {owner}; "
                 f"its arguments are {', '.join(parameters) or 'none'}"
             )
+
+
+def filled_keys(templates: Mapping[str, str], arguments: Mapping[str, Any]) -> dict[str, str]:
+    """Fill the template of each option from the arguments of a call."""
+    return {option: template.format_map(arguments) for option, template in templates.items()}

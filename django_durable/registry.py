@@ -16,7 +16,7 @@ from django_durable.exceptions.errors import (
     UnknownWorkflow,
 )
 from django_durable.ids_and_keys import check_identifier
-from django_durable.key_templates import check_template, is_template
+from django_durable.key_templates import check_template, filled_keys, is_template
 from django_durable.options import NAMES, Options, duration
 from django_durable.retry_policy import RetryPolicy
 from django_durable.text import closest, quoted
@@ -206,10 +206,7 @@ class WorkflowDeclaration:
             return options
         own = ((name, getattr(self.options, name)) for name in KEYS)
         ours = {name: key for name, key in own if is_template(key) and getattr(options, name) == key}
-        if not ours:
-            return options
-        arguments = self.arguments(args, kwargs)
-        return options.changed(**{name: key.format_map(arguments) for name, key in ours.items()})
+        return options.changed(**filled_keys(ours, self.arguments(args, kwargs))) if ours else options
 
     @property
     def parameters(self) -> tuple[str, ...]:

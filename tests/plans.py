@@ -112,7 +112,7 @@ def explain(name: str, wanted: Wanted, places: dict[str, Any], *, is_general: bo
     kept = Prepared.of("explained", text)
     with transaction.atomic(), connection.cursor() as cursor:
         if is_general:
-            cursor.execute(f"{sql.load('set_plans_general')}; {kept.make}")
+            cursor.execute(f"{sql.load('set_plans_and_timeouts')}; {kept.make}")
             text = kept.use
         if name in UNSORTED:
             cursor.execute(sql.load("set_sorts_forbidden"))

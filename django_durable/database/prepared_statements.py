@@ -33,7 +33,7 @@ LIFETIME = 5.0  # seconds
 NEVER_EXPIRE = frozenset({"insert_run", "update_claimed_from_front"})
 IDLE, IN_ERROR = 0, 3  # transaction states of libpq
 NOT_PLANNED = frozenset({"listen"})
-SETTINGS = ("set_plans_general", "set_plans_as_before", "set_sorts_forbidden", "set_sorts_allowed")
+SETTINGS = ("set_plans_and_timeouts", "set_plans_as_before", "set_sorts_forbidden", "set_sorts_allowed")
 _PARAMETER = re.compile(r"%\((\w+)\)s")
 
 

@@ -117,7 +117,7 @@ def _send_one_by_one(
     """Return each statement's rows and row count. Uses a transaction, which the planner settings need."""
     is_within = connection.in_atomic_block
     with nullcontext() if is_within else transaction.atomic(using=connection.alias):
-        cursor.execute(sql.load("set_plans_general"))
+        cursor.execute(sql.load("set_plans_and_timeouts"))
         answers = [_send_alone(name, params, cursor) for name, params in queries]
         if is_within:
             cursor.execute(sql.load("set_plans_as_before"))

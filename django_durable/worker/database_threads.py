@@ -20,7 +20,7 @@ from django.db import Error, connections
 
 from django_durable.database.outages import note_connection, note_outage
 from django_durable.exceptions import TransactionLeftOpen
-from django_durable.worker import connection_reset
+from django_durable.worker import clean_between_runs
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -68,13 +68,13 @@ class DatabaseThreads:
         self._threads.append(thread)
 
     def _work(self) -> None:
-        connection_reset.adopt_thread()
+        clean_between_runs.adopt_thread()
         try:
             while True:
                 try:
-                    call = self._calls.get(timeout=connection_reset.idle_timeout())
+                    call = self._calls.get(timeout=clean_between_runs.idle_timeout())
                 except Empty:
-                    connection_reset.close_idle()
+                    clean_between_runs.close_idle()
                     continue
                 if call is None:
                     return
@@ -153,18 +153,18 @@ class _BlockingCall:
             self._then()
 
     def _make(self, using: str) -> None:
-        connection_reset.refresh()
+        clean_between_runs.refresh()
         note_connection(using)
         try:
             result = self._function()
             _refuse_open_transaction()
         except BaseException as error:
             note_outage(error, using)
-            connection_reset.leave_clean()
+            clean_between_runs.leave_clean()
             self._future.set_exception(error)
             del self  # the error's traceback holds this frame
         else:
-            connection_reset.leave_clean()
+            clean_between_runs.leave_clean()
             self._future.set_result(result)
 
 

@@ -15,7 +15,7 @@ from contextlib import suppress
 from typing import Any
 
 from django_durable.runs.request_context import default_context
-from django_durable.worker import connection_reset
+from django_durable.worker import clean_between_runs
 from django_durable.worker.database_threads import ClosingThreads, DatabaseThreads
 from django_durable.worker.event_loop_load import LoopLoad
 from django_durable.workflows.active_executions import Execution
@@ -107,13 +107,13 @@ class EventLoop:
 
         Meanwhile the slot gives up its idle connections if they are scarce, as the step may need one.
         """
-        connection_reset.lend()
+        clean_between_runs.lend()
         answer = self.submit(attempt)
         while not wait([answer], CHECK_INTERVAL).done:
             if context.broken_by is not None:
                 answer.cancel()
                 raise context.broken_by
-            connection_reset.lend()
+            clean_between_runs.lend()
         return answer.result()
 
     def start_task(self, work: Coroutine[Any, Any, None]) -> None:

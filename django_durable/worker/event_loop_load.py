@@ -11,7 +11,7 @@ import math
 import time
 from collections.abc import Callable, Sized
 
-from django_durable.worker.claim_ahead import Throughput
+from django_durable.worker.throughput import Throughput
 
 FEWEST_RUNS = 100  # runs that a loop takes however busy it is
 RUNS_PER_IDLE_SAMPLE = 150  # further runs after a sample of an idle loop; the busier it is, the fewer

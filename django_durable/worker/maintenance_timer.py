@@ -18,7 +18,7 @@ from django_durable.maintenance.retention import Pruner
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync_with_code import sync
 from django_durable.worker.background_loop import Job
-from django_durable.worker.when_to_poll import LISTENING_INTERVAL, Backoff
+from django_durable.worker.polls_after_notices import LISTENING_INTERVAL, Backoff
 
 LONGEST_SLEEP = 1.0
 HELD_ELSEWHERE = 0.1  # seconds until rows that another worker has locked are checked again

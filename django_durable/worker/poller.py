@@ -1,6 +1,6 @@
 """Polls all queues of a worker with one statement, and claims runs from them for its free slots.
 
-Each queue has its own interval (`queue_state`); notices and runs that wake add polls (`when_to_poll`).
+Each queue has its own interval (`poll_intervals`); notices and wakes add polls (`polls_after_notices`).
 """
 
 from __future__ import annotations
@@ -17,12 +17,12 @@ from django_durable.claims.claim_runs import Claimer, ClaimResult
 from django_durable.claims.unlimited_queue import UnlimitedClaim
 from django_durable.database.error_codes import code_of, is_connection_lost, succeeds_later
 from django_durable.worker.lease import Heartbeat
-from django_durable.worker.queue_state import SHORTEST_INTERVAL, QueueState
+from django_durable.worker.poll_intervals import SHORTEST_INTERVAL, QueueState
+from django_durable.worker.polls_after_notices import FOLLOW_UP, SOON, PollTimer, jitter
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.unanswered_claims import UnansweredClaims
-from django_durable.worker.when_to_poll import FOLLOW_UP, SOON, PollTimer, jitter
 
 LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
 VERSION_HOLDS = 10.0  # seconds between checks whether this release is the newest

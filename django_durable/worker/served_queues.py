@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from django_durable.models import Queue
 from django_durable.worker.background_loop import Job
-from django_durable.worker.when_to_poll import LISTENING_INTERVAL
+from django_durable.worker.polls_after_notices import LISTENING_INTERVAL
 
 INTERVAL = 1.0
 COLUMNS = ("name", "paused_at", "polling_interval", "worker_concurrency")

@@ -15,7 +15,7 @@ from queue import Empty, SimpleQueue
 
 from django.db import connections
 
-from django_durable.worker import connection_reset
+from django_durable.worker import clean_between_runs
 from django_durable.workflows.active_executions import Execution
 
 logger = logging.getLogger("django_durable.worker")
@@ -99,7 +99,7 @@ class SlotThreads:
                 self._threads.append(thread)
 
     def _work(self) -> None:
-        connection_reset.adopt_thread()
+        clean_between_runs.adopt_thread()
         try:
             while True:
                 self._is_one_waking = False
@@ -120,9 +120,9 @@ class SlotThreads:
         try:
             while not self._waiting:
                 try:
-                    self._wakes.get(timeout=connection_reset.idle_timeout())
+                    self._wakes.get(timeout=clean_between_runs.idle_timeout())
                 except Empty:
-                    connection_reset.close_idle()
+                    clean_between_runs.close_idle()
                 else:
                     return
         finally:

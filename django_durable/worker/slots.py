@@ -16,7 +16,7 @@ from django_durable.claimed_run import (
 )
 from django_durable.runs.checkpoints import Recorder, StoredCheckpoint
 from django_durable.runs.request_context import default_context
-from django_durable.worker import connection_reset
+from django_durable.worker import clean_between_runs
 from django_durable.worker.async_queues import AsyncQueues, is_async
 from django_durable.worker.event_loop import AsyncRuns, EventLoop
 from django_durable.worker.releaser import Releaser
@@ -206,12 +206,12 @@ class Slots:
 
     def _occupy(self, execution: Execution) -> None:
         try:
-            connection_reset.refresh()
+            clean_between_runs.refresh()
             self._defaults.copy().run(self.runner.execute, execution)
         except BaseException as error:  # the slot outlives whatever a body does
             self.runner.defer_crashed(execution, error)
         finally:
-            connection_reset.leave_clean()
+            clean_between_runs.leave_clean()
             self._busy.discard(execution)
             self.ended += 1
             self.on_slot_free()

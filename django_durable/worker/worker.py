@@ -5,9 +5,7 @@ from __future__ import annotations
 import gc
 import logging
 import os
-import sys
 import time
-from pathlib import Path
 
 from django_durable.conf import settings
 from django_durable.worker.command_line import WorkerOptions
@@ -15,13 +13,13 @@ from django_durable.worker.connection_budget import connections_needed
 from django_durable.worker.cpu_cores import pin_to_core
 from django_durable.worker.stop_signals import ExitStatus, StopRequests, log_stacks
 from django_durable.worker.threads import WorkerThreads
+from django_durable.worker.when_to_exit import ExitCondition
 
 WATCH = 1.0  # seconds between checks of the threads
 QUICK_CHECK_INTERVAL = 0.02  # seconds between checks in burst mode and while draining
 MIN_STUCK_AFTER = 5.0  # seconds; a tick that takes longer than both this and a lease has its connection cut
 GRACE = 5.0  # seconds to write and release after the drain
 GRACE_WHEN_FORCED = 2.0  # replaces GRACE after a second signal
-MEGABYTE = 1024 * 1024
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -33,9 +31,8 @@ class Worker:
         self.options = options
         self.requests = requests
         self.threads = WorkerThreads(options, settings(), requests.wakeup)
+        self.exit_condition = ExitCondition(options, self.threads)
         self._stuck_after = max(settings().lease, MIN_STUCK_AFTER)
-        self._awaited_poll: int | None = None
-        self._taken = 0  # the number of claimed runs when that poll was requested
 
     def run(self) -> ExitStatus:
         began = time.monotonic()
@@ -44,7 +41,7 @@ class Worker:
         gc.freeze()  # loaded modules are never garbage, so collections need not scan them
         self.threads.start()
         self._announce()
-        while not self.requests.wants_stop and not self._is_over():
+        while not self.requests.wants_stop and not self.exit_condition.is_met():
             self.requests.wakeup.wait(QUICK_CHECK_INTERVAL if self.options.burst else WATCH)
             self._watch()
         is_hung = not self._stop()
@@ -83,32 +80,6 @@ class Worker:
                 logger.error(message, job_thread.name, job_thread.stuck_for, extra=_event("stuck"))
                 job_thread.cut_connection()
 
-    def _is_over(self) -> bool:
-        """Whether the worker has reached its run or memory limit, or finished its burst."""
-        if self.threads.slots.is_spent and self.threads.slots.is_idle:
-            _say("recycled", "claimed %d runs, which is --max-tasks: exiting", self.options.max_tasks)
-            return True
-        if self.options.max_memory is not None and (used := resident_megabytes()) > self.options.max_memory:
-            _say("recycled", "uses %d MB, more than the limit of %d: exiting", used, self.options.max_memory)
-            return True
-        return self.options.burst and self._burst_is_over()
-
-    def _burst_is_over(self) -> bool:
-        """Whether the worker is idle, and a full poll that began after that found no work.
-
-        A run may start, enqueue others and end between two checks, so the count of claims must not change.
-        Read the poll, then the count, then the owned runs: each covers what the one before it missed.
-        """
-        last, taken = self.threads.poller.last_full_poll, self.threads.slots.counts.done["claimed"]
-        if not self.threads.is_drained or taken != self._taken:
-            self._awaited_poll, self._taken = None, taken
-        elif self._awaited_poll is None:
-            self._awaited_poll = self.threads.poller.poll_all()
-        elif last.number >= self._awaited_poll:
-            self._awaited_poll = None
-            return not last.found
-        return False
-
     def _announce(self) -> None:
         names = ", ".join(self.options.queues) or "all"
         if self.options.exclude:
@@ -135,18 +106,6 @@ class Worker:
         extra = _event("end", seconds=seconds, released=given_back, **done)
         message = "worker %d ends after %.1f s: %s, %d released"
         logger.info(message, os.getpid(), seconds, counts, given_back, extra=extra)
-
-
-def resident_megabytes() -> int:
-    """Return the resident memory of this process, or its peak if the OS reports only that."""
-    try:
-        pages = int(Path("/proc/self/statm").read_text().split()[1])
-        return pages * os.sysconf("SC_PAGESIZE") // MEGABYTE
-    except OSError:
-        import resource  # not on Windows, which has no such call
-
-        peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-        return peak // MEGABYTE if sys.platform == "darwin" else peak // 1024
 
 
 def _say(event: str, message: str, *args: object) -> None:

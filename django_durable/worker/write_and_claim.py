@@ -7,23 +7,17 @@ worker claims more than it has free slots, so that no slot is idle.
 
 from __future__ import annotations
 
-import math
 import time
 from collections.abc import Callable
 
 from django_durable.worker.background_loop import Job
-from django_durable.worker.claim_ahead import Throughput
+from django_durable.worker.claim_ahead import ClaimAhead
 from django_durable.worker.poller import Poller
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.slots import Slots
 
 GATHER = 0.005  # seconds for more runs to end: to write many costs little more than to write one
 ENOUGH = 5  # stop gathering once one slot in this many is free
-BATCH = 0.06  # seconds of work that one claim takes ahead
-LARGEST_BATCH = 400
-BATCHES_AHEAD = 3  # one runs while the next is claimed, and their sizes vary
-STALLED = 0.1  # seconds without a finished run, after which runs claimed ahead are released
-LONGEST_AHEAD = 0.5  # and seconds after the last such claim, in case the runs have only become slow
 
 
 class WriteAndClaim(Job):
@@ -36,11 +30,10 @@ class WriteAndClaim(Job):
         self.poller = poller
         self.slots = slots
         self.wake = wake
-        self._throughput = Throughput()
+        self._ahead = ClaimAhead(slots)
         self._is_gathering = False
         self._is_called = False  # whether a tick was requested since the last one began
         self._goes_apart = False  # after an error, write and claim separately to see which fails
-        self._ahead_since = math.inf  # when runs were claimed ahead, if any may be left of them
 
     def tick(self) -> float:
         self._is_called = False
@@ -48,8 +41,8 @@ class WriteAndClaim(Job):
         if self._is_gathering:
             return GATHER
         if self.writer.backlog and self._write() and (until_next := self.poller.until_next_poll) > 0:
-            return min(until_next, self.writer.due_in, self._release_stalled())
-        return min(self.poller.tick(), self.writer.due_in, self._release_stalled())
+            return min(until_next, self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
+        return min(self.poller.tick(), self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
 
     def finish(self) -> None:
         self.writer.finish()
@@ -57,7 +50,7 @@ class WriteAndClaim(Job):
     @property
     def _may_gather(self) -> bool:
         """Whether results can wait for a larger batch: no body waits for them, and there is more work."""
-        if self.writer.is_waited_for or (self.slots.unstarted and self._ahead):
+        if self.writer.is_waited_for or (self.slots.unstarted and self._ahead.count):
             return False
         return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
@@ -69,8 +62,8 @@ class WriteAndClaim(Job):
 
     def _write(self) -> bool:
         """Write the results, with a claim if possible. Returns whether that claim was filled."""
-        self._throughput.note(self.slots.ended, time.monotonic())
-        ahead = self._ahead
+        self._ahead.throughput.note(self.slots.ended, time.monotonic())
+        ahead = self._ahead.count
         claim = None if self._goes_apart else self.poller.unlimited_claim(ahead)
         if claim is None:
             self.writer.write()
@@ -85,24 +78,6 @@ class WriteAndClaim(Job):
         self._goes_apart = False
         if runs:
             self.poller.took(runs, claim)
-            self._ahead_since = time.monotonic() if ahead else self._ahead_since
+            if ahead:
+                self._ahead.claimed_at = time.monotonic()
         return runs is not None and len(runs) == claim.slots
-
-    @property
-    def _ahead(self) -> int:
-        if self.slots.most != math.inf:
-            return 0
-        batch = min(int(self._throughput.per_second * BATCH), LARGEST_BATCH)
-        return batch if self.slots.unstarted <= (BATCHES_AHEAD - 1) * batch else 0
-
-    def _release_stalled(self) -> float:
-        """Release runs claimed ahead if the slots have slowed. Returns the seconds to the next check."""
-        if self._ahead_since == math.inf or not self.slots.unstarted:
-            self._ahead_since = math.inf
-            return math.inf
-        stalled_at = max(self._throughput.last_end, self._ahead_since) + STALLED
-        left = min(stalled_at, self._ahead_since + LONGEST_AHEAD) - time.monotonic()
-        if left <= 0:
-            self._ahead_since = math.inf  # or the next claim's runs would be released before they can begin
-            self.slots.release_unstarted()
-        return max(left, 0.0)

@@ -28,6 +28,7 @@ from django_durable.exceptions import (
 )
 from django_durable.runs.checkpoints import Checkpoint, Receipt, Recorder, StepNumber, StoredCheckpoint
 from django_durable.runs.steps_to_repeat import FailureOrigin, SeenFailures
+from django_durable.workflows.branch_state import Branches
 from django_durable.workflows.durable_call import NonBlocking, Operation, Raised
 from django_durable.workflows.ignored_cancels import slow_down
 from django_durable.workflows.lost_connections import LostConnections
@@ -36,7 +37,6 @@ from django_durable.workflows.result_order import ResultOrder
 from django_durable.workflows.step_context import step_here
 from django_durable.workflows.step_numbers import LAST, Numbering, current_task
 from django_durable.workflows.tasks_of_sync_bodies import SyncBodyTasks
-from django_durable.workflows.waiting_branches import Branches
 
 AwaitOnLoop = Callable[["WorkflowContext", Awaitable[Any]], Any]
 StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import Any, NoReturn
 
+from django_durable.claimed_run import NoLongerOwned, Outcome, Run, Wait, Waiting
+from django_durable.database import statements
+from django_durable.database.outages import through_outages
 from django_durable.exceptions import ContinuedAsNew
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
@@ -20,3 +23,10 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
         text = serializer.encode_call(args, kwargs)
         context.broken_by = ContinuedAsNew(context.run.id, text, serializer.own().tag)
     raise context.broken_by
+
+
+def restart(run: Run, given: ContinuedAsNew, using: str) -> Outcome:
+    """Reset the run and suspend it for no time, so that other runs or a shutdown can come first."""
+    params = {"id": run.id, "token": run.token, "input": given.input, "serialization": given.serialization}
+    held = through_outages(lambda: statements.fetch("update_continued_as_new", params, using), using)
+    return Waiting(Wait(until=run.started_at)) if held else NoLongerOwned()

@@ -15,7 +15,6 @@ from django_durable.claimed_run import (
     Wait,
     Waiting,
 )
-from django_durable.database import statements
 from django_durable.database.outages import await_database, is_outage, through_outages
 from django_durable.exceptions import (
     ContinuedAsNew,
@@ -26,11 +25,13 @@ from django_durable.exceptions import (
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.registry import Call, WorkflowDeclaration
-from django_durable.runs.suspend_and_wake import SuspendResult, suspend, warn_of_starvation
+from django_durable.runs.parents_waiting_forever import warn_of_starvation
+from django_durable.runs.suspend_and_wake import SuspendResult, suspend
 from django_durable.workflows.active_executions import Execution
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.call_body import acall_body, call_body
 from django_durable.workflows.context import WorkflowContext
+from django_durable.workflows.continue_as_new import restart
 from django_durable.workflows.outcome import outcome_of
 
 
@@ -122,17 +123,10 @@ def _conclude(
     if isinstance(error, UnknownPatch):
         raise error
     if isinstance(error, ContinuedAsNew):
-        return _continue_as_new(run, error, context.using)
+        return restart(run, error, context.using)
     if not is_outage(error, context.using) or not context.lost_connections.allow_again(error):
         return outcome_of(error, context, declaration)
     return None
-
-
-def _continue_as_new(run: Run, given: ContinuedAsNew, using: str) -> Outcome:
-    """Reset the run and suspend it for no time, so that other runs or a shutdown can come first."""
-    params = {"id": run.id, "token": run.token, "input": given.input, "serialization": given.serialization}
-    held = through_outages(lambda: statements.fetch("update_continued_as_new", params, using), using)
-    return Waiting(Wait(until=run.started_at)) if held else NoLongerOwned()
 
 
 def _leave(run: Run, wait: Wait, using: str) -> Outcome | None:

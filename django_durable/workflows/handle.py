@@ -2,22 +2,16 @@
 
 from __future__ import annotations
 
-import logging
-import time
 from collections.abc import Callable, Iterable
 from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from asgiref.sync import sync_to_async
-from django.db import connections
 
-from django_durable.claims.why_waiting import why_waiting
 from django_durable.database import routing, statements
 from django_durable.exceptions import (
     InvalidIdentifier,
-    ResultTimeout,
-    WaitInTransaction,
     WorkflowNotFound,
 )
 from django_durable.models.workflow import WorkflowStatus
@@ -29,7 +23,7 @@ from django_durable.workflows import calls_that_write, database_of_run, recorded
 from django_durable.workflows.calls_that_write import observe
 from django_durable.workflows.context import current, refuse_inside
 from django_durable.workflows.database_of_run import RunAddress
-from django_durable.workflows.durable_call import DurableCall, Operation, Pause, at_once, converted
+from django_durable.workflows.durable_call import DurableCall, Operation, at_once, converted
 from django_durable.workflows.recorded_steps import RecordedStep
 from django_durable.workflows.sync_and_async import perform, twin
 
@@ -37,11 +31,6 @@ if TYPE_CHECKING:
     from django.db.models import QuerySet
 
 STATUS = "durable.status"
-SHORTEST_POLL = 0.01
-LONGEST_POLL = 0.5
-SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
-
-logger = logging.getLogger("django_durable.result")
 
 
 def id_of(run: str | Handle) -> str:
@@ -129,23 +118,7 @@ class Handle:
     def _outcome(self, timeout: float | timedelta | None) -> DurableCall:
         if current() is not None:
             return wait_for_result.result(self.id, timeout)
-        return self._poll(wait_for_result.limit_of(timeout))
-
-    def _poll(self, seconds: float | None) -> Operation:
-        give_up = None if seconds is None else time.monotonic() + seconds
-        pause = SHORTEST_POLL
-        began: float | None = time.monotonic()
-        while (ended := self._ended()) is None:
-            if connections[self.using].in_atomic_block:
-                raise WaitInTransaction("result() of a run that has not ended")
-            if give_up is not None and time.monotonic() + pause > give_up:
-                raise ResultTimeout(self.id, float(seconds or 0))
-            yield Pause(pause)
-            pause = min(pause * 1.5, LONGEST_POLL)
-            if began is not None and time.monotonic() - began > SILENT_FOR:
-                self._say_why_waiting()
-                began = None
-        return ended.outcome()
+        return wait_for_result.poll_from_outside(self.id, lambda: self.using, self._ended, timeout)
 
     @property
     def result_now(self) -> Any:
@@ -156,13 +129,6 @@ class Handle:
 
     async def aresult_now(self) -> Any:
         return await sync_to_async(lambda: self.result_now)()
-
-    def _say_why_waiting(self) -> None:
-        """Log a warning if the wait needs an operator: no worker runs, or the queue is paused."""
-        for reason in why_waiting(self.id, self.using):
-            if reason.todo:
-                logger.warning("result() of workflow %s still waits: %s", self.id, reason)
-                return
 
     def _ended(self) -> wait_for_result.EndedRun | None:
         """Return the ended run, or None if it is active or was restarted between the two queries."""

@@ -1,4 +1,4 @@
-"""Decides how long to defer a run whose code this worker does not have.
+"""Leaves a run to other workers if this one lacks its workflow, its patch or its serializer.
 
 Such runs keep their positions, which may be at the front of the queue. With thousands of them, a worker would
 otherwise do nothing but claim and defer them.
@@ -7,8 +7,15 @@ otherwise do nothing but claim and defer them.
 from __future__ import annotations
 
 import threading
+import time
+
+from django_durable.claimed_run import Deferred, Outcome, Run
+from django_durable.instrumentation import instrument
+from django_durable.payloads import serializer
 
 A_SECOND = 50
+SHORTEST_DEFERRAL = 5.0
+LONGEST_DEFERRAL = 600.0
 
 
 class Deferrals:
@@ -23,3 +30,11 @@ class Deferrals:
         with self._lock:
             self._last = max(self._last, now) + 1 / A_SECOND
             return max(least, self._last - now)
+
+    def leave_to_others(self, run: Run, not_here: BaseException) -> Outcome:
+        """Defer a run for a worker that has its code. The back-off is a tenth of the run's age."""
+        with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(not_here)):
+            age = (run.started_at - run.created_at).total_seconds()
+        seconds = self.after(max(age / 10, SHORTEST_DEFERRAL), time.monotonic())
+        error = serializer.encode_error(not_here)
+        return Deferred(min(seconds, LONGEST_DEFERRAL), forgiven=1, keeps_position=True, error=error)

@@ -27,7 +27,6 @@ from django_durable.exceptions import (
     UnknownWorkflow,
     WorkflowParked,
 )
-from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.runs.checkpoints import Ending, Recorder, StoredCheckpoint
@@ -37,12 +36,10 @@ from django_durable.workflows.calls_that_write import depth
 from django_durable.workflows.context import AwaitOnLoop, WorkflowContext
 from django_durable.workflows.execute_once import aexecute_once, execute_once
 from django_durable.workflows.history import HistoryCache, read_topics
-from django_durable.workflows.missing_code import Deferrals
+from django_durable.workflows.missing_code import SHORTEST_DEFERRAL, Deferrals
 from django_durable.workflows.steps import call_step
 
 DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed without an outcome
-SHORTEST_DEFERRAL = 5.0
-LONGEST_DEFERRAL = 600.0
 NOT_NOW = (UnknownPatch, UnknownWorkflow, UnknownSerialization, Refused)
 
 logger = logging.getLogger("django_durable.outcomes")
@@ -180,15 +177,7 @@ class Runner:
     def _put_off(self, run: Run, reason: BaseException) -> Outcome:
         if isinstance(reason, Refused):  # a signal receiver rejected a suspend or a retry
             return _tried_later(run, reason)
-        return self._left_to_others(run, reason)
-
-    def _left_to_others(self, run: Run, not_here: BaseException) -> Outcome:
-        """Defer a run for a worker that has its code. The back-off is a tenth of the run's age."""
-        with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(not_here)):
-            age = (run.started_at - run.created_at).total_seconds()
-        seconds = self._deferrals.after(max(age / 10, SHORTEST_DEFERRAL), time.monotonic())
-        error = serializer.encode_error(not_here)
-        return Deferred(min(seconds, LONGEST_DEFERRAL), forgiven=1, keeps_position=True, error=error)
+        return self._deferrals.leave_to_others(run, reason)
 
 
 def _parked(run: Run) -> Outcome | None:

@@ -8,13 +8,10 @@ or change threads is an `Operation`, which is written once for sync and async bo
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable
 from functools import partial
-from hashlib import sha256
 from typing import Any
 
-from django_durable.claimed_run import Run
 from django_durable.database.outages import is_outage
 from django_durable.exceptions import NotSerializable, PayloadTooLarge
 from django_durable.payloads import serializer
@@ -24,6 +21,7 @@ from django_durable.workflows.atomic_steps import AtomicStep
 from django_durable.workflows.blocking_calls import committed
 from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.durable_call import Commit, DurableCall, FromRecord, OnLoop, Operation, at_once
+from django_durable.workflows.idempotency_key import idempotency_key
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.replay import as_replayed, is_light, raised, replayed
 from django_durable.workflows.sleep import back_off, restore_attempts, wait_out_outage
@@ -110,20 +108,8 @@ def _prepare(
     kwargs: dict[str, Any],
 ) -> tuple[Attempts, Body]:
     if step.lacks_idempotency_key(args, kwargs):
-        kwargs = {**kwargs, "idempotency_key": _idempotency_key(context.run, number, step.name)}
+        kwargs = {**kwargs, "idempotency_key": idempotency_key(context.run, number, step.name)}
     return Attempts(step, context.run.id, number), body_of(step, args, kwargs)
-
-
-def _idempotency_key(run: Run, number: StepNumber, name: str) -> str:
-    """Build a step's idempotency key. It includes the name, as a retry or rewind may reuse the number.
-
-    In a task the number may change after a crash, so the call's key is used instead. Numbers begin again
-    after continue_as_new(), so restarts are counted too.
-    """
-    call = number if number.key is None else sha256(number.key.encode()).hexdigest()[:16]
-    if restarts := json.loads(run.headers).get("restarts"):
-        call = f"{restarts}.{call}"
-    return f"{run.id}-{call}-{sha256(name.encode()).hexdigest()[:8]}"
 
 
 def _run(context: WorkflowContext, attempts: Attempts, body: Body) -> Operation:

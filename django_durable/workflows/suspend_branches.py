@@ -7,10 +7,10 @@ from contextlib import suppress
 
 from django_durable.claimed_run import Wait
 from django_durable.exceptions import Suspended
+from django_durable.workflows.branch_state import Branches
 from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.result_order import LEAVING
 from django_durable.workflows.skipped_calls import refuse_left_behind
-from django_durable.workflows.waiting_branches import Branches
 
 POLL_TAKES = 0.002  # seconds that one poll of a waiting branch takes
 LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import logging
+import time
+from collections.abc import Callable, Sequence
 from datetime import timedelta
 from functools import partial
 from typing import Any, NamedTuple
 
+from django.db import connections
+
 from django_durable.claimed_run import Wait
+from django_durable.claims.why_waiting import why_waiting
 from django_durable.database.bulk_rows import batch_slices
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import (
@@ -16,6 +21,7 @@ from django_durable.exceptions import (
     ResultTimeout,
     StepFailed,
     Superseded,
+    WaitInTransaction,
     WorkflowCancelled,
     WorkflowFailed,
     WorkflowNotFound,
@@ -29,12 +35,17 @@ from django_durable.runs.save_results import write_checkpoints
 from django_durable.statuses import FINAL, PARKED, Status
 from django_durable.workflows import database_of_run
 from django_durable.workflows.context import WorkflowContext, required
-from django_durable.workflows.durable_call import DurableCall, Operation, Raised
+from django_durable.workflows.durable_call import DurableCall, Operation, Pause, Raised
 from django_durable.workflows.replay import replayed
 from django_durable.workflows.sleep import NOTHING, poll_until, seconds_of, timer
 
 RESULT = "durable.result"
 RESULT_TIMER = "durable.result.timer"
+SHORTEST_POLL = 0.01
+LONGEST_POLL = 0.5
+SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
+
+logger = logging.getLogger("django_durable.result")
 
 
 class EndedRun(NamedTuple):
@@ -104,6 +115,38 @@ def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     return context.on_loop_if_recorded(
         await_result(context, number, workflow_id, timer_number=timer_number, seconds=seconds), number
     )
+
+
+def poll_from_outside(
+    workflow_id: str,
+    using: Callable[[], str],
+    ended: Callable[[], EndedRun | None],
+    timeout: timedelta | float | None,
+) -> Operation:
+    """Wait outside of workflows until `ended` returns the run. Refused inside a transaction.
+
+    `using` returns the run's database. It may query, so it is not called before the wait is driven.
+    """
+    seconds, began, pause, has_warned = limit_of(timeout), time.monotonic(), SHORTEST_POLL, False
+    while (run := ended()) is None:
+        if connections[using()].in_atomic_block:
+            raise WaitInTransaction("result() of a run that has not ended")
+        if seconds is not None and time.monotonic() + pause > began + seconds:
+            raise ResultTimeout(workflow_id, seconds)
+        yield Pause(pause)
+        pause = min(pause * 1.5, LONGEST_POLL)
+        if not has_warned and time.monotonic() - began > SILENT_FOR:
+            has_warned = True
+            _say_why_waiting(workflow_id, using())
+    return run.outcome()
+
+
+def _say_why_waiting(workflow_id: str, using: str) -> None:
+    """Log a warning if the wait needs an operator: no worker runs, or the queue is paused."""
+    for reason in why_waiting(workflow_id, using):
+        if reason.todo:
+            logger.warning("result() of workflow %s still waits: %s", workflow_id, reason)
+            return
 
 
 def limit_of(timeout: timedelta | float | None) -> float | None:

@@ -144,7 +144,7 @@ def plan_again(cursor: CursorWrapper) -> None:
     cursor.execute("SELECT name, cardinality(parameter_types) FROM pg_prepared_statements")
     known = cursor.fetchall()
     with transaction.atomic():
-        cursor.execute(sql.load("set_plans_general"))
+        cursor.execute(sql.load("set_plans_and_timeouts"))
         for name, parameters in known:
             cursor.execute(f"EXPLAIN EXECUTE {name} ({', '.join(['NULL'] * parameters)})".replace("()", ""))
 

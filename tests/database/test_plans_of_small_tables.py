@@ -26,7 +26,7 @@ def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
     with connection.cursor() as cursor:
         cursor.execute("VACUUM (FULL, ANALYZE) durable_workflow_status")
         with transaction.atomic():
-            cursor.execute(sql.load("set_plans_general"))
+            cursor.execute(sql.load("set_plans_and_timeouts"))
             if "update_outcomes_without_waiting" in UNSORTED:
                 cursor.execute(sql.load("set_sorts_forbidden"))
             cursor.execute(f"EXPLAIN {sql.load('update_outcomes_without_waiting')}", params)

@@ -110,7 +110,7 @@ class TestPlansAreKept:
         with closing(connection), CaptureQueriesContext(connection) as sent:
             for _ in range(3):
                 echo.enqueue(1)
-        assert "set_plans_general" in sent[-1]["sql"]
+        assert "set_plans_and_timeouts" in sent[-1]["sql"]
 
     def test_a_claim_sets_the_planner_once_and_restores_its_settings(self, clock):
         Queue.objects.set("default", concurrency=5)
@@ -251,7 +251,7 @@ def tables_read(name: str) -> list[str]:
     kept = Prepared.of("explained", sql.load(name))
     numbers = dict.fromkeys(EXPECTED[name].params)
     with transaction.atomic(), connection.cursor() as cursor:
-        cursor.execute(f"{sql.load('set_plans_general')}; {kept.make}")
+        cursor.execute(f"{sql.load('set_plans_and_timeouts')}; {kept.make}")
         cursor.execute(f"EXPLAIN {kept.use}", numbers)
         plan = "\n".join(line for (line,) in cursor.fetchall())
         cursor.execute(kept.drop)

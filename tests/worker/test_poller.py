@@ -15,11 +15,11 @@ from django_durable.claimed_run import Run
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker.poller import Poller
+from django_durable.worker.polls_after_notices import FOLLOW_UP, LISTENING_INTERVAL, SOON
 from django_durable.worker.releaser import Releaser
 from django_durable.worker.result_writer import ResultWriter
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
-from django_durable.worker.when_to_poll import FOLLOW_UP, LISTENING_INTERVAL, SOON
 from django_durable.workflows.active_executions import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
@@ -28,7 +28,7 @@ from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
 LONGEST = 30
-POLLING = ("worker.unanswered_claims", "worker.poller", "worker.queue_state", "worker.write_and_claim")
+POLLING = ("worker.unanswered_claims", "worker.poller", "worker.poll_intervals", "worker.write_and_claim")
 
 
 @pytest.fixture(autouse=True)

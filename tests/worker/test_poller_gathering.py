@@ -10,7 +10,8 @@ from django_durable import Status
 from django_durable.claimed_run import Completed, Run
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.worker.write_and_claim import ENOUGH, GATHER, LONGEST_AHEAD, STALLED, WriteAndClaim
+from django_durable.worker.claim_ahead import LONGEST_AHEAD, STALLED
+from django_durable.worker.write_and_claim import ENOUGH, GATHER, WriteAndClaim
 from tests.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready
 from tests.worker_jobs import claim_ready
@@ -140,7 +141,7 @@ def test_a_run_that_is_claimed_right_after_a_release_is_not_released_too(full, g
 
 
 def test_runs_that_were_claimed_ahead_are_released_if_runs_end_slowly(full, given_back, clock, monkeypatch):
-    monkeypatch.setattr("django_durable.worker.write_and_claim.STALLED", 30.0)
+    monkeypatch.setattr("django_durable.worker.claim_ahead.STALLED", 30.0)
     clock.now += 2 * LONGEST_AHEAD
     full.tick()
     assert given_back

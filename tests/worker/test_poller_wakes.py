@@ -10,7 +10,7 @@ from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.worker.when_to_poll import FOLLOW_UP
+from django_durable.worker.polls_after_notices import FOLLOW_UP
 from tests.factories import QueueFactory, WorkflowFactory
 from tests.worker.test_poller import LONGEST, Watch, ready
 

@@ -19,7 +19,7 @@ from django_durable import Snooze, Status, workflow
 from django_durable.claimed_run import Run
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
-from django_durable.worker import connection_reset
+from django_durable.worker import clean_between_runs
 from django_durable.worker.background_loop import JobThread
 from django_durable.worker.releaser import Releaser
 from django_durable.worker.result_writer import ResultWriter
@@ -308,10 +308,10 @@ def test_a_connection_is_kept_after_queries_that_do_not_change_its_session(house
 
 def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house, monkeypatch):
     seen: list[int] = []
-    kept_for = [LONGEST, LONGEST, connection_reset.BRIEF]  # the next run is in time on a slow machine too
+    kept_for = [LONGEST, LONGEST, clean_between_runs.BRIEF]  # the next run is in time on a slow machine too
 
     def body() -> None:
-        monkeypatch.setattr(connection_reset, "BRIEF", kept_for.pop(0))
+        monkeypatch.setattr(clean_between_runs, "BRIEF", kept_for.pop(0))
         seen.append(ask("SELECT pg_backend_pid()"))
 
     house.run(body, body, body)

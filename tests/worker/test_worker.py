@@ -20,9 +20,10 @@ from django_durable import Status, asleep, workflow
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.poller import FullPoll
+from django_durable.worker.polls_after_notices import LISTENING_INTERVAL
 from django_durable.worker.stop_signals import StopRequests
-from django_durable.worker.when_to_poll import LISTENING_INTERVAL
-from django_durable.worker.worker import Worker, resident_megabytes
+from django_durable.worker.when_to_exit import resident_megabytes
+from django_durable.worker.worker import Worker
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.lifecycle.workers import until
 from tests.races.executions import running
@@ -71,16 +72,16 @@ def test_a_burst_polls_again_after_a_run_started_and_ended_between_two_checks():
     supervisor = Worker(WorkerOptions(using="default", burst=True), StopRequests())
     poller, counts = supervisor.threads.poller, supervisor.threads.slots.counts
     run = running()
-    assert not supervisor._burst_is_over()
+    assert not supervisor.exit_condition.is_met()
     counts.note_claimed([run])
     poller.last_full_poll = FullPoll(
         1, found=False
     )  # it looked while the run was about to put another in line
     counts.note_ended(run, "succeeded")
-    assert not supervisor._burst_is_over()
-    assert not supervisor._burst_is_over()
+    assert not supervisor.exit_condition.is_met()
+    assert not supervisor.exit_condition.is_met()
     poller.last_full_poll = FullPoll(2, found=False)
-    assert supervisor._burst_is_over()
+    assert supervisor.exit_condition.is_met()
 
 
 def test_a_burst_waits_for_no_limit_that_others_fill():

@@ -1,4 +1,4 @@
--- Restore the settings that set_plans_general saved in this transaction.
+-- Restore the settings that set_plans_and_timeouts saved in this transaction.
 --   rides on   nothing
 --   locks      nothing
 --   returns    the new settings

@@ -8,9 +8,9 @@ import time
 from django_durable.claims.claim_runs import ClaimResult
 from django_durable.database.error_codes import ErrorKind, code_of, kind_of
 from django_durable.queues.limits_reached import StoppedBy
+from django_durable.worker.polls_after_notices import LISTENING_INTERVAL, SOON, jitter
 from django_durable.worker.repeated_errors import FailureLog
 from django_durable.worker.served_queues import ServedQueue
-from django_durable.worker.when_to_poll import LISTENING_INTERVAL, SOON, jitter
 
 SHORTEST_INTERVAL = 0.005  # seconds until a queue is polled again
 SLOWEST = 120.0  # seconds between two polls, however many conflicts there are

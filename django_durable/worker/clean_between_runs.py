@@ -43,7 +43,7 @@ def adopt_thread() -> None:
     _mine.changed = set()
     _mine.brief = set()
     _mine.cursors = WeakSet()  # those that have sent a statement to PostgreSQL
-    connection_created.connect(_watch_new, dispatch_uid="django_durable.worker.connection_reset")
+    connection_created.connect(_watch_new, dispatch_uid="django_durable.worker.clean_between_runs")
 
 
 def refresh() -> None:

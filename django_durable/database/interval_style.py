@@ -1,4 +1,4 @@
-"""Sets up each database session as the package needs it, whatever the role's own settings are."""
+"""Gives each database session the IntervalStyle that psycopg can read, whatever the role's own is."""
 
 from __future__ import annotations
 

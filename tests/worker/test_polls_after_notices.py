@@ -4,7 +4,13 @@ from __future__ import annotations
 
 import random
 
-from django_durable.worker.when_to_poll import EXTRA_BACKOFFS, FOLLOW_UP, LONGEST_BACKOFF, SOON, PollTimer
+from django_durable.worker.polls_after_notices import (
+    EXTRA_BACKOFFS,
+    FOLLOW_UP,
+    LONGEST_BACKOFF,
+    SOON,
+    PollTimer,
+)
 
 
 def latest(low: float, high: float) -> float:
