@@ -71,7 +71,12 @@ def _on_dbos(runs: int, how: str) -> dict[str, float]:
     command = [sys.executable, "-m", "tests.benchmarks.dbos_agents", str(runs), how]
     env = {**os.environ, "DBOS_DATABASE_URL": url}
     with subprocess.Popen(command, env=env, stdout=subprocess.PIPE, cwd=ROOT) as worker:
-        most = _most_used(worker, lambda: worker.poll() is not None)
+        try:
+            most = _most_used(worker, lambda: worker.poll() is not None)
+        finally:
+            worker.kill()
+        if worker.returncode:
+            raise subprocess.CalledProcessError(worker.returncode, command)
         seconds = float(worker.communicate()[0].splitlines()[-1])
     return {"seconds": seconds, "threads": most["threads"], "rss_mb": most["rss_mb"]}
 

@@ -22,7 +22,7 @@ from tests.benchmarks.crew import until
 from tests.benchmarks.scripted_agents import look_up, respond
 
 GLANCE = 0.1
-LONGEST = 400.0
+LONGEST = 200.0
 
 
 scripted = Agent(

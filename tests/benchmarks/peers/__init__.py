@@ -127,7 +127,8 @@ def run(quick: bool, only: Sequence[str]) -> Report:
             add = partial(report.add, name, work=work)
             add(median(ours[name] for ours, _ in rounds), unit, of="durable")
             add(median(theirs[name] for _, theirs in rounds), unit, of=peer)
-            add(median(ours[name] / theirs[name] for ours, theirs in rounds), "", of="ratio")
+            ratio = median(ours[name] / theirs[name] for ours, theirs in rounds)
+            add(ratio if name == "per_s" else 1 / ratio, "times as fast", of="ratio")
     return report
 
 

@@ -8,6 +8,7 @@ from itertools import count
 
 SLOTS = 100
 STEPS = 5
+BATCH = 1000  # jobs in one transaction of a bulk enqueue
 _calls = count()
 
 

@@ -9,11 +9,6 @@ from importlib import import_module
 from typing import Any
 
 
-def enqueue_each(product: Any, job: str, count: int) -> None:
-    for _ in range(count):
-        product.enqueue(job)
-
-
 def enqueue_apart(product: Any, count: int) -> None:
     """Enqueue with pauses in which the worker becomes idle; each job gets the time of its enqueue."""
     pauses = random.Random(7)
@@ -31,7 +26,7 @@ def main(name: str, action: str, *arguments: str) -> None:
     began = time.perf_counter()
     match action, arguments:
         case "enqueue_each", (job, count):
-            enqueue_each(product, job, int(count))
+            product.enqueue_each(job, int(count))
         case "enqueue_many", (job, count):
             product.enqueue_many(job, int(count))
         case "enqueue_apart", (count,):

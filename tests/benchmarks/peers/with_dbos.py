@@ -48,7 +48,7 @@ def _launch() -> None:
 
 def install() -> None:
     _launch()
-    DBOS.register_queue(QUEUE, polling_interval_sec=0.1)
+    DBOS.register_queue(QUEUE, polling_interval_sec=0.1, worker_concurrency=jobs.SLOTS)
     DBOS.destroy()
 
 

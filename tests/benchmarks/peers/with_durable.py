@@ -69,8 +69,14 @@ def enqueue(job: str, *args: float) -> None:
     JOBS[job].enqueue(*args)
 
 
+def enqueue_each(job: str, count: int) -> None:
+    for _ in range(count):
+        JOBS[job].enqueue()
+
+
 def enqueue_many(job: str, count: int) -> None:
-    JOBS[job].enqueue_many([((), {})] * count)
+    for start in range(0, count, jobs.BATCH):
+        JOBS[job].enqueue_many([((), {})] * min(jobs.BATCH, count - start))
 
 
 def work() -> None:

@@ -14,7 +14,6 @@ from pgqueuer.queries import Queries
 
 from tests.benchmarks.peers import jobs
 
-BATCH = 1000
 run = uvloop.new_event_loop().run_until_complete
 
 
@@ -35,9 +34,17 @@ def enqueue(job: str, *args: float) -> None:
     run(connect().enqueue(job, str(*args).encode() or None))
 
 
+def enqueue_each(job: str, count: int) -> None:
+    async def each(queries: Queries) -> None:
+        for _ in range(count):
+            await queries.enqueue(job, None)
+
+    run(each(connect()))
+
+
 def enqueue_many(job: str, count: int) -> None:
-    for start in range(0, count, BATCH):
-        size = min(BATCH, count - start)
+    for start in range(0, count, jobs.BATCH):
+        size = min(jobs.BATCH, count - start)
         run(connect().enqueue([job] * size, [None] * size, [0] * size))
 
 
