@@ -201,7 +201,7 @@ class UnexpectedStep(DurableError):
             "anew; read that in a step"
         )
         self.workflow = workflow
-        self.number = number
+        self.number = int(number)  # a subclass would be stored by its path
         self.recorded = recorded
         self.called = called
 
@@ -217,7 +217,7 @@ class CallLeftBehind(UnexpectedStep):
             "was under way? Put the old code back, or keep it behind patch(), and retry the run",
         )
         self.workflow = workflow
-        self.number = number
+        self.number = int(number)  # a subclass would be stored by its path
         self.recorded = recorded
         self.called = ""
 

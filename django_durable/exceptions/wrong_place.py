@@ -87,7 +87,7 @@ class TooManyBranches(DurableError, RuntimeError):
             "many calls in tasks within tasks; move some of them into child workflows"
         )
         self.workflow_id = workflow_id
-        self.number = number
+        self.number = int(number)  # a subclass would be stored by its path
 
 
 class InsideTransaction(DurableError, RuntimeError):

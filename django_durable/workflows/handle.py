@@ -118,7 +118,8 @@ class Handle:
     def _outcome(self, timeout: float | timedelta | None) -> DurableCall:
         if current() is not None:
             return wait_for_result.result(self.id, timeout)
-        return wait_for_result.poll_from_outside(self.id, lambda: self.using, self._ended, timeout)
+        seconds = wait_for_result.limit_of(timeout)
+        return wait_for_result.poll_from_outside(self.id, lambda: self.using, self._ended, seconds)
 
     @property
     def result_now(self) -> Any:

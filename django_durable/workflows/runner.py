@@ -36,10 +36,11 @@ from django_durable.workflows.calls_that_write import depth
 from django_durable.workflows.context import AwaitOnLoop, WorkflowContext
 from django_durable.workflows.execute_once import aexecute_once, execute_once
 from django_durable.workflows.history import HistoryCache, read_topics
-from django_durable.workflows.missing_code import SHORTEST_DEFERRAL, Deferrals
+from django_durable.workflows.missing_code import Deferrals
 from django_durable.workflows.steps import call_step
 
 DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed without an outcome
+DELAY_AFTER_REFUSAL = 5.0  # and one whose change of status a signal receiver refused
 NOT_NOW = (UnknownPatch, UnknownWorkflow, UnknownSerialization, Refused)
 
 logger = logging.getLogger("django_durable.outcomes")
@@ -190,4 +191,4 @@ def _parked(run: Run) -> Outcome | None:
 def _tried_later(run: Run, refusal: Refused) -> Outcome:
     extra = {"event": "refused", "workflow_id": run.id, "verb": refusal.verb}
     logger.error("%s; it is tried again later", refusal, exc_info=refusal, extra=extra)
-    return Deferred(SHORTEST_DEFERRAL, forgiven=1)
+    return Deferred(DELAY_AFTER_REFUSAL, forgiven=1)

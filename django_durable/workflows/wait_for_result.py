@@ -121,13 +121,13 @@ def poll_from_outside(
     workflow_id: str,
     using: Callable[[], str],
     ended: Callable[[], EndedRun | None],
-    timeout: timedelta | float | None,
+    seconds: float | None,
 ) -> Operation:
     """Wait outside of workflows until `ended` returns the run. Refused inside a transaction.
 
     `using` returns the run's database. It may query, so it is not called before the wait is driven.
     """
-    seconds, began, pause, has_warned = limit_of(timeout), time.monotonic(), SHORTEST_POLL, False
+    began, pause, has_warned = time.monotonic(), SHORTEST_POLL, False
     while (run := ended()) is None:
         if connections[using()].in_atomic_block:
             raise WaitInTransaction("result() of a run that has not ended")
