@@ -47,10 +47,6 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
         items.sort(key=lambda item: is_short(item.path))
 
 
-def pytest_configure() -> None:
-    gc.set_threshold(20_000)  # the default of 700 spends a twentieth of the suite's time on collections
-
-
 def pytest_collection_finish() -> None:
     gc.freeze()  # or each full collection walks all collected tests
 

@@ -153,6 +153,7 @@ def test_a_deploy_can_wait_until_all_workers_have_its_version():
 
 
 def test_the_metrics_view_accepts_only_a_user_who_may_view_queues(django_user_model):
+    pytest.importorskip("prometheus_client")
     view, request = MetricsView.as_view(), RequestFactory().get("/")
     request.user = django_user_model.objects.create_user("ada")
     with pytest.raises(PermissionDenied):

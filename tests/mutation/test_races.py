@@ -66,7 +66,7 @@ MUTANTS_OF_MEETINGS = {
     meetings.test_two_claims_of_one_fair_queue_share_it_without_gaps: in_python(
         UsageCounter, "recount_groups", lambda self: None
     ),
-    meetings.test_a_peer_between_count_and_lock_does_not_carry_a_limit_beyond_itself: in_python(
+    meetings.test_a_peer_that_claims_between_count_and_lock_does_not_cause_a_limit_to_be_exceeded: in_python(
         UsageCounter, "lock", keeps_what_it_counted_first
     ),
 }

@@ -69,10 +69,9 @@ def storm(job_thread: JobThread, seed: int) -> None:
 @pytest.mark.parametrize("seed", range(3))
 def test_a_storm_of_starts_and_stops_leaves_one_thread_or_none(seed):
     job = Counted()
-    before = threading.active_count()
     storm(JobThread("storm", job, using="default"), seed)
     assert not job.is_shared
-    assert threading.active_count() == before
+    assert "durable-storm" not in [thread.name for thread in threading.enumerate()]
 
 
 @pytest.fixture

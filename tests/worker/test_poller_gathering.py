@@ -87,7 +87,7 @@ def test_a_checkpoint_ends_the_wait_early(full):
 
 def ahead(full: Full, monkeypatch, clock) -> None:
     """Let runs end fast enough, twice in a row, for more to be claimed than there are slots."""
-    monkeypatch.setattr("django_durable.worker.write_and_claim.BATCH", 100.0)
+    monkeypatch.setattr("django_durable.worker.claim_ahead.BATCH", 100.0)
     for _ in range(3):
         full.end(ENOUGH)
         clock.now += 0.15

@@ -164,9 +164,9 @@ def test_the_poller_is_notified_when_a_body_ends_and_when_its_outcome_is_written
 def test_threads_start_when_they_are_needed_and_no_more_than_slots():
     house = House(4)
     try:
-        before = threading.active_count()
+        before = set(threading.enumerate())
         house.run(*[lambda: None] * 6)
-        assert threading.active_count() == before + 1
+        assert len(set(threading.enumerate()) - before) == 1
     finally:
         house.close()
 

@@ -40,11 +40,11 @@ def burst(*arguments: str) -> None:
 
 def test_a_burst_does_all_that_is_ready_and_leaves_nothing_behind():
     handles = two_steps.enqueue_many([((), {})] * 10)
-    before = threading.active_count()
+    before = set(threading.enumerate())
     handlers = signal.getsignal(signal.SIGTERM), signal.getsignal(signal.SIGINT)
     burst()
     assert {handle.status for handle in handles} == {Status.SUCCESS}
-    assert threading.active_count() == before
+    assert set(threading.enumerate()) <= before
     assert (signal.getsignal(signal.SIGTERM), signal.getsignal(signal.SIGINT)) == handlers
     assert not Executor.objects.exists()
 
