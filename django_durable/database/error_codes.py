@@ -1,6 +1,6 @@
 """Classifies PostgreSQL's error codes, for example as a lost connection or a bad statement.
 
-The first two characters of a code are its class. MEANINGS lists each class with its usual meaning, and single
+The first two characters of a code are its class. KINDS lists each class with its usual meaning, and single
 codes that differ from their class.
 """
 
@@ -28,7 +28,7 @@ class ErrorKind(Enum):
 OLD_TABLES = ("42P01", "42703")  # a table or a column is missing
 OUTAGES = frozenset({ErrorKind.CONNECTION_LOST, ErrorKind.SERVER_FULL})
 
-MEANINGS = {
+KINDS = {
     "02": ErrorKind.BAD_STATEMENT,  # no data
     "03": ErrorKind.BAD_STATEMENT,  # statement not yet complete
     "08": ErrorKind.CONNECTION_LOST,
@@ -101,7 +101,7 @@ def kind_of(error: BaseException) -> ErrorKind | None:
         return None
     code = raised.sqlstate
     if code is not None:
-        return MEANINGS.get(code) or MEANINGS.get(code[:2], ErrorKind.BAD_STATEMENT)
+        return KINDS.get(code) or KINDS.get(code[:2], ErrorKind.BAD_STATEMENT)
     # the driver itself noticed it: there is no connection, or a value that it cannot send
     is_lost = isinstance(raised, psycopg.OperationalError | psycopg.InterfaceError)
     return ErrorKind.CONNECTION_LOST if is_lost else ErrorKind.BAD_VALUE

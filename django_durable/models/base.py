@@ -157,10 +157,8 @@ def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
         fits = type(value) in (int, float) and least <= value <= most
         words = f"a number of seconds from {least:g} to {most:g}"
     else:
-        fits, words = (
-            type(value) is int and 1 <= value <= LARGEST_INTEGER,
-            f"a whole number from 1 to {LARGEST_INTEGER}",
-        )
+        fits = type(value) is int and 1 <= value <= LARGEST_INTEGER
+        words = f"a whole number from 1 to {LARGEST_INTEGER}"
     if not fits:
         raise InvalidOption(f"{name} must be {words}; it is {quoted(value)}")
     return value

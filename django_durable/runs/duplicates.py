@@ -14,7 +14,7 @@ from django_durable.statuses import ACTIVE
 
 DROPPED_ARGUMENTS = "durable.dropped_arguments"  # the topic of messages that nobody receives
 MOST_KEPT = 3  # sets of arguments kept per run; a repeated call adds none
-KEPT_CHARACTERS = 20_000  # characters
+KEPT_CHARACTERS = 20_000
 OTHER_ARGUMENTS = (
     "workflow %r exists with other arguments, and keeps them; those of this call are dropped. Choose another "
     "id, or pass on_conflict='reject' to using() to get an error"

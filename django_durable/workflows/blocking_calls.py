@@ -67,11 +67,11 @@ async def on_thread_uncancellable(work: Callable[[], None]) -> None:
 async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
     """Wait for the receipt's write. A cancellation calls `on_cancel`, and is raised after the write."""
     loop = asyncio.get_running_loop()
-    answers = _answers.get(loop) or _answers.setdefault(loop, FutureResolver(loop))
+    resolver = _resolvers.get(loop) or _resolvers.setdefault(loop, FutureResolver(loop))
     cancel: asyncio.CancelledError | None = None
     while True:
         answered = loop.create_future()
-        receipt.then(partial(answers.resolve, answered))
+        receipt.then(partial(resolver.resolve, answered))
         try:
             await answered
             break
@@ -107,7 +107,7 @@ class FutureResolver:
                 answered.set_result(None)
 
 
-_answers: WeakKeyDictionary[asyncio.AbstractEventLoop, FutureResolver] = WeakKeyDictionary()
+_resolvers: WeakKeyDictionary[asyncio.AbstractEventLoop, FutureResolver] = WeakKeyDictionary()
 
 
 def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:

@@ -74,9 +74,8 @@ def _gather(
         missing = [run for run in ids if isinstance(found.get(run), Raised)]
         if missing and not return_exceptions:
             at = ids.index(missing[0])
-            return write_results(context, [result_checkpoint(context, numbers[at], found[ids[at]], ids[at])])[
-                0
-            ]
+            not_found = result_checkpoint(context, numbers[at], found[ids[at]], ids[at])
+            return write_results(context, [not_found])[0]
         left = [workflow_id for workflow_id in ids if workflow_id not in found]
         if not left:
             pairs = zip(numbers, ids, strict=True)

@@ -1,7 +1,7 @@
 """Leaves a run to other workers if this one lacks its workflow, its patch or its serializer.
 
-Such runs keep their positions, which may be at the front of the queue. With thousands of them, a worker would
-otherwise do nothing but claim and defer them.
+Such runs keep their positions, which may be at the front of the queue. Their delays are spread out, or a
+worker with thousands of them would do nothing but claim and defer them.
 """
 
 from __future__ import annotations

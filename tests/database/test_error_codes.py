@@ -6,7 +6,7 @@ import psycopg.errors
 import pytest
 from django.db import InternalError, OperationalError
 
-from django_durable.database.error_codes import MEANINGS, ErrorKind, code_of, kind_of
+from django_durable.database.error_codes import KINDS, ErrorKind, code_of, kind_of
 
 CODES = sorted(
     code
@@ -69,7 +69,7 @@ def test_every_code_that_the_driver_knows_means_one_thing():
 
 
 def test_every_class_of_error_codes_has_an_explicit_meaning():
-    assert {code[:2] for code in CODES} - MEANINGS.keys() == set()
+    assert {code[:2] for code in CODES} - KINDS.keys() == set()
 
 
 def test_the_code_decides_the_meaning_whatever_exception_class_the_driver_uses():
