@@ -23,10 +23,6 @@ class Module(NamedTuple):
     tree: ast.Module
 
     @property
-    def length(self) -> int:
-        return len(self.text.splitlines())
-
-    @property
     def name(self) -> str:
         return Path(self.place).stem
 
