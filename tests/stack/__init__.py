@@ -1,0 +1,1 @@
+"""Tests that need real servers and libraries, which the extra `stack` installs."""
