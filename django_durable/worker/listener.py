@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import logging
-import select
+import selectors
 import socket
 import time
 from collections.abc import Callable, Iterator
@@ -143,10 +143,10 @@ class Listener(Job):
     def _wait(self, seconds: float) -> bool:
         """Collect notices. Returns False if none arrived before the timeout or an interrupt."""
         raw, interrupt = self._raw, self._open_interrupt_pair()
-        poll = select.poll()
-        for end in (raw, interrupt):
-            poll.register(end.fileno(), select.POLLIN)
-        poll.poll(seconds * 1000)
+        with connections[self.using].wrap_database_errors, selectors.DefaultSelector() as selector:
+            for end in (raw, interrupt):
+                selector.register(end.fileno(), selectors.EVENT_READ)
+            selector.select(seconds)
         with suppress(BlockingIOError):
             interrupt.recv(64)
         with connections[self.using].wrap_database_errors:
