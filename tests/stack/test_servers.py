@@ -1,0 +1,28 @@
+"""The fixtures do what the other tests rely on. A failover that lost nothing would prove nothing."""
+
+from __future__ import annotations
+
+
+def test_a_replica_that_was_held_back_loses_the_later_commits(postgres, replica, start_pgbouncer):
+    pooler = start_pgbouncer()
+    pooler.query("CREATE TABLE numbers AS SELECT 1 AS n")
+    replica.hold_back()
+    pooler.query("INSERT INTO numbers VALUES (2)")
+
+    postgres.crash()
+    replica.promote()
+    pooler.point_to(replica)
+
+    pooler.query("INSERT INTO numbers VALUES (3)")
+    assert pooler.query("SELECT n FROM numbers ORDER BY n") == [(1,), (3,)]
+
+
+def test_a_replica_takes_over_the_address_of_a_frozen_primary(postgres, replica, project):
+    project.manage("migrate")
+    replica.hold_back()
+    postgres.freeze()
+
+    replica.take_over()
+
+    assert replica.url() == project.environment["DATABASE_URL"]
+    project.manage("migrate", "--check")
