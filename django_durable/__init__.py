@@ -11,7 +11,7 @@ from django_durable.payloads.exception_state import register_exception
 from django_durable.schedules.declare import schedule
 from django_durable.statuses import Status
 
-__version__ = "0.2.0"
+__version__ = "0.3.0"
 
 old_paths.register()
 

@@ -9,6 +9,7 @@ from uuid import UUID
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from django_durable import formats
 from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.models.only_postgresql import OnPostgreSQL
 
@@ -19,6 +20,10 @@ class ExecutorQuerySet(models.QuerySet["Executor"]):
 
     def lost(self) -> Self:
         return self.filter(lease_expires_at__lte=ClockTimestamp())
+
+    def incompatible(self) -> Self:
+        """Return the live workers whose release misreads what this one records."""
+        return self.alive().filter(format__lt=formats.OLDEST_COMPATIBLE)
 
     def renew(self, executor_id: UUID, lease: timedelta) -> bool:
         """Extend the lease from now; return False if the executor was considered lost and deleted."""
@@ -37,8 +42,9 @@ class Executor(models.Model):
     excluded_queues = models.JSONField(
         default=list, db_default=[], db_comment="Queues it leaves to other workers"
     )
-    is_worker = models.BooleanField(
-        default=True, db_default=True, db_comment="False for a process that only executes start()"
+    is_worker = models.BooleanField(default=True, db_comment="False for a process that only executes start()")
+    format = models.SmallIntegerField(
+        default=formats.current, db_default=2, db_comment="Newest format of runs that its release can execute"
     )
     started_at = models.DateTimeField()
     heartbeat_at = models.DateTimeField()

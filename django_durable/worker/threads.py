@@ -32,6 +32,7 @@ from django_durable.worker.maintenance_timer import (
     RecoverCrashedWorkers,
     SyncSchedules,
 )
+from django_durable.worker.old_workers import ReportOldWorkers
 from django_durable.worker.poller import Poller
 from django_durable.worker.releaser import Releaser
 from django_durable.worker.repeated_errors import OutageLog
@@ -194,6 +195,7 @@ class WorkerThreads:
             RecoverCrashedWorkers(self.using, self.settings.lease, on_work=self.poller.notice),
             Prune(Pruner(self.using, self.settings.retention)),
             ReportUnservedQueues(self.using, is_registered=lambda: self.heartbeat.executor is not None),
+            ReportOldWorkers(self.using),
         ]
 
     def _wake(self, thread: str, job: Job) -> None:

@@ -1,0 +1,27 @@
+"""Format versions, which keep a worker away from runs that its release cannot execute.
+
+Every worker registers the format of its release. A run that needs a certain format has it under `min_format`
+in its headers, and a trigger hides the run from the claims of older workers. See docs/adr/0010-formats.md.
+"""
+
+from __future__ import annotations
+
+import logging
+
+RELEASES = {1: "0.1.0", 2: "0.2.0", 3: "0.3.0"}
+OLDEST_COMPATIBLE = 2  # older workers misread ordinary records, so they cannot work beside this release
+INCOMPATIBLE = (
+    "Worker %r runs django_durable %s, which misreads what later releases record, so it may repeat atomic "
+    "steps or fail runs. Stop it before you start workers of a later release."
+)
+
+logger = logging.getLogger("django_durable.worker")
+
+
+def current() -> int:
+    """Return the format of this release."""
+    return max(RELEASES)
+
+
+def warn_incompatible(worker: str, format: int) -> None:
+    logger.warning(INCOMPATIBLE, worker, RELEASES[format], extra={"event": "incompatible_worker"})

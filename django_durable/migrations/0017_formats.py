@@ -1,0 +1,42 @@
+from django.db import migrations, models
+from django.db.models.functions import Now
+
+from django_durable import formats
+from django_durable.migrations._schema import RunStatements
+
+
+def warn_about_old_workers(apps, schema_editor):
+    """Warn now, while there is still time to stop them before new workers start."""
+    connection = schema_editor.connection
+    if connection.vendor == "postgresql":
+        executors = apps.get_model("durable", "Executor").objects.using(connection.alias)
+        for worker in executors.filter(format=1, lease_expires_at__gt=Now()):
+            formats.warn_incompatible(f"{worker.hostname}:{worker.pid}", worker.format)
+
+
+class Migration(migrations.Migration):
+    dependencies = [
+        ("durable", "0016_unstarted_runs_and_workers"),
+    ]
+
+    operations = [
+        RunStatements("set_lock_timeout", "set_lock_timeout"),
+        migrations.AddField(
+            model_name="executor",
+            name="format",
+            field=models.SmallIntegerField(
+                db_comment="Newest format of runs that its release can execute",
+                db_default=2,
+                default=formats.current,
+            ),
+        ),
+        migrations.AlterField(
+            model_name="executor",
+            name="is_worker",
+            field=models.BooleanField(
+                db_comment="False for a process that only executes start()", default=True
+            ),
+        ),
+        RunStatements("create_format_triggers", "drop_format_triggers"),
+        migrations.RunPython(warn_about_old_workers, migrations.RunPython.noop),
+    ]
