@@ -1,0 +1,15 @@
+from __future__ import annotations
+
+from django_durable import recv
+from django_durable.tasks import task
+from tests.releases.mixed.workflows import TOPICS, book, once
+
+
+@task
+def hand_out():
+    releases = []
+    for topic in TOPICS:
+        releases.append(book(f"task {topic}"))
+        once.enqueue(f"job {topic}")
+        recv(topic)
+    return releases

@@ -1,0 +1,106 @@
+"""Workflows that wait three times, so that a different release can execute each stretch."""
+
+from __future__ import annotations
+
+import asyncio
+import enum
+from dataclasses import dataclass
+from decimal import Decimal
+
+from django.db import connection
+
+import django_durable
+from django_durable import (
+    arecv,
+    continue_as_new,
+    patch,
+    recv,
+    set_event,
+    step,
+    workflow,
+    workflow_id,
+    write_stream,
+)
+
+TOPICS = ("first", "second", "third")
+
+
+class Currency(enum.Enum):
+    EUR = "EUR"
+
+
+@dataclass
+class Price:
+    amount: Decimal
+    currency: Currency
+
+
+class Declined(Exception):
+    def __init__(self, price):
+        super().__init__(f"{price.amount} was declined")
+        self.price = price
+
+
+def write(entry):
+    with connection.cursor() as cursor:
+        insert = "INSERT INTO testapp_ledger (run_id, step, amount) VALUES (%s, %s, 1)"
+        cursor.execute(insert, [workflow_id(), entry])
+    return django_durable.__version__
+
+
+book = step(name="book", atomic=True)(write)
+note = step(name="note")(write)
+
+
+@step
+def charge(price, entry):
+    write(entry)
+    raise Declined(price)
+
+
+@workflow(name="mixed.once")
+def once(entry="once"):
+    return book(entry)
+
+
+@workflow(name="mixed.blocking")
+def blocking(price):
+    releases = []
+    for topic in TOPICS:
+        releases.append(book(f"book {topic}"))
+        note(f"note {topic}")
+        try:
+            charge(price, f"charge {topic}")
+        except Declined as declined:
+            set_event(topic, declined.price)
+        write_stream("topics", topic)
+        patch(topic)
+        once(f"child {topic}")
+        recv(topic)
+    return releases
+
+
+@workflow(name="mixed.branches")
+async def branches():
+    async def branch(topic):
+        await book.acall(f"before {topic}")
+        await arecv(topic)
+        return await book.acall(f"after {topic}")
+
+    return await asyncio.gather(*map(branch, TOPICS))
+
+
+@workflow(name="mixed.rounds")
+def rounds(releases):
+    topic = TOPICS[len(releases)]
+    releases = [*releases, once(f"round {topic}")]
+    recv(topic)
+    if len(releases) < len(TOPICS):
+        continue_as_new(releases)
+    return releases
+
+
+@workflow(name="mixed.waits")
+def waits():
+    recv()
+    return book("woken")

@@ -1,0 +1,27 @@
+"""The code of earlier releases, taken from the Git history."""
+
+from __future__ import annotations
+
+import io
+import subprocess
+import tarfile
+from pathlib import Path
+
+import pytest
+
+from tests.meta.tree import PACKAGE, ROOT
+
+COMMITS = {"0.1.0": "23315f8", "0.2.0": "e46308a"}
+PREVIOUS = max(COMMITS)
+
+
+def extract(release: str, folder: Path) -> Path:
+    """Write the package of a release into a folder. Skip the test if the history does not have it."""
+    command = ["git", "-C", str(ROOT), "archive", COMMITS[release], PACKAGE]
+    try:
+        archive = subprocess.run(command, capture_output=True, check=True).stdout
+    except (FileNotFoundError, subprocess.CalledProcessError):
+        pytest.skip(f"needs Git, and a history that includes release {release} ({COMMITS[release]})")
+    with tarfile.open(fileobj=io.BytesIO(archive)) as files:
+        files.extractall(folder, filter="data")
+    return folder

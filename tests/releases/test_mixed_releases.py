@@ -1,0 +1,150 @@
+"""Workers of earlier releases, taken from the Git history, share the tables with today's."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from collections import Counter
+from contextlib import contextmanager
+from decimal import Decimal
+
+import pytest
+
+from django_durable import __version__ as TODAY
+from django_durable import control, formats, get_event, read_stream, retrieve, send
+from django_durable.models import Executor, Limit, WorkflowStatus
+from django_durable.testing import drain, shift
+from tests.factories import ExecutorFactory
+from tests.lifecycle.workers import database_url, until
+from tests.meta.tree import ROOT
+from tests.releases import old_code
+from tests.releases.mixed.workflows import TOPICS, Currency, Price, blocking, branches, once, rounds, waits
+from tests.releases.old_code import PREVIOUS
+from tests.testapp.models import Ledger
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+PRICE = Price(Decimal("9.90"), Currency.EUR)
+
+
+@pytest.fixture
+def worker(tmp_path):
+    """Run a worker of a release for the length of a block, which gets the file of its log."""
+
+    @contextmanager
+    def worker(release, *options):
+        folder = tmp_path / release
+        folder.mkdir(exist_ok=True)
+        package = ROOT if release == TODAY else old_code.extract(release, folder)
+        environment = os.environ | {
+            "DATABASE_URL": database_url(),
+            "DJANGO_SETTINGS_MODULE": "tests.releases.mixed.settings",
+            "PYTHONPATH": os.pathsep.join([str(package), str(ROOT)]),
+            "WITH_WORKFLOWS": str(release != "0.1.0"),
+        }
+        command = [sys.executable, "-m", "django", "run_queues", *options]
+        log = folder / "log"
+        with (
+            log.open("a") as output,
+            subprocess.Popen(command, cwd=folder, env=environment, stdout=output, stderr=output) as process,
+        ):
+            try:
+                until(lambda: Executor.objects.filter(pid=process.pid).exists() or process.poll() is not None)
+                yield log
+            finally:
+                process.terminate()
+                print(log.read_text())
+        assert process.returncode == 0
+
+    return worker
+
+
+def is_quiet():
+    runs = WorkflowStatus.objects.all()
+    return not runs.active().exclude(status="WAITING", wake_at=None).exists()
+
+
+def require(run, format):
+    WorkflowStatus.objects.filter(pk=run.id).update(headers={"min_format": format})
+
+
+def test_the_previous_release_and_this_one_take_turns_on_the_same_runs(worker, settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.releases.mixed.tasks import hand_out
+
+    def enqueue():
+        return [
+            blocking.enqueue(PRICE).id,
+            branches.enqueue().id,
+            rounds.enqueue([]).id,
+            hand_out.enqueue().id,
+        ]
+
+    turns = [PREVIOUS, TODAY, PREVIOUS, TODAY, PREVIOUS]
+    groups = []  # the previous release begins the first group, and this one the second
+    for turn, release in enumerate(turns):
+        for began, runs in enumerate(groups):
+            for run in runs if turn - began <= len(TOPICS) else ():
+                send(run, None, TOPICS[turn - began - 1])
+        if turn < 2:
+            groups.append(enqueue())
+        with worker(release):
+            until(is_quiet)
+
+    assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {"SUCCESS"}
+    for began, (sync_run, async_run, restarted_run, task_run) in enumerate(groups):
+        for run in sync_run, restarted_run, task_run:
+            assert retrieve(run).result() == turns[began : began + 3]
+        assert retrieve(async_run).result() == turns[began + 1 : began + 4]
+        assert [get_event(sync_run, topic) for topic in TOPICS] == [PRICE] * 3
+        assert tuple(read_stream(sync_run, "topics")) == TOPICS
+    entries = Counter(Ledger.objects.values_list("step", flat=True))
+    assert len(entries) == 9 * len(TOPICS)
+    assert set(entries.values()) == {len(groups)}
+
+
+def test_a_worker_of_the_previous_release_leaves_runs_of_a_newer_format(worker):
+    Limit.objects.set("limited", max_running=1)
+    woken = waits.enqueue()
+    drain()
+    send(woken, None)
+    newer = [once.using(limit_key=key).enqueue() for key in [None, "limited"] * 3]
+    for run in woken, *newer:
+        require(run, formats.current())
+    behind = [once.enqueue(), once.using(limit_key="limited").enqueue()]
+
+    with worker(PREVIOUS, "--slots", "2"):
+        assert [run.result(timeout=30) for run in behind] == [PREVIOUS] * 2
+        until(lambda: woken.record.wake_at > woken.record.updated_at)
+        assert control.why_waiting(newer[0].id)[0].cause == "no_code"
+    assert [run.record.claims for run in newer] == [0] * len(newer)
+    assert woken.status == "WAITING"
+
+    shift(3600)
+    drain()
+    assert {run.result() for run in (woken, *newer)} == {TODAY}
+
+
+def test_a_run_of_a_newer_format_is_not_postponed_while_a_live_worker_could_take_it():
+    newer = ExecutorFactory.create(format=formats.current() + 1)
+    run = once.enqueue()
+    require(run, newer.format)
+    assert (drain(), run.status) == (0, "ENQUEUED")
+    Executor.objects.filter(pk=newer.pk).update(excluded_queues=["default"])
+    assert (drain(), run.status) == (0, "DELAYED")
+
+
+def test_a_fork_requires_the_format_of_its_original():
+    run = once.enqueue()
+    require(run, formats.current() + 1)
+    (fork,) = control.fork(run.id)
+    assert drain() == 0
+    assert {run.status, retrieve(fork).status} == {"DELAYED"}
+
+
+def test_workers_warn_about_a_worker_of_the_first_release_and_about_no_other(worker):
+    with worker("0.1.0"), worker(PREVIOUS), worker(TODAY) as log:
+        assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 2, formats.current()]
+        until(lambda: "0.1.0" in log.read_text())
+    assert PREVIOUS not in log.read_text()
