@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
@@ -23,14 +24,22 @@ from django_durable.text import closest, quoted
 
 Call = tuple[tuple[Any, ...], dict[str, Any]]  # the args and kwargs of a call
 
-_signature = lru_cache(maxsize=1024)(inspect.signature)
+
+@lru_cache(maxsize=1024)
+def get_signature(function: Callable[..., Any]) -> inspect.Signature:
+    """Return a function's signature, even if an annotation uses a name imported only for type checking."""
+    if sys.version_info >= (3, 14):
+        from annotationlib import Format
+
+        return inspect.signature(function, annotation_format=Format.FORWARDREF)
+    return inspect.signature(function)
 
 
 @lru_cache(maxsize=1024)
 def _misfit(function: Callable[..., Any], count: int, names: tuple[str, ...]) -> str:
     """Return why the function rejects `count` positional arguments and these keywords; empty if it fits."""
     try:
-        _signature(function).bind(*range(count), **dict.fromkeys(names))
+        get_signature(function).bind(*range(count), **dict.fromkeys(names))
     except TypeError as error:
         return str(error)
     return ""
@@ -39,7 +48,9 @@ def _misfit(function: Callable[..., Any], count: int, names: tuple[str, ...]) ->
 @lru_cache(maxsize=1024)
 def _positional(function: Callable[..., Any]) -> tuple[str, ...]:
     """Return the names of the positional parameters, in order."""
-    return tuple(each.name for each in _signature(function).parameters.values() if each.kind in BY_POSITION)
+    return tuple(
+        each.name for each in get_signature(function).parameters.values() if each.kind in BY_POSITION
+    )
 
 
 KEY = "idempotency_key"
@@ -74,7 +85,7 @@ def path_of_workflow(function: Callable[..., Any]) -> str:
     refuse_declared(function, "workflow")
     path, name = path_of(function, "workflow"), function.__qualname__
     is_in_class = "." in name.rpartition("<locals>.")[2]
-    if is_in_class and next(iter(_signature(function).parameters), "") in ("self", "cls"):
+    if is_in_class and next(iter(get_signature(function).parameters), "") in ("self", "cls"):
         raise TypeError(
             f"@workflow takes a function, and {name} is a method, which no worker could call: move it out "
             "of the class, and pass what it needs of the instance as arguments, such as its primary key"
@@ -124,7 +135,7 @@ class StepDeclaration:
     def __post_init__(self) -> None:
         _check_name("step name", self.name)
         _check_body(f"step {self.name!r}", self.function)
-        key = _signature(self.function).parameters.get(KEY)
+        key = get_signature(self.function).parameters.get(KEY)
         wants_key = key is not None and key.kind is not inspect.Parameter.POSITIONAL_ONLY
         object.__setattr__(self, "wants_idempotency_key", wants_key)
         object.__setattr__(self, "title", f"step {self.name!r}")
@@ -156,7 +167,7 @@ class StepDeclaration:
     def needs_idempotency_key(self) -> bool:
         """Whether the step has a parameter `idempotency_key` without a default."""
         wanted = self.wants_idempotency_key
-        return wanted and _signature(self.function).parameters[KEY].default is inspect.Parameter.empty
+        return wanted and get_signature(self.function).parameters[KEY].default is inspect.Parameter.empty
 
     def lacks_idempotency_key(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> bool:
         """Whether the step takes an idempotency key and this call passes none."""
@@ -196,7 +207,7 @@ class WorkflowDeclaration:
         _check_body(f"workflow {self.name!r}", self.function)
         templates = {option: key for option in KEYS if is_template(key := getattr(self.options, option))}
         for option, key in templates.items():
-            check_template(option, key, _signature(self.function).parameters, f"workflow {self.name!r}")
+            check_template(option, key, get_signature(self.function).parameters, f"workflow {self.name!r}")
         object.__setattr__(self, "is_async", inspect.iscoroutinefunction(self.function))
         object.__setattr__(self, "fills_keys", bool(templates))
 
@@ -215,7 +226,7 @@ class WorkflowDeclaration:
 
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
         """Map each parameter to its value in a call, including defaults; raises TypeError."""
-        bound = _signature(self.function).bind(*args, **kwargs)
+        bound = get_signature(self.function).bind(*args, **kwargs)
         bound.apply_defaults()
         return bound.arguments
 
@@ -230,7 +241,7 @@ class WorkflowDeclaration:
     def _misplaced(self, kwargs: Mapping[str, Any]) -> str:
         """Return a hint about `using()` if the call passes options as arguments."""
         options = [
-            name for name in kwargs if name in NAMES and name not in _signature(self.function).parameters
+            name for name in kwargs if name in NAMES and name not in get_signature(self.function).parameters
         ]
         if not options:
             return ""
