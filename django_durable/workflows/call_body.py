@@ -22,7 +22,7 @@ from django_durable.runs.request_context import restored
 from django_durable.workflows.async_tasks import tasks_as_branches
 from django_durable.workflows.context import WorkflowContext, running_workflow
 from django_durable.workflows.skipped_calls import refuse_to_end
-from django_durable.workflows.threads_of_bodies import watch
+from django_durable.workflows.threads_of_bodies import sync_bodies
 from django_durable.workflows.writes_of_bodies import watch_connections
 
 
@@ -47,7 +47,7 @@ def call_body(
         return async_to_sync(acall_body)(context, declaration, args, kwargs)
     try:
         with running_workflow(context), restored(context.run.headers, context.run.id):
-            value = _call_blocking(declaration, args, kwargs)
+            value = _call_blocking(context.run, declaration, args, kwargs)
     except BaseException as error:
         if not (isinstance(error, Suspended) and error.wait.is_sleep):
             context.await_checkpoints()
@@ -82,15 +82,20 @@ async def acall_body(
     return value
 
 
-def _call_blocking(declaration: WorkflowDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    watch()
+def _call_blocking(
+    run: Run, declaration: WorkflowDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
+) -> Any:
     watch_connections()
+    thread_id = threading.get_ident()
+    sync_bodies[thread_id] = run
     try:
         return declaration.function(*args, **kwargs)
     except BaseException as error:
         # close the body's generators now: outside the run, their last calls would not be recorded
         traceback.clear_frames(error.__traceback__)
         raise
+    finally:
+        sync_bodies.pop(thread_id, None)
 
 
 def _meant(context: WorkflowContext, error: BaseException) -> BaseException:
@@ -109,7 +114,6 @@ async def _call_async(
     args: tuple[Any, ...],
     kwargs: dict[str, Any],
 ) -> Any:
-    watch()
     watch_connections()
     context.threads.add(threading.get_ident())
     try:

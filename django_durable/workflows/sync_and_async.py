@@ -34,7 +34,7 @@ from django_durable.workflows.replay import EndOfHistory, replayed
 from django_durable.workflows.result_order import LAST
 from django_durable.workflows.suspend_branches import suspend_or_linger, suspend_soon
 from django_durable.workflows.tasks_of_sync_bodies import cancelled_when
-from django_durable.workflows.threads_of_bodies import refuse_threads_of_bodies
+from django_durable.workflows.threads_of_bodies import warn_if_thread_of_body
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -65,7 +65,7 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     """
     context = current()
     if context is None:
-        refuse_threads_of_bodies()
+        warn_if_thread_of_body()
     is_awaited = is_async or wants_coroutine.get()
     if context is not None and context.is_async:
         if not is_awaited:
@@ -96,7 +96,7 @@ def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], Durabl
 
 def is_plain_call() -> bool:
     """Whether the caller is sync code outside any run, so that the call can be made directly."""
-    refuse_threads_of_bodies()
+    warn_if_thread_of_body()
     return enclosing_workflow() is None and not wants_coroutine.get() and not is_on_loop()
 
 

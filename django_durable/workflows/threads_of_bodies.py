@@ -1,79 +1,59 @@
-"""Detects threads that a body started: a step called there would run again in each replay.
+"""Warns about durable calls from a thread that a body started, as each replay would repeat them.
 
-A thread does not inherit its starter's context. So `watch()` patches `threading.Thread` and
-ThreadPoolExecutor to mark the work that bodies start. Threads that a step starts may call steps.
+A thread that was given the body's context variables is refused when it takes a step number. Any other thread
+looks like code outside a run, and Python does not record who started it. The remaining evidence is that a
+body is waiting for a thread at the moment of the call. That is not proof, so it only causes a warning.
 """
 
 from __future__ import annotations
 
+import logging
+import sys
 import threading
-from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
-from functools import partial, wraps
-from typing import Any
+from types import FrameType
 
-from django_durable.exceptions import AnotherThread
-from django_durable.workflows.context import current, enclosing_workflow
+from django_durable.claimed_run import Run
+from django_durable.workflows.context import enclosing_workflow
 
+CALLER_OF_BODIES = "django_durable.workflows.call_body"
+THREAD_POOLS = ("concurrent.futures", "multiprocessing.pool")
+NOT_RECORDED = (
+    "Thread %r made a durable call while the body of workflow %s %s was waiting for a thread. If the body "
+    "started that thread, the call is not recorded and every replay repeats it. Use threads inside a step, "
+    "or make the body async and use asyncio.gather."
+)
 
-class _Thread(threading.local):
-    """The marks of a thread. Not context variables, as asgiref copies those back to the caller."""
+logger = logging.getLogger("django_durable.bodies")
 
-    started_by: str | None = None
-    is_handing_over = False
-
-
-_thread = _Thread()
-_watching = threading.Event()
-
-
-def refuse_threads_of_bodies() -> None:
-    """Raise AnotherThread in a thread that a body started."""
-    if _thread.started_by is not None and enclosing_workflow() is None:
-        raise AnotherThread(_thread.started_by)
+sync_bodies: dict[int, Run] = {}  # the runs whose sync body is executing, by thread id
+_warned: set[str] = set()
 
 
-def watch() -> None:
-    """Patch thread starts once, on top of any other patches, to mark the threads of bodies."""
-    if _watching.is_set():
+def warn_if_thread_of_body() -> None:
+    """Warn, once per workflow, if the current thread appears to work for a body."""
+    if not sync_bodies or enclosing_workflow() is not None:
         return
-    _watching.set()
-    start: Any = threading.Thread.start
-    submit: Any = ThreadPoolExecutor.submit
-
-    @wraps(start)
-    def start_marked(thread: threading.Thread) -> None:
-        run = _body()
-        if run is not None and not _thread.is_handing_over:  # a pool's own thread serves others later
-            thread.run = partial(_marked, run, thread.run)  # type: ignore[method-assign]
-        start(thread)
-
-    @wraps(submit)
-    def submit_marked(pool: ThreadPoolExecutor, work: Callable[..., Any], /, *args: Any, **given: Any) -> Any:
-        run = _body()
-        if run is None:
-            return submit(pool, work, *args, **given)
-        _thread.is_handing_over = True
-        try:
-            return submit(pool, _marked, run, work, *args, **given)
-        finally:
-            _thread.is_handing_over = False
-
-    threading.Thread.start = start_marked  # type: ignore[assignment,method-assign]
-    ThreadPoolExecutor.submit = submit_marked  # type: ignore[assignment,method-assign]
+    thread = threading.current_thread()
+    if thread is threading.main_thread() or thread.name.startswith("durable-"):
+        return
+    frames = sys._current_frames()
+    for thread_id, run in sync_bodies.copy().items():
+        if run.name not in _warned and _body_waits_for_thread(frames.get(thread_id)):
+            _warned.add(run.name)
+            logger.warning(NOT_RECORDED, thread.name, run.name, run.id, extra={"event": "thread_of_body"})
 
 
-def _body() -> str | None:
-    """Return the run's id if the caller is a body or a thread that it started; None inside a step."""
-    if enclosing_workflow() is None:
-        return _thread.started_by
-    context = current()
-    return None if context is None else context.run.id
+def _body_waits_for_thread(frame: FrameType | None) -> bool:
+    """Return whether this stack waits for a thread in the body's own code, rather than in a step."""
+    waits = False
+    while frame is not None:
+        module = frame.f_globals.get("__name__", "")
+        if module.startswith("django_durable."):
+            return waits and module == CALLER_OF_BODIES
+        if module.startswith(THREAD_POOLS) or frame.f_code.co_qualname in ("Thread.start", "Thread.join"):
+            waits = True
+        frame = frame.f_back
+    return False
 
 
-def _marked(run: str, work: Callable[..., Any], /, *args: Any, **given: Any) -> Any:
-    before, _thread.started_by = _thread.started_by, run
-    try:
-        return work(*args, **given)
-    finally:
-        _thread.started_by = before
+refuse_threads_of_bodies = warn_if_thread_of_body

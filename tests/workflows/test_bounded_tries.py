@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import logging
-import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -12,8 +11,8 @@ import pytest
 from django.contrib.auth.models import Group
 from django.db import connection
 
-from django_durable import Status, send, step, workflow, workflow_id
-from django_durable.exceptions import AnotherThread, StepRetriesExhausted
+from django_durable import Status, step, workflow, workflow_id
+from django_durable.exceptions import StepRetriesExhausted
 from django_durable.models import StepOutput
 from django_durable.workflows import lost_connections, sleep
 from django_durable.workflows.step_attempts import KEPT_ERRORS
@@ -123,36 +122,6 @@ def pay(what=""):
 def in_a_pool(call):
     with ThreadPoolExecutor(2) as pool:
         return pool.submit(call).exception()
-
-
-def in_a_thread(call):
-    raised = []
-
-    def run():
-        try:
-            call()
-        except Exception as error:
-            raised.append(error)
-
-    thread = threading.Thread(target=run)
-    thread.start()
-    thread.join()
-    return raised[0]
-
-
-@pytest.mark.django_db
-@pytest.mark.parametrize("elsewhere", [in_a_pool, in_a_thread])
-@pytest.mark.parametrize("call", [pay, lambda: send("other", 1)], ids=["a step", "send()"])
-def test_a_thread_of_a_body_may_call_nothing_that_a_replay_would_do_again(drain, elsewhere, call):
-    @workflow(name="tries.threads")
-    def body():
-        refused = elsewhere(call)
-        return [type(refused) is AnotherThread, "inside a step" in str(refused)]
-
-    run = body.enqueue()
-    drain()
-    assert run.result() == [True, True]
-    assert tries == []
 
 
 @pytest.mark.django_db

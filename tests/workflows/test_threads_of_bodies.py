@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
-import inspect
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from asgiref.sync import async_to_sync
 
+import django_durable
 from django_durable import Status, set_event, sleep, step, workflow
 from django_durable.exceptions import AnotherThread
 from django_durable.models import StepOutput
-from django_durable.workflows import threads_of_bodies
+from django_durable.testing import drain
 
 pytestmark = pytest.mark.django_db
 
@@ -37,7 +37,7 @@ CALLS = {
 
 
 @pytest.mark.parametrize("call", CALLS)
-def test_a_call_out_of_a_thread_of_the_body_is_refused_before_it_takes_a_number(drain, call):
+def test_a_call_out_of_a_thread_of_the_body_is_refused_before_it_takes_a_number(call):
     @workflow(name="threads.slots")
     def body():
         with ThreadPoolExecutor(1) as pool:
@@ -50,7 +50,7 @@ def test_a_call_out_of_a_thread_of_the_body_is_refused_before_it_takes_a_number(
     assert list(StepOutput.objects.values_list("step", flat=True)) == [1]
 
 
-def test_threads_inside_a_step_call_steps_plainly(drain):
+def test_threads_inside_a_step_call_steps_plainly():
     @step
     def many():
         with ThreadPoolExecutor(2) as pool:
@@ -67,7 +67,7 @@ def test_threads_inside_a_step_call_steps_plainly(drain):
     assert StepOutput.objects.count() == 1
 
 
-def test_calls_on_an_event_loop_that_a_sync_body_runs_itself_are_refused(drain):
+def test_calls_on_an_event_loop_that_a_sync_body_runs_itself_are_refused():
     @workflow(name="threads.loop")
     def body():
         async def both():
@@ -82,7 +82,7 @@ def test_calls_on_an_event_loop_that_a_sync_body_runs_itself_are_refused(drain):
         run.result()
 
 
-def test_async_code_of_a_plain_body_is_numbered_in_the_order_of_its_calls(drain):
+def test_async_code_of_a_plain_body_is_numbered_in_the_order_of_its_calls():
     @workflow(name="threads.helper")
     def body():
         async def all_three():
@@ -97,28 +97,53 @@ def test_async_code_of_a_plain_body_is_numbered_in_the_order_of_its_calls(drain)
     assert list(names) == ["triple", "double", "triple"]
 
 
-def test_threads_of_a_body_are_noticed_although_another_library_has_patched_thread_start(drain, monkeypatch):
-    original, refused = inspect.unwrap(threading.Thread.start), []
+def in_a_pool():
+    with ThreadPoolExecutor(2) as pool:
+        list(pool.map(double, range(3)))
 
-    def traced(thread):
-        original(thread)
 
-    monkeypatch.setattr(threading.Thread, "start", traced)
-    monkeypatch.setattr(ThreadPoolExecutor, "submit", ThreadPoolExecutor.submit)  # restored afterwards
-    monkeypatch.setattr(threads_of_bodies, "_watching", threading.Event())
+def in_a_thread():
+    thread = threading.Thread(target=double, args=[1])
+    thread.start()
+    thread.join()
 
-    def call_step():
-        with pytest.raises(AnotherThread) as raised:
-            double(1)
-        refused.append(raised.value)
 
-    @workflow(name="threads.patched")
+def warnings_about_threads(caplog):
+    return [record for record in caplog.records if getattr(record, "event", "") == "thread_of_body"]
+
+
+@pytest.mark.parametrize("call_step", [in_a_pool, in_a_thread])
+def test_a_call_from_a_thread_without_the_context_of_the_body_is_warned_about_once(caplog, call_step):
+    @workflow(name=f"threads.{call_step.__name__}")
     def body():
-        thread = threading.Thread(target=call_step)
-        thread.start()
-        thread.join()
+        call_step()
+        call_step()
 
-    threads_of_bodies.watch()
-    body.enqueue()
+    run = body.enqueue()
     drain()
-    assert len(refused) == 1
+    [warning] = warnings_about_threads(caplog)
+    assert run.id in warning.getMessage()
+
+
+@pytest.mark.parametrize("call_step", [in_a_pool, in_a_thread])
+def test_threads_of_a_step_cause_no_warning(caplog, call_step):
+    @workflow(name=f"threads.step.{call_step.__name__}")
+    def body():
+        step(call_step)()
+
+    run = body.enqueue()
+    drain()
+    assert run.status == Status.SUCCESS
+    assert warnings_about_threads(caplog) == []
+
+
+def test_executing_a_run_patches_nothing_in_the_standard_library():
+    @workflow(name="threads.unpatched")
+    def body():
+        return [
+            function.__code__.co_filename for function in (threading.Thread.start, ThreadPoolExecutor.submit)
+        ]
+
+    run = body.enqueue()
+    drain()
+    assert not any(file.startswith(django_durable.__path__[0]) for file in run.result())
