@@ -1,17 +1,16 @@
 """Stores values of the project's own classes: enum members, dataclasses, named tuples.
 
-Only classes that every process can import by name are written. Reading one imports its module and checks its
-kind; no constructor runs.
+Only classes that every process can import by name are written. Reading one imports its module, if `imports`
+allows that, and checks its kind; no constructor runs.
 """
 
 from __future__ import annotations
 
 import dataclasses
-import importlib
-import sys
 from enum import Enum, Flag
-from types import ModuleType
 from typing import Any, NamedTuple
+
+from django_durable.payloads.imports import find_loaded, find_stored
 
 HEAP_TYPE = 1 << 9  # Py_TPFLAGS_HEAPTYPE: set for classes made by Python code, unset for most made in C
 
@@ -33,17 +32,16 @@ def type_name(cls: type) -> str:
 
 
 def find_class(path: str, *, importing: bool = False) -> type | None:
-    """The class at `path`, or None; without `importing` only modules already loaded are looked at.
+    """Return the class at `path`, or None. Without `importing`, only loaded modules are searched.
 
-    Looks into namespaces and calls no attribute hook. Raises LookupError if the import itself fails.
+    Raises LookupError if the module may not be imported, or if the import fails.
     """
     module_name, _, qualname = path.partition(":")
-    found: object = _module(module_name, importing)
-    for name in qualname.split("."):
-        if not isinstance(found, ModuleType | type):
-            return None
-        found = found.__dict__.get(name)
-    return found if isinstance(found, type) else None
+    try:
+        found: Any = (find_stored if importing else find_loaded)(module_name, qualname)
+    except Exception as error:
+        raise LookupError(f"module {module_name!r} cannot be imported: {error!r}") from error
+    return found if issubclass(type(found), type) else None
 
 
 def is_importable(cls: type) -> bool:
@@ -57,15 +55,6 @@ def native_base(cls: type) -> type:
     while cls.__flags__ & HEAP_TYPE and cls.__base__ is not None:
         cls = cls.__base__
     return cls
-
-
-def _module(name: str, importing: bool) -> ModuleType | None:
-    if importing:
-        try:
-            return importlib.import_module(name)
-        except Exception as error:
-            raise LookupError(f"module {name!r} cannot be imported: {error!r}") from error
-    return sys.modules.get(name)
 
 
 GENERIC_ALIAS = "__orig_class__"  # set by `Box[int](…)`; not stored, as it adds nothing to the fields

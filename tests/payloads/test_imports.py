@@ -1,0 +1,80 @@
+"""A stored name finds the project's classes wherever they are defined, and runs no script."""
+
+from __future__ import annotations
+
+import json
+import sys
+
+import pytest
+
+from django_durable.exceptions import PayloadUnreadable
+from django_durable.payloads.serializer import decode, decode_error
+
+ENUM = "import enum\nclass Colour(enum.Enum):\n    RED = 1\n"
+ACTS = "print('running')\n"
+
+
+@pytest.fixture
+def project(tmp_path, monkeypatch):
+    """Write files into a folder on sys.path, and unload their modules afterwards."""
+    monkeypatch.syspath_prepend(tmp_path)
+
+    def write(files):
+        for name, source in files.items():
+            (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+            (tmp_path / name).write_text(source)
+
+    yield write
+    for name in [name for name in sys.modules if name.startswith("late")]:
+        del sys.modules[name]
+
+
+def red(module):
+    return decode(json.dumps({"$": "enum", "v": [f"{module}:Colour", "RED"]}), "json")
+
+
+@pytest.mark.parametrize(
+    ("module", "files"),
+    [
+        ("late", {"late.py": ENUM}),
+        ("late", {"late.py": f"{ENUM}if __name__ == '__main__':\n    print(Colour)\n"}),
+        ("late", {"late.py": "from enum import Enum\nColour = Enum('Colour', 'RED')\n"}),
+        ("late", {"late.py": "from late_new import Colour\n", "late_new.py": ENUM}),
+        ("late.types", {"late/__init__.py": "", "late/types.py": ENUM}),
+        ("late.domain.types", {"late/domain/types.py": ENUM}),
+    ],
+    ids=["module", "guarded", "functional", "moved", "package", "namespace"],
+)
+def test_a_class_outside_installed_apps_is_imported(project, module, files):
+    project(files)
+    assert red(module).name == "RED"
+
+
+@pytest.mark.parametrize(
+    ("module", "files"),
+    [
+        ("late", {"late.py": ACTS}),
+        ("late", {"late.py": ENUM + ACTS}),
+        ("late", {"late.py": "from os import getpid as Colour\npid = Colour()\n"}),
+        ("late.types", {"late.py": ACTS}),
+        ("late.types", {"late/__init__.py": ACTS, "late/types.py": ENUM}),
+        ("late.script", {"late/script.py": ENUM + ACTS}),
+        ("late.__main__", {"late/__init__.py": "", "late/__main__.py": ENUM}),
+    ],
+    ids=["script", "with the class", "imported name", "as a package", "parent", "folder", "main"],
+)
+def test_a_script_is_not_imported(project, module, files):
+    project(files)
+    with pytest.raises(PayloadUnreadable, match="import"):
+        red(module)
+    record = {"type": f"{module}:Colour", "bases": [f"{module}:Colour"], "message": ""}
+    decode_error(json.dumps(record), in_body=True)
+    assert "late" not in sys.modules
+
+
+def test_a_package_in_use_loads_the_module_that_defines_the_class_and_no_other(project):
+    project({"late/__init__.py": "", "late/types.py": ENUM + ACTS, "late/script.py": ACTS})
+    __import__("late")
+    assert red("late.types").name == "RED"
+    with pytest.raises(PayloadUnreadable, match="startup"):
+        red("late.script")
