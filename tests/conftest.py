@@ -15,7 +15,7 @@ from django.db import connection
 
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
-from tests.drain import DieOnce, Drain
+from tests.crashes import DieOnce
 from tests.shares import Shares, is_short
 
 MOST_PROCESSES = 4
@@ -63,13 +63,13 @@ def _only_the_declarations_of_the_project() -> Iterator[None]:
 
 
 @pytest.fixture
-def drain(db: None) -> Drain:
-    return Drain()
+def drain(durable_drain: Callable[..., int]) -> Callable[..., int]:
+    return durable_drain
 
 
 @pytest.fixture
-def die_once(drain: Drain) -> DieOnce:
-    return DieOnce(drain)
+def die_once(db: None) -> DieOnce:
+    return DieOnce()
 
 
 @pytest.fixture

@@ -5,18 +5,29 @@ from __future__ import annotations
 from collections import Counter
 from uuid import UUID
 
-from django_durable.claimed_run import Run
+from django.db.models import F
+
+from django_durable.claimed_run import Outcome, Run
 from django_durable.claims.claim_runs import Claimer
+from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.crashed_workers import Recovery
 from django_durable.maintenance.deadlines import cancel_overdue
 from django_durable.maintenance.due_runs import enqueue_delayed, enqueue_woken
+from django_durable.models import Executor, WorkflowStatus
+from django_durable.runs.save_results import DirectRecorder
 from django_durable.schedules.firing import Scheduler
+from django_durable.workflows.runner import Runner
 from tests.factories import LEASE, ExecutorFactory
 
 
-def claim_ready(slots: int, queue: str = "default", *, executor: UUID | None = None) -> list[Run]:
+def claim_ready(slots: int = 10, queue: str = "default", *, executor: UUID | None = None) -> list[Run]:
     """Claim runs without running them, as the first claim of this executor or of a new one."""
     return Claimer(executor or ExecutorFactory.create().id, "default").claim(queue, slots).runs
+
+
+def execute_claimed(run: Run) -> Outcome:
+    """Execute one claimed run, as `drain()` does."""
+    return Runner(DirectRecorder("default"), "default").run(run)
 
 
 def enforce_deadlines() -> tuple[str, ...]:
@@ -29,6 +40,12 @@ def queue_delayed() -> Counter[str]:
     return enqueue_delayed("default")
 
 
+def end_delays() -> None:
+    """Queue all delayed runs now. Unlike `shift()`, this moves no sleep and no deadline."""
+    WorkflowStatus.objects.filter(status="DELAYED").update(delay_until=F("created_at"))
+    queue_delayed()
+
+
 def queue_woken() -> Counter[str]:
     """Put the woken runs that gave up their slot in line; how many, by queue."""
     return enqueue_woken("default")
@@ -37,6 +54,12 @@ def queue_woken() -> Counter[str]:
 def recover_lost() -> int:
     """Take the runs from workers whose lease ran out; how many went back in line."""
     return Recovery("default", LEASE.total_seconds()).run_once().returned
+
+
+def recover_all() -> int:
+    """End the leases of all workers, and recover their runs."""
+    Executor.objects.update(lease_expires_at=ClockTimestamp() - LEASE)
+    return recover_lost()
 
 
 def fire_schedules(using: str = "default") -> int:

@@ -13,8 +13,8 @@ from django_durable.claims.claim_runs import Claimer
 from django_durable.maintenance.release import release
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
 from django_durable.worker.releaser import Releaser
-from tests.drain import Drain
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready, end_delays, execute_claimed
 
 pytestmark = pytest.mark.django_db(transaction=True)
 HOUR = timedelta(hours=1)
@@ -23,11 +23,6 @@ HOUR = timedelta(hours=1)
 @pytest.fixture
 def claimer() -> Claimer:
     return Claimer(uuid4(), "default")
-
-
-@pytest.fixture
-def drain() -> Drain:
-    return Drain()
 
 
 @pytest.fixture(params=["queue", "partition", "key"], autouse=True)
@@ -71,15 +66,15 @@ def test_runs_that_are_released_after_they_start_count_against_the_rate(claimer:
     assert len(claimed(claimer)) == 1
 
 
-def test_runs_whose_code_the_worker_lacks_do_not_count_against_the_rate(drain: Drain) -> None:
+def test_runs_whose_code_the_worker_lacks_do_not_count_against_the_rate(drain) -> None:
     here, gone = enqueued(3), enqueued(2)
     WorkflowStatus.objects.filter(pk__in=gone).update(name="gone.app", priority=5)
     for _ in range(4):
-        drain.hasten()
-        runs = drain.claim(slots=2)
+        end_delays()
+        runs = claim_ready(slots=2)
         assert sorted(run.id for run in runs) == sorted(gone)
         for run in runs:
-            drain.run(run)
+            execute_claimed(run)
     assert not RateStart.objects.exists()
     drain()
     assert WorkflowStatus.objects.filter(pk__in=here, status="SUCCESS").count() == 3
@@ -115,13 +110,13 @@ def napper() -> str:
     return said("awake")
 
 
-def test_the_release_of_a_woken_run_takes_back_no_start(drain: Drain) -> None:
+def test_the_release_of_a_woken_run_takes_back_no_start(drain) -> None:
     run = napper.using(limit_key="k", partition_key="p").enqueue()
     drain()
     assert RateStart.objects.count() == 1
     WorkflowStatus.objects.filter(pk=run.id).update(wake_at=WorkflowStatus.objects.get(pk=run.id).created_at)
     other = enqueued(1)
-    runs = drain.claim()
+    runs = claim_ready()
     assert sorted(r.id for r in runs) == sorted([run.id, *other])
     release(runs, "default", unstarted=[r for r in runs if r.id == run.id])
     assert RateStart.objects.count() == 2

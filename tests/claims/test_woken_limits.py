@@ -157,7 +157,7 @@ def test_each_wake_without_a_held_place_counts_as_a_start(drain):
         assert (run.status, RateStart.objects.count()) == (Status.WAITING, starts)
         WorkflowStatus.objects.filter(id=run.id).update(wake_at=Now())
         assert queue_woken() == {"loose": 1}
-    assert drain() == []
+    assert drain() == 0
     assert run.status == Status.ENQUEUED
 
 

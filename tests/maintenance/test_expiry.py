@@ -12,8 +12,9 @@ from django_durable.maintenance.deadlines import cancel_overdue
 from django_durable.maintenance.release import release
 from django_durable.models import WorkflowStatus
 from django_durable.testing import shift
-from tests.drain import row
+from tests.crashes import die
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all
 
 pytestmark = pytest.mark.django_db
 
@@ -32,9 +33,9 @@ def test_a_run_whose_worker_died_goes_on_after_its_expiry(drain, die_once):
         return "done"
 
     run = body.using(expires_in=60).enqueue()
-    (claimed,) = drain.claim()
-    drain.run_until_death(claimed)
-    drain.recover()
+    (claimed,) = claim_ready()
+    execute_claimed(claimed)
+    recover_all()
     let_expire()
     drain()
     assert run.result() == "done"
@@ -54,7 +55,7 @@ def test_a_run_that_is_tried_again_later_goes_on_after_its_expiry(drain, end):
     drain()
     let_expire()
     assert run.status == Status.DELAYED
-    drain.hasten()
+    end_delays()
     drain()
     assert run.result() == "done"
 
@@ -68,14 +69,14 @@ def test_a_run_that_waited_and_was_recovered_goes_on_after_its_expiry(drain):
     run = body.using(expires_in=60).enqueue()
     drain()
     shift(7200)
-    drain.claim()
-    drain.recover()
+    claim_ready()
+    recover_all()
     let_expire()
     drain()
     assert run.result() == "done"
 
 
-def test_a_released_run_expires_only_if_it_has_no_checkpoint(drain):
+def test_a_released_run_expires_only_if_it_has_no_checkpoint(db):
     @step
     def first():
         return 1
@@ -84,20 +85,15 @@ def test_a_released_run_expires_only_if_it_has_no_checkpoint(drain):
     def body():
         first()
         die()
-        return "done"
-
-    def die():
-        if run.record.claims == 1:
-            raise SystemExit
 
     run = body.using(expires_in=60).enqueue()
-    (claimed,) = drain.claim()
-    drain.run_until_death(claimed)
+    (claimed,) = claim_ready()
+    execute_claimed(claimed)
     release([claimed], "default")
     let_expire()
     assert run.status == Status.ENQUEUED
     fresh = echo.using(expires_in=60).enqueue(1)
-    release(drain.claim(slots=2)[1:], "default")
+    release(claim_ready(slots=2)[1:], "default")
     let_expire()
     assert fresh.status == Status.CANCELLED
 
@@ -106,6 +102,6 @@ def test_a_run_whose_code_nobody_has_expires_though_it_was_claimed(drain):
     run = enqueue_by_name("elsewhere.code")
     WorkflowStatus.objects.update(expires_at=Now() + timedelta(seconds=60))
     drain()
-    assert row(run).status == Status.DELAYED
+    assert run.record.status == Status.DELAYED
     let_expire()
-    assert row(run).status == Status.CANCELLED
+    assert run.record.status == Status.CANCELLED

@@ -16,9 +16,9 @@ from django.db import connections
 
 from django_durable.management.table import table
 from django_durable.models import Limit
-from tests.drain import Drain
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
 
@@ -44,8 +44,7 @@ def in_use(db):
     QueueFactory(name="other")
     for queue in ("default", "other"):
         echo.using(limit_key="stripe", queue=queue).enqueue_many([((n,), {}) for n in range(3)])
-    drain = Drain()
-    assert [len(drain.claim(queue, slots=1)) for queue in ("default", "other")] == [1, 1]
+    assert [len(claim_ready(queue=queue, slots=1)) for queue in ("default", "other")] == [1, 1]
 
 
 def test_the_list_is_a_table_of_limits_and_what_is_in_use_of_them(in_use):

@@ -11,12 +11,12 @@ from example_project.database import database
 ENQUEUE = "from tests.testapp.workflows import echo; echo.using(id='elsewhere').enqueue()"
 RUN_AND_DELAY = """
 from datetime import UTC, datetime
-from tests.drain import Drain
+from django_durable.testing import drain
 from tests.testapp.workflows import echo
 echo.using(id="late", run_at=datetime(2100, 1, 1, tzinfo=UTC)).enqueue()
 echo.using(id="soon", delay=60).enqueue()
 due = echo.using(expires_in=60).enqueue("due")
-Drain()()
+drain()
 print(repr(due.result()), due.record.completed_at)
 """
 ROWS = "SELECT (SELECT count(*) FROM durable_workflow_status), (SELECT count(*) FROM durable_step_output)"

@@ -8,7 +8,7 @@ from django.db import IntegrityError, connection
 from django_durable.options import LATEST, LONGEST_DURATION
 from django_durable import Status
 from django_durable.models import Message, RateStart, StepOutput, WorkflowStatus
-from tests.drain import Drain
+from django_durable.testing import drain
 from tests.factories import LimitFactory, WorkflowFactory
 from tests.testapp.workflows import echo, two_steps
 from django.db.models.functions import Now
@@ -45,8 +45,7 @@ def test_runs_work_with_sequence_values_beyond_32_bits_and_javascript_integers(s
     LimitFactory(key="rate", max_running=None, max_starts=100, window="1 hour")
     echo.using(limit_key="rate").enqueue_many([((n,), {}) for n in range(20)])
     two_steps.enqueue_many([((), {})] * 20)
-    outcomes = Drain()()
-    assert len(outcomes) == 40
+    assert drain() == 40
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.SUCCESS}
     assert StepOutput.objects.count() == 40
     message = Message.objects.create(workflow_id="a", payload="1", sent_at=Now())
@@ -72,7 +71,7 @@ def test_a_role_that_may_not_create_anything_can_enqueue_claim_and_run():
     execute("SET LOCAL ROLE durable_app")
     assert execute("SELECT has_schema_privilege('public', 'CREATE')") == [(False,)]
     run = two_steps.enqueue()
-    Drain()()
+    drain()
     assert run.result() == ["first", 1]
 
 
@@ -98,7 +97,7 @@ def test_the_table_refuses_a_negative_or_huge_timeout(timeout):
 def test_the_longest_timeout_and_the_latest_deadline_are_accepted():
     run = echo.using(timeout=LONGEST_DURATION, expires_at=LATEST).enqueue()
     late = echo.using(deadline=LATEST, delay=LONGEST_DURATION).enqueue()
-    Drain()()
+    drain()
     assert run.status == Status.SUCCESS
     assert late.record.deadline == LATEST
 

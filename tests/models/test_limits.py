@@ -13,6 +13,7 @@ from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.models.queues_from_settings import sync_queues
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db
 
@@ -106,35 +107,35 @@ class TestTheLimitOfAKey:
         assert async_to_sync(edit)() == (2, 2, True)
         assert not Limit.objects.exists()
 
-    def test_an_edit_holds_from_the_next_claim_while_others_run(self, drain):
+    def test_an_edit_holds_from_the_next_claim_while_others_run(self, db):
         Limit.objects.set("stripe", max_running=2)
         in_line(9, limit_key="stripe")
-        running = drain.claim()
+        running = claim_ready()
         assert len(running) == 2
-        assert drain.claim() == []
+        assert claim_ready() == []
         Limit.objects.set("stripe", max_running=5)
-        assert len(drain.claim()) == 3
+        assert len(claim_ready()) == 3
         Limit.objects.set("stripe", max_running=1)
         for run in running:
-            drain.run(run)
-        assert drain.claim() == []
+            execute_claimed(run)
+        assert claim_ready() == []
         Limit.objects.clear("stripe")
-        assert len(drain.claim()) == 4
+        assert len(claim_ready()) == 4
 
     def test_a_rate_that_is_edited_counts_the_starts_before(self, drain):
         Limit.objects.set("stripe", max_starts=2, per=timedelta(hours=1))
         in_line(9, limit_key="stripe")
-        assert len(drain()) == 2
+        assert drain() == 2
         Limit.objects.set("stripe", max_starts=3)
-        assert len(drain()) == 1
+        assert drain() == 1
 
-    def test_a_new_limit_counts_the_runs_that_are_already_in_flight(self, drain):
+    def test_a_new_limit_counts_the_runs_that_are_already_in_flight(self, db):
         in_line(3, limit_key="stripe")
         in_line(3, limit_key="stripe", queue="mail")
         QueueFactory(name="mail")
-        assert len(drain.claim("default")) == 3
+        assert len(claim_ready(queue="default")) == 3
         Limit.objects.set("stripe", max_running=4)
-        assert len(drain.claim("mail")) == 1
+        assert len(claim_ready(queue="mail")) == 1
 
 
 class TestTheLimitsOfAQueue:
@@ -222,15 +223,15 @@ class TestTheLimitsOfAQueue:
         with pytest.raises(Exception, match=r"\(100 in 1 min\) cannot be above the rate of its queue"):
             sync_queues(using="default")
 
-    def test_an_edit_holds_from_the_next_claim_while_others_run(self, drain):
+    def test_an_edit_holds_from_the_next_claim_while_others_run(self, db):
         Queue.objects.set("default", concurrency=2)
         in_line(6)
-        assert len(drain.claim()) == 2
-        assert drain.claim() == []
+        assert len(claim_ready()) == 2
+        assert claim_ready() == []
         Queue.objects.set("default", concurrency=3, worker_concurrency=3)
-        assert len(drain.claim()) == 1
+        assert len(claim_ready()) == 1
         Queue.objects.clear("default")
-        assert len(drain.claim()) == 3
+        assert len(claim_ready()) == 3
 
     def test_an_edit_leaves_a_pause_and_what_is_in_line_alone(self):
         in_line(2)

@@ -24,7 +24,14 @@ from django_durable.statuses import TRANSITIONS
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 from tests.worker.test_result_writer import claimed, desk
-from tests.worker_jobs import claim_ready, enforce_deadlines, queue_delayed, queue_woken, recover_lost
+from tests.worker_jobs import (
+    claim_ready,
+    end_delays,
+    enforce_deadlines,
+    queue_delayed,
+    queue_woken,
+    recover_lost,
+)
 
 __all__ = ["desk"]
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -209,7 +216,7 @@ def test_a_run_whose_suspend_is_refused_is_deferred_and_suspends_later(drain, ea
     finally:
         transition.disconnect(refuse)
     assert (run.status, run.record.attempt) == (Status.DELAYED, 0)
-    drain.hasten()
+    end_delays()
     drain()
     assert run.status == Status.WAITING
 

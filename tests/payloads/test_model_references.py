@@ -12,7 +12,6 @@ from django.utils.translation import gettext_lazy, override
 from django_durable import step, workflow
 from django_durable.exceptions import NotSerializable, ReferenceLost
 from django_durable.payloads.serializer import decode, encode
-from tests.drain import Drain
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db
@@ -52,7 +51,7 @@ def test_an_unsaved_instance_is_refused_with_a_hint_to_save_it() -> None:
         passed(Ledger(run_id="r", step="s"))
 
 
-def test_a_workflow_takes_and_returns_instances(drain: Drain) -> None:
+def test_a_workflow_takes_and_returns_instances(drain) -> None:
     @step
     def double(entry: Ledger) -> Ledger:
         entry.amount *= 2

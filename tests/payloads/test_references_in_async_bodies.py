@@ -8,7 +8,6 @@ from asgiref.sync import async_to_sync
 from django_durable import Status, aread_stream, arecv, send, step, workflow, write_stream
 from django_durable.exceptions import ReferenceLost
 from django_durable.payloads.model_references import Reference
-from tests.drain import row
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db
@@ -116,5 +115,5 @@ def test_a_sync_body_fetches_no_row_before_its_first_use(drain, entry):
     run = body.enqueue(entry)
     entry.delete()
     drain()
-    assert row(run).status == Status.SUCCESS
+    assert run.record.status == Status.SUCCESS
     assert seen == [True]

@@ -34,7 +34,7 @@ from django_durable.statuses import ACTIVE, FINAL, sources
 from django_durable.testing import shift
 from django_durable.workflows import ignored_cancels
 from tests.factories import WorkflowFactory
-from tests.worker_jobs import enforce_deadlines
+from tests.worker_jobs import claim_ready, end_delays, enforce_deadlines
 
 pytestmark = pytest.mark.django_db
 
@@ -175,24 +175,24 @@ def test_a_postponed_run_starts_at_its_new_time(drain, three_steps):
     run = three_steps.enqueue()
     instant = datetime.now(UTC) + timedelta(hours=2)
     control.set_delay([run.id], run_at=instant)
-    assert drain() == []
+    assert drain() == 0
     assert (run.status, run.record.delay_until) == (Status.DELAYED, instant)
     control.set_delay([run.id], delay=0)
-    drain.hasten()
+    end_delays()
     drain()
     assert run.result() == "ab"
     with pytest.raises(InvalidOption):
         control.set_delay(["any"])
 
 
-def test_a_raised_priority_goes_first(drain, three_steps):
+def test_a_raised_priority_goes_first(db, three_steps):
     first, second = three_steps.enqueue(), three_steps.enqueue()
     control.set_priority([second.id], 50)
-    assert [run.id for run in drain.claim(slots=1)] == [second.id]
+    assert [run.id for run in claim_ready(slots=1)] == [second.id]
     assert first.status == Status.ENQUEUED
 
 
-def test_a_queued_run_moves_to_another_queue_by_resume(drain, three_steps):
+def test_a_queued_run_moves_to_another_queue_by_resume(db, three_steps):
     run = three_steps.enqueue()
     control.resume([run.id], queue="other")
     assert run.record.queue == "other"
@@ -347,7 +347,7 @@ def test_a_run_cancelled_while_it_waits_continues_to_wait_after_a_resume(drain, 
     send(run.id, "there")
     control.set_delay([other.id], delay=0)
     shift(3600)
-    drain.hasten()
+    end_delays()
     drain()
     drain()
     assert run.result() == (None if wait == "sleep" else "there")
@@ -479,7 +479,7 @@ def test_a_deadline_that_passed_stops_the_body_at_its_next_call(drain):
     assert "deadline" in run.record.error
 
 
-def test_a_filter_with_unstorable_text_finds_nothing(drain, three_steps):
+def test_a_filter_with_unstorable_text_finds_nothing(db, three_steps):
     three_steps.enqueue()
     for filters in ({"ids": ["a\0", "\ud800"]}, {"id_prefix": "\0"}, {"queue": "\ud800"}, {"parent": "\0"}):
         assert control.list_workflows(**filters) == []

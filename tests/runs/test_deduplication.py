@@ -11,9 +11,9 @@ from django_durable import Cancel, Snooze, Status, control, workflow
 from django_durable.database import statements
 from django_durable.exceptions import Deduplicated
 from django_durable.models import WorkflowStatus
-from tests.drain import row
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo, two_steps
+from tests.worker_jobs import claim_ready, end_delays, recover_all
 
 pytestmark = pytest.mark.django_db
 
@@ -83,12 +83,12 @@ def test_the_key_is_held_while_the_run_waits_runs_and_is_retried(drain):
     run = body.using(deduplication_id="k", delay=3600).enqueue()
     with pytest.raises(Deduplicated):
         once.enqueue()
-    drain.hasten()
+    end_delays()
     drain()
     assert run.status == Status.DELAYED
     with pytest.raises(Deduplicated):
         once.enqueue()
-    drain.hasten()
+    end_delays()
     drain()
     assert held == [1, 1]
     assert once.enqueue().status == Status.ENQUEUED
@@ -105,12 +105,12 @@ def test_a_run_that_is_put_back_in_line_never_conflicts_with_itself(drain):
     run = body.using(deduplication_id="k").enqueue()
     for _ in range(4):
         drain()
-        drain.hasten()
+        end_delays()
     assert run.status == Status.SUCCESS
 
     run = once.enqueue()
-    drain.claim()
-    drain.recover()
+    claim_ready()
+    recover_all()
     drain()
     assert run.status == Status.SUCCESS
 
@@ -155,7 +155,7 @@ def cancel_delayed(drain):
 
 def cancel_running(drain):
     run = once.enqueue()
-    drain.claim()
+    claim_ready()
     run.cancel()
     return run
 
@@ -169,7 +169,7 @@ def expire(drain):
 
 def time_out(drain):
     run = once.using(timeout=60).enqueue()
-    drain.claim()
+    claim_ready()
     WorkflowStatus.objects.filter(pk=run.id).update(deadline=Now() - timedelta(seconds=1))
     statements.fetch("update_past_deadline", {"batch": 10, "error": "{}", "refused": []}, "default")
     return run
@@ -184,9 +184,9 @@ def park_in_the_runner(drain):
 
 def park_in_recovery(drain):
     run = once.enqueue()
-    drain.claim()
+    claim_ready()
     WorkflowStatus.objects.filter(pk=run.id).update(claims=102)
-    drain.recover()
+    recover_all()
     return run
 
 
@@ -207,8 +207,8 @@ ENDS = {
 @pytest.mark.parametrize("end", ENDS, ids=lambda end: end.__name__)
 def test_every_end_lets_the_key_go_at_once(drain, end):
     run = end(drain)
-    assert row(run).status == ENDS[end]
-    assert row(run).deduplication_id is None
+    assert run.record.status == ENDS[end]
+    assert run.record.deduplication_id is None
     assert once.enqueue().id != run.id
 
 
@@ -217,10 +217,10 @@ def test_a_run_that_is_resumed_or_retried_comes_back_without_its_key(drain):
     other = once.enqueue()
     cancelled.resume()
     drain()
-    assert (row(cancelled).status, row(other).status) == (Status.SUCCESS, Status.SUCCESS)
+    assert (cancelled.record.status, other.record.status) == (Status.SUCCESS, Status.SUCCESS)
 
 
-def test_a_run_of_a_retired_version_holds_its_key_until_it_is_cancelled(drain):
+def test_a_run_of_a_retired_version_holds_its_key_until_it_is_cancelled(db):
     QueueFactory(name="mail")
     retired = once.using(app_version="v1").enqueue()
     with pytest.raises(Deduplicated) as refused:

@@ -16,9 +16,9 @@ from django_durable import Options, Status, enqueue_by_name, workflow
 from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
 from django_durable.models import WorkflowStatus
 from django_durable.signals import workflow_enqueued
-from tests.drain import row
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
 
@@ -53,14 +53,14 @@ def in_bulk(**options):
 
 @pytest.mark.parametrize("door", [by_the_function, by_name])
 def test_every_option_is_stored_as_it_was_given(door):
-    run = row(door(**OPTIONS))
+    run = door(**OPTIONS).record
     assert {name: getattr(run, name) for name in OPTIONS} == OPTIONS
     assert (run.name, run.status) == ("testapp.echo", Status.ENQUEUED)
 
 
 def test_bulk_stores_every_option_that_runs_can_share():
     shared = {name: value for name, value in OPTIONS.items() if name not in ("id", "deduplication_id")}
-    run = row(in_bulk(**shared))
+    run = in_bulk(**shared).record
     assert {name: getattr(run, name) for name in shared} == shared
 
 
@@ -69,7 +69,7 @@ def test_options_of_the_declaration_hold_until_the_call_says_otherwise():
     def body():
         pass
 
-    plain, other = row(body.enqueue()), row(body.using(priority=-3, queue="slow").enqueue())
+    plain, other = body.enqueue().record, body.using(priority=-3, queue="slow").enqueue().record
     assert (plain.queue, plain.priority, plain.timeout) == ("mail", 3, timedelta(minutes=1))
     assert (plain.max_attempts, plain.limit_key) == (4, "stripe")
     assert (other.queue, other.priority, other.limit_key) == ("slow", -3, "stripe")
@@ -77,7 +77,7 @@ def test_options_of_the_declaration_hold_until_the_call_says_otherwise():
 
 def test_using_leaves_the_function_as_it_was():
     echo.using(priority=5).using(queue="mail")
-    assert (row(echo.enqueue()).priority, row(echo.enqueue()).queue) == (0, "default")
+    assert (echo.enqueue().record.priority, echo.enqueue().record.queue) == (0, "default")
 
 
 INSTANT = datetime(2100, 7, 1, 12, 0, 0, 123456, tzinfo=UTC)
@@ -100,27 +100,28 @@ def test_an_instant_is_stored_exactly_whatever_zone_it_is_written_in(option, zon
 
 def test_run_at_distinguishes_the_two_occurrences_of_a_repeated_hour():
     twice = datetime(2099, 11, 1, 1, 30, tzinfo=ZoneInfo("America/New_York"))
-    first, second = (row(echo.using(run_at=twice.replace(fold=fold)).enqueue()) for fold in (0, 1))
+    first, second = (echo.using(run_at=twice.replace(fold=fold)).enqueue().record for fold in (0, 1))
     assert second.delay_until - first.delay_until == timedelta(hours=1)
 
 
 def test_a_delay_counts_from_the_databases_clock_and_the_run_waits_out_of_line(drain):
-    run = row(echo.using(delay=60).enqueue())
+    run = echo.using(delay=60).enqueue().record
     assert run.status == Status.DELAYED
     assert run.delay_until - run.created_at == timedelta(seconds=60)
     assert run.line is None
-    assert drain() == []
+    assert drain() == 0
 
 
 @pytest.mark.parametrize("options", [{"delay": 0}, {"run_at": datetime(2000, 1, 1, tzinfo=UTC)}])
 def test_a_delay_that_is_over_already_puts_the_run_in_line(options):
-    assert row(echo.using(**options).enqueue()).status == Status.ENQUEUED
+    assert echo.using(**options).enqueue().record.status == Status.ENQUEUED
 
 
 def test_a_run_that_expired_before_it_began_is_not_begun(drain):
     run = echo.using(expires_at=datetime(2000, 1, 1, tzinfo=UTC)).enqueue()
-    assert drain() == []
-    assert run.status == Status.ENQUEUED
+    assert claim_ready() == []
+    assert drain() == 0
+    assert run.status == Status.CANCELLED
 
 
 class TestTheCallersTransaction:
@@ -148,12 +149,12 @@ class TestTheCallersTransaction:
 
 
 class TestMany:
-    def test_many_runs_keep_the_order_they_were_given_in(self, drain, django_assert_max_num_queries):
+    def test_many_runs_keep_the_order_they_were_given_in(self, db, django_assert_max_num_queries):
         with django_assert_max_num_queries(6):  # three inserts, a look at the queue, two savepoints at most
             handles = echo.enqueue_many(((n,), {}) for n in range(2500))
         rows = WorkflowStatus.objects.order_by("seq").values_list("id", flat=True)
         assert list(rows) == [handle.id for handle in handles]
-        assert [run.id for run in drain.claim(slots=2500)] == [handle.id for handle in handles]
+        assert [run.id for run in claim_ready(slots=2500)] == [handle.id for handle in handles]
 
     def test_runs_with_large_arguments_are_split_over_several_statements(self):
         half = "x" * (CHARACTERS_A_STATEMENT // 2)
@@ -177,8 +178,7 @@ class TestUnknownQueues:
         with caplog.at_level(logging.WARNING, "django_durable"):
             run = echo.using(queue="not made yet").enqueue("a")
         assert "queue 'not made yet' does not exist yet" in caplog.text
-        assert drain() == []
-        assert drain("not made yet") == []
+        assert drain() == 0
         QueueFactory(name="not made yet")
         drain()
         assert run.result() == "a"
@@ -222,5 +222,5 @@ def test_aenqueue_and_aenqueue_many_enqueue_runs():
         return [one, *more]
 
     handles = async_to_sync(enqueue)()
-    assert [row(handle).status for handle in handles] == [Status.ENQUEUED] * 4
-    assert row(handles[0]).priority == 2
+    assert [handle.record.status for handle in handles] == [Status.ENQUEUED] * 4
+    assert handles[0].record.priority == 2

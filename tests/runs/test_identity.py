@@ -7,7 +7,6 @@ import pytest
 from django_durable import Options, Status, control, enqueue_by_name, retrieve, workflow
 from django_durable.exceptions import ConflictingWorkflow, WorkflowIDInUse, WorkflowNotFound
 from django_durable.models import WorkflowStatus
-from tests.drain import row
 from tests.testapp.workflows import echo, two_steps
 
 pytestmark = pytest.mark.django_db
@@ -96,7 +95,7 @@ def test_long_ids_that_differ_only_in_the_last_character_are_different_runs():
 def test_retrieve_returns_the_handle_of_an_existing_run():
     echo.using(id="a").enqueue()
     assert retrieve("a") == control.handle("a")
-    assert row(retrieve("a")).name == "testapp.echo"
+    assert retrieve("a").record.name == "testapp.echo"
 
 
 @pytest.mark.parametrize("workflow_id", ["b", "", " ", "\x00", "\ud800", "x" * 10_000])

@@ -7,9 +7,9 @@ from django.db import connection
 
 from django_durable import Status, step, workflow
 from django_durable.models import StepOutput, WorkflowStatus
-from tests.drain import row
 from tests.factories import LimitFactory, QueueFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
 
 NAMES = [
     "x'; DROP TABLE django_migrations;--",
@@ -55,20 +55,20 @@ def test_a_name_with_special_characters_is_stored_and_matched_unchanged(drain, n
     ).enqueue(name)
     assert body.using(id=name).enqueue(name) == run
     drain(name)
-    assert row(run).status == Status.SUCCESS
+    assert run.record.status == Status.SUCCESS
     assert run.result() == [name, name]
-    assert (row(run).name, row(run).queue, row(run).partition_key) == (name, name, name)
+    assert (run.record.name, run.record.queue, run.record.partition_key) == (name, name, name)
     assert StepOutput.objects.get(workflow_id=name).name == name
     assert "django_migrations" in connection.introspection.table_names()
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_verbs_accept_an_id_with_special_characters(drain, name):
+def test_verbs_accept_an_id_with_special_characters(db, name):
     run = echo.using(id=name).enqueue()
     run.cancel(reason=name)
-    assert row(run).status == Status.CANCELLED
+    assert run.record.status == Status.CANCELLED
     run.resume(queue=name)
-    assert (row(run).status, row(run).queue) == (Status.ENQUEUED, name)
+    assert (run.record.status, run.record.queue) == (Status.ENQUEUED, name)
 
 
 def test_a_value_that_looks_like_a_placeholder_is_a_value(drain):
@@ -78,9 +78,9 @@ def test_a_value_that_looks_like_a_placeholder_is_a_value(drain):
     assert run.result() == given
 
 
-def test_partition_keys_that_look_alike_are_separate_partitions(drain):
+def test_partition_keys_that_look_alike_are_separate_partitions(db):
     QueueFactory(name="q", partition_concurrency=1)
     for key in ("1", "01", "1 1"):
         echo.using(queue="q", partition_key=key).enqueue_many([((), {})] * 2)
-    assert sorted(run.partition_key for run in drain.claim("q")) == ["01", "1", "1 1"]
+    assert sorted(run.partition_key for run in claim_ready(queue="q")) == ["01", "1", "1 1"]
     assert WorkflowStatus.objects.filter(status=Status.ENQUEUED).count() == 3

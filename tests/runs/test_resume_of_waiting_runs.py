@@ -20,8 +20,7 @@ from django_durable import (
 )
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.testing import shift
-from tests.drain import row
-from tests.worker_jobs import enforce_deadlines
+from tests.worker_jobs import end_delays, enforce_deadlines
 
 pytestmark = pytest.mark.django_db
 
@@ -137,11 +136,11 @@ def test_a_run_that_was_ended_in_a_wait_goes_on_from_there(drain, wait, end):
     drain()
     assert run.status in (Status.WAITING, Status.DELAYED)
     end(run)
-    assert (row(run).status, row(run).claim_seq) == (Status.CANCELLED, None)
+    assert (run.record.status, run.record.claim_seq) == (Status.CANCELLED, None)
     shift(2 * LONG)
-    drain.hasten()
+    end_delays()
     drain()
-    assert row(run).status == Status.CANCELLED
+    assert run.record.status == Status.CANCELLED
     assert not StepOutput.objects.filter(workflow_id=run.id, error__contains="Cancelled").exists()
     run.resume()
     if wait is receiving:
@@ -150,5 +149,5 @@ def test_a_run_that_was_ended_in_a_wait_goes_on_from_there(drain, wait, end):
     for _ in range(3):
         drain()
         shift(2 * LONG)
-        drain.hasten()
+        end_delays()
     assert run.result() == WAITS[wait]

@@ -18,13 +18,14 @@ from django_durable import (
     send,
     set_event,
     step,
+    testing,
     workflow,
     write_stream,
 )
 from django_durable.exceptions import ChildCancelled, WorkflowFailed
 from django_durable.models import Message, StepOutput, StreamEntry, WorkflowStatus
-from tests.drain import row
 from tests.factories import StepFactory, WorkflowFactory
+from tests.worker_jobs import claim_ready, end_delays, execute_claimed
 
 WHOLE = ["by itself", "by order"]
 
@@ -79,7 +80,7 @@ def again(request, drain):
         if not by_itself:
             run.retry()
         for _ in range(3):
-            drain.hasten()
+            end_delays()
             drain()
         return run
 
@@ -287,7 +288,7 @@ def test_a_child_begins_again_no_sooner_than_its_parent(drain, shop, child):
     drain()
     row_of_child = WorkflowStatus.objects.get(parent=run.id)
     assert row_of_child.status == Status.DELAYED
-    assert row_of_child.delay_until - row(run).updated_at == pytest.approx(
+    assert row_of_child.delay_until - run.record.updated_at == pytest.approx(
         timedelta(minutes=1), abs=timedelta(seconds=2)
     )
 
@@ -298,7 +299,7 @@ def test_a_child_that_was_cancelled_stays_so_until_it_is_resumed(drain, shop, ch
         return child()
 
     run = parent.enqueue()
-    drain.run(*drain.claim())
+    execute_claimed(*claim_ready())
     own = control.handle(WorkflowStatus.objects.get(parent=run.id).id)
     own.cancel()
     drain()
@@ -340,7 +341,7 @@ def test_the_deadline_of_a_child_is_again_its_parents(drain, shop, child):
     run = parent.enqueue()
     drain()
     own = WorkflowStatus.objects.get(parent=run.id)
-    assert own.deadline == row(run).deadline
+    assert own.deadline == run.record.deadline
     assert own.timeout == timedelta(minutes=1)
 
 
@@ -375,17 +376,14 @@ def test_what_the_dropped_steps_received_published_and_streamed_is_taken_back(ag
 
 
 def again_from(run, shop):
-    from tests.drain import Drain
-
-    drain = Drain()
-    drain()
+    testing.drain()
     assert run.status == Status.ERROR
     shop.broken.clear()
     run.retry()
-    drain()
+    testing.drain()
 
 
-def test_a_failure_recorded_without_its_origin_is_dropped_where_no_success_followed(drain, shop):
+def test_a_failure_recorded_without_its_origin_is_dropped_where_no_success_followed(db, shop):
     charge = shop("charge")
 
     @workflow(name="again.old")
@@ -414,8 +412,8 @@ def test_a_run_with_a_huge_attempt_number_still_gets_a_bounded_retry_delay(drain
     run = body.enqueue()
     WorkflowStatus.objects.update(attempt=attempt, max_attempts=2**31 - 1)
     drain()
-    assert row(run).status == Status.DELAYED
-    assert row(run).delay_until - row(run).updated_at <= timedelta(hours=1, seconds=1)
+    assert run.record.status == Status.DELAYED
+    assert run.record.delay_until - run.record.updated_at <= timedelta(hours=1, seconds=1)
 
 
 def test_a_rewind_lets_a_failed_child_go_on(drain, shop, child):

@@ -20,6 +20,7 @@ from django_durable.models import Event, EventHistory, Message, StepOutput, Stre
 from django_durable.runs import cancel, enqueue, fork_delete_edit
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db
 
@@ -55,7 +56,7 @@ CALLS = {
 
 
 @pytest.mark.parametrize("call", CALLS.values(), ids=CALLS)
-def test_the_old_body_leaves_nothing_on_the_new_run(drain, call):
+def test_the_old_body_leaves_nothing_on_the_new_run(db, call):
     @workflow(name="old")
     def body():
         cancel.cancel([run.id], using="default")
@@ -65,8 +66,8 @@ def test_the_old_body_leaves_nothing_on_the_new_run(drain, call):
         return "old"
 
     run = body.using(id="order-1").enqueue()
-    (claimed,) = drain.claim()
-    drain.run(claimed)
+    (claimed,) = claim_ready()
+    execute_claimed(claimed)
     row = WorkflowStatus.objects.get()
     assert (row.status, row.priority, row.output) == (Status.ENQUEUED, 0, None)
     for table in (StepOutput, Event, EventHistory, StreamEntry, Message, Ledger):

@@ -13,6 +13,7 @@ from django.db.utils import DataError, Error, IntegrityError
 from django_durable import Status, control, recv, workflow
 from django_durable.models import Message, WorkflowStatus
 from tests.testapp.workflows import echo
+from tests.worker_jobs import end_delays
 
 pytestmark = pytest.mark.django_db
 
@@ -47,7 +48,7 @@ def test_a_delay_a_timeout_and_attributes_are_kept(drain):
     row = run.record
     assert (row.status, row.timeout, row.attributes) == (Status.DELAYED, timedelta(minutes=5), {"a": 1})
     assert (row.max_attempts, row.line, row.seq) == (3, None, None)
-    drain.hasten()
+    end_delays()
     drain()
     assert run.status == Status.SUCCESS
 

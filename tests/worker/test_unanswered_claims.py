@@ -14,6 +14,7 @@ from django_durable import Status, control, send, step, workflow, workflow_id
 from django_durable.database.outages import is_outage
 from django_durable.models import Message
 from tests.testapp.models import Ledger
+from tests.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -21,13 +22,6 @@ pytestmark = pytest.mark.django_db(transaction=True)
 def cut_own_connection() -> None:
     with connection.cursor() as cursor:
         cursor.execute("SELECT pg_terminate_backend(pg_backend_pid())")
-
-
-@pytest.fixture
-def drain(transactional_db):
-    from tests.drain import Drain
-
-    return Drain()
 
 
 def test_an_atomic_step_whose_commit_was_not_answered_is_not_done_twice(drain):
@@ -89,7 +83,7 @@ def test_an_atomic_step_that_lost_its_connection_before_the_commit_runs_again(dr
     assert Ledger.objects.filter(run_id=run.id).count() == 1
 
 
-def test_a_connection_lost_inside_an_atomic_block_is_an_outage_though_another_is_open_by_then(drain):
+def test_a_connection_lost_inside_an_atomic_block_is_an_outage_though_another_is_open_by_then(db):
     with pytest.raises(OperationalError) as lost, transaction.atomic():
         cut_own_connection()
     assert connection.is_usable()
@@ -155,7 +149,7 @@ class SlowCommit:
         raise AssertionError(f"nobody waited for {what}")
 
 
-def test_a_commit_that_is_still_under_way_when_its_client_tries_again_is_not_doubled(drain):
+def test_a_commit_that_is_still_under_way_when_its_client_tries_again_is_not_doubled(db):
     @workflow(name="test.tell")
     def tell(other: str) -> str:
         send(other, "once")
@@ -163,14 +157,14 @@ def test_a_commit_that_is_still_under_way_when_its_client_tries_again_is_not_dou
 
     receiver = tell.enqueue("nobody")
     run = tell.enqueue(receiver.id)
-    claimed = {each.id: each for each in drain.claim()}
+    claimed = {each.id: each for each in claim_ready()}
     with SlowCommit():
-        drain.run(claimed[run.id])
+        execute_claimed(claimed[run.id])
     assert run.result() == "told"
     assert Message.objects.filter(workflow_id=receiver.id).count() == 1
 
 
-def test_an_atomic_step_is_not_called_again_while_its_commit_is_still_under_way(drain):
+def test_an_atomic_step_is_not_called_again_while_its_commit_is_still_under_way(db):
     tries = []
 
     @step(atomic=True)
@@ -182,21 +176,21 @@ def test_an_atomic_step_is_not_called_again_while_its_commit_is_still_under_way(
         book()
 
     run = body.enqueue()
-    (claimed,) = drain.claim()
+    (claimed,) = claim_ready()
     with SlowCommit():
-        drain.run(claimed)
+        execute_claimed(claimed)
     assert run.status == Status.SUCCESS
     assert len(tries) == 1
 
 
-def test_a_cancel_whose_commit_was_not_answered_still_returns_the_cancelled_run(drain):
+def test_a_cancel_whose_commit_was_not_answered_still_returns_the_cancelled_run(db):
     @workflow(name="test.stop")
     def stop(other: str) -> list[str]:
         return control.cancel([other])
 
     other = stop.using(delay=3600).enqueue("nobody")
     run = stop.enqueue(other.id)
-    claimed = drain.claim()
+    claimed = claim_ready()
     with SlowCommit():
-        drain.run(claimed[0])
+        execute_claimed(claimed[0])
     assert run.result() == [other.id]

@@ -26,6 +26,7 @@ from django_durable.exceptions import UnorderedTask
 from django_durable.models import Message, StepOutput
 from django_durable.testing import freeze, shift
 from django_durable.workflows.step_numbers import FIRST, LAST, SCATTERED, WIDTH, number_of
+from tests.worker_jobs import end_delays
 
 pytestmark = pytest.mark.django_db
 
@@ -219,7 +220,7 @@ def test_a_retry_of_the_run_repeats_only_the_failed_branch(drain):
     turns.begin("")
     run = body.enqueue()
     drain()
-    drain.hasten()
+    end_delays()
     drain()
     assert run.result() == ["a", "b"]
     assert sorted(turns.hits) == [("a", 1), ("b", 1), ("before", 0)]
@@ -249,7 +250,7 @@ def test_a_retry_restores_the_messages_and_removes_the_events_of_a_dropped_branc
     drain()
     assert get_event(run, "stage") is None
     assert Message.objects.filter(consumed_step=None).count() == 1
-    drain.hasten()
+    end_delays()
     drain()
     assert run.result() == "early"
 

@@ -6,6 +6,7 @@ import pytest
 
 from django_durable import Status, step, workflow
 from django_durable.runs import cancel as cancels
+from tests.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db
 
@@ -56,7 +57,7 @@ def test_a_cancel_between_two_tries_is_seen_before_the_next(drain, tries):
     assert len(tries) == 3
 
 
-def test_a_step_of_an_async_body_is_not_tried_again_once_its_run_was_cancelled(drain, tries):
+def test_a_step_of_an_async_body_is_not_tried_again_once_its_run_was_cancelled(db, tries):
     @step(max_attempts=200, interval=0.001, backoff=1)
     async def fails():
         tries.append(1)
@@ -67,9 +68,9 @@ def test_a_step_of_an_async_body_is_not_tried_again_once_its_run_was_cancelled(d
         await fails()
 
     run = body.enqueue()
-    (claimed,) = drain.claim()
+    (claimed,) = claim_ready()
     cancel(run)
-    drain.run(claimed)
+    execute_claimed(claimed)
     assert run.status == Status.CANCELLED
     assert len(tries) == 1
 

@@ -16,7 +16,8 @@ from django_durable.exceptions import StepRetriesExhausted
 from django_durable.models import StepOutput
 from django_durable.workflows import lost_connections, sleep
 from django_durable.workflows.step_attempts import KEPT_ERRORS
-from tests.drain import Death
+from tests.crashes import die
+from tests.worker_jobs import claim_ready, execute_claimed, recover_all
 
 tries: list[int] = []
 
@@ -38,15 +39,12 @@ def test_another_worker_continues_the_count_of_attempts(drain, monkeypatch, atom
     def body():
         fails()
 
-    def die(seconds):
-        raise Death
-
     run = body.enqueue()
     for _ in range(3):
         with monkeypatch.context() as patched:
             patched.setattr(sleep, "Pause", die)
-            drain.run_until_death(*drain.claim())
-        drain.recover()
+            execute_claimed(*claim_ready())
+        recover_all()
     drain()
     with pytest.raises(StepRetriesExhausted, match="failed 4 times") as raised:
         run.result()

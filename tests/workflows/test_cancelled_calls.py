@@ -12,6 +12,7 @@ from django_durable.models import Message, StepOutput
 from django_durable.workflows import async_tasks
 from django_durable.workflows.context import GIVEN_UP, enclosing_workflow
 from tests.testapp.models import Ledger
+from tests.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all
 
 pytestmark = pytest.mark.django_db
 calls: list[str] = []
@@ -147,10 +148,10 @@ def test_a_message_that_arrives_after_a_recv_was_cancelled_goes_to_the_next_recv
         return [got, await arecv("a")]
 
     run = listener.enqueue()
-    (claimed,) = drain.claim()
-    drain.run_until_death(claimed)
+    (claimed,) = claim_ready()
+    execute_claimed(claimed)
     send(run.id, "hello", "a")
-    drain.recover()
+    recover_all()
     drain()
     assert run.result() == ["none", "hello"]
     assert Message.objects.get(workflow_id=run.id).consumed_step is not None
@@ -166,7 +167,7 @@ def test_a_retry_of_the_run_repeats_the_call_whose_timeout_failed_it(drain, monk
 
     run = hasty.enqueue()
     drain()
-    drain.hasten()
+    end_delays()
     drain()
     assert run.result() == 7
 
@@ -189,6 +190,6 @@ def test_a_retry_of_the_run_repeats_the_calls_that_its_failure_cancelled(drain):
 
     run = together.enqueue()
     drain()
-    drain.hasten()
+    end_delays()
     drain()
     assert run.result() == [7, 1]

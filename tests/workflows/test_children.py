@@ -31,6 +31,7 @@ from django_durable.exceptions import (
     WorkflowNotFound,
 )
 from django_durable.models import Queue, StepOutput, WorkflowStatus
+from tests.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db
 
@@ -117,7 +118,7 @@ def test_a_child_that_does_not_succeed_raises_a_recorded_error_in_its_parent(dra
     assert run.result() == {"fail": "ValueError", "cancel": "ChildCancelled"}[order]
 
 
-def test_parents_of_one_slot_never_wait_for_each_other(drain, double):
+def test_parents_of_one_slot_never_wait_for_each_other(db, double):
     Queue.objects.create(name="narrow", concurrency=None)
 
     @workflow(name="parent")
@@ -125,9 +126,9 @@ def test_parents_of_one_slot_never_wait_for_each_other(drain, double):
         return 1 if depth == 0 else parent(depth - 1) + 1
 
     run = parent.enqueue(6)
-    while runs := drain.claim(slots=1):
+    while runs := claim_ready(slots=1):
         for claimed in runs:
-            drain.run(claimed)
+            execute_claimed(claimed)
     assert run.result() == 7
 
 
@@ -379,7 +380,7 @@ def test_a_child_that_was_started_under_an_older_name_is_found_again(drain):
 
 
 @pytest.mark.parametrize("count", [0, 2])
-def test_wait_first_of_nothing_or_of_the_same_twice_is_refused(drain, double, count):
+def test_wait_first_of_nothing_or_of_the_same_twice_is_refused(db, double, count):
     handle = double.enqueue(1)
     with pytest.raises(InvalidOption):
         wait_first(*[handle] * count)

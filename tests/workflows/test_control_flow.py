@@ -7,7 +7,6 @@ from django.utils.translation import gettext_lazy
 
 from django_durable import Cancel, Fail, Snooze, Status, control, recv, workflow, workflow_id
 from django_durable.exceptions import InvalidOption, WorkflowCancelled, WorkflowFailed
-from tests.drain import row
 
 
 class Declined(Exception):
@@ -76,7 +75,7 @@ def test_a_snooze_of_none_fails_the_run_with_invalid_option(drain):
         raise Snooze(None)
 
     run = body.enqueue()
-    assert len(drain()) == 1
+    assert drain() == 1
     with pytest.raises(InvalidOption, match=r"the delay of Snooze must be .*None"):
         run.result()
 
@@ -117,11 +116,11 @@ def test_an_error_that_cannot_be_inspected_fails_the_run_and_shows_where_it_was_
         raise make()
 
     run = body.enqueue()
-    assert len(drain()) == 1
+    assert drain() == 1
     assert run.status == Status.ERROR
     with pytest.raises(InvalidOption, match=r"the body ended with .*, and inspecting that raised"):
         run.result()
-    assert "raise make()" in row(run).error
+    assert "raise make()" in run.record.error
 
 
 def test_a_retry_on_rule_that_raises_fails_the_run_with_invalid_option(drain):
@@ -130,6 +129,6 @@ def test_a_retry_on_rule_that_raises_fails_the_run_with_invalid_option(drain):
         raise ValueError("no")
 
     run = body.enqueue()
-    assert len(drain()) == 1
+    assert drain() == 1
     with pytest.raises(InvalidOption, match=r"ended with ValueError, .*LookupError"):
         run.result()

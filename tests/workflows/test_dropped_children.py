@@ -10,6 +10,7 @@ from django_durable.runs import enqueue
 from django_durable.runs.run_and_child_ids import free_ids
 from django_durable.testing import fail_step
 from tests.factories import WorkflowFactory
+from tests.worker_jobs import claim_ready, end_delays, execute_claimed
 
 pytestmark = pytest.mark.django_db
 
@@ -71,7 +72,7 @@ def again(drain, body, by_order):
     if by_order:
         run.retry()
     for _ in range(3):
-        drain.hasten()
+        end_delays()
         drain()
     return run
 
@@ -267,7 +268,8 @@ def test_the_ids_of_hundreds_of_dropped_children_are_skipped_in_few_queries(
     for time in ["", *(f".{number}" for number in range(2, 351))]:
         WorkflowFactory(id=f"o-1{time}", name=tell.name, status=Status.SUCCESS)
     with django_assert_max_num_queries(80):
-        drain()
+        execute_claimed(*claim_ready())
+    drain()
     assert run.result() == "told x"
     assert children(run) == ["-1.351"]
 

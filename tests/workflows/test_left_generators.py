@@ -8,7 +8,6 @@ import pytest
 
 from django_durable import Status, asleep, sleep, step, workflow
 from django_durable.models import StepOutput
-from tests.drain import row
 
 pytestmark = pytest.mark.django_db
 
@@ -72,7 +71,7 @@ def test_an_open_generator_records_its_cleanup_step_when_its_body_fails(drain):
 
     run = body.enqueue()
     drain()
-    assert "out of paper" in row(run).error
+    assert "out of paper" in run.record.error
     assert (run.status, ran, numbers()) == (Status.ERROR, ["open", "close"], [1, 2])
 
 

@@ -22,6 +22,7 @@ from django_durable.models import StepOutput
 from django_durable.runs.save_results import DirectRecorder
 from django_durable.workflows import history, sync_and_async
 from django_durable.workflows.runner import Runner
+from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
 STEPS, UNSETTLED = 20, 3
@@ -56,7 +57,7 @@ def wake(drain, monkeypatch):
     def wake(run, message="more"):
         send(run, message)
         read.clear()
-        (claimed,) = drain.claim()
+        (claimed,) = claim_ready()
         runner.run(claimed)
         return len(read)
 

@@ -20,9 +20,9 @@ from django_durable.exceptions import (
     WorkflowParked,
 )
 from django_durable.models import StepOutput, WorkflowStatus
-from tests.drain import row
 from tests.factories import StepFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import end_delays
 
 
 @workflow(name="outcomes.raise")
@@ -152,7 +152,7 @@ def test_any_text_of_an_error_can_be_recorded(drain, text, caplog):
     run = body.enqueue()
     drain()
     assert run.status == Status.ERROR
-    assert len(row(run).error) < 10**6
+    assert len(run.record.error) < 10**6
     with pytest.raises((ValueError, WorkflowFailed)):
         run.result()
 
@@ -170,7 +170,7 @@ def test_a_body_that_runs_again_at_once_gets_its_arguments_as_they_were_given(dr
 
     run = body.enqueue(["given"], more={})
     drain()
-    assert row(run).claims == 1
+    assert run.record.claims == 1
     assert run.result() == (["given", "mine"], {"mine": True}, "came")
 
 
@@ -197,15 +197,15 @@ class TestRunRetries:
         run = body.enqueue()
         for failed in (1, 2):
             drain()
-            record = row(run)
+            record = run.record
             assert (record.status, record.attempt) == (Status.DELAYED, failed)
             assert "not yet" in record.error
             assert list(StepOutput.objects.values_list("step", flat=True)) == [1]
-            drain.hasten()
+            end_delays()
         drain()
         assert run.result() == 3
         assert hits == ["first", "second", "second", "second"]
-        assert row(run).error is None
+        assert run.record.error is None
 
     def test_a_run_fails_with_its_last_error_once_its_attempts_are_spent(self, drain):
         tries = []
@@ -218,9 +218,9 @@ class TestRunRetries:
         run = body.enqueue()
         for _ in range(5):
             drain()
-            drain.hasten()
+            end_delays()
         assert len(tries) == 3
-        assert row(run).attempt == 3
+        assert run.record.attempt == 3
         with pytest.raises(ValueError, match="try 3"):
             run.result()
 
@@ -240,10 +240,10 @@ class TestRunRetries:
 
         run = body.using(max_attempts=2).enqueue()
         drain()
-        assert row(run).status == Status.DELAYED
-        drain.hasten()
+        assert run.record.status == Status.DELAYED
+        end_delays()
         drain()
-        assert row(run).status == Status.ERROR
+        assert run.record.status == Status.ERROR
 
     @pytest.mark.parametrize(
         "backoff", [lambda attempt, error: float("nan"), lambda attempt, error: 1 / 0, lambda *_: "soon"]
@@ -255,7 +255,7 @@ class TestRunRetries:
 
         run = body.enqueue()
         drain()
-        record = row(run)
+        record = run.record
         assert timedelta(0) < record.delay_until - record.updated_at < timedelta(seconds=2)
 
 
@@ -273,12 +273,12 @@ class TestSnoozeFailAndCancel:
         run = body.enqueue()
         for _ in range(2):
             drain()
-            record = row(run)
+            record = run.record
             assert (record.status, record.attempt, record.claims) == (Status.DELAYED, 0, 0)
             assert record.delay_until - record.updated_at == pytest.approx(
                 timedelta(hours=1), abs=timedelta(seconds=1)
             )
-            drain.hasten()
+            end_delays()
         drain()
         assert run.result() == "done"
 
@@ -302,7 +302,7 @@ class TestSnoozeFailAndCancel:
         run = body.enqueue()
         for _ in range(3):
             drain()
-            drain.hasten()
+            end_delays()
         assert run.status == Status.SUCCESS
         assert hits == [1]
 
@@ -365,33 +365,33 @@ class TestRunsThatCannotExecute:
         waits = []
         for age in (0, 1000, 4000, 10**6):
             WorkflowStatus.objects.filter(pk=run.id).update(
-                created_at=row(run).updated_at - timedelta(seconds=age)
+                created_at=run.record.updated_at - timedelta(seconds=age)
             )
             drain()
-            record = row(run)
+            record = run.record
             assert (record.status, record.claims, record.attempt) == (Status.DELAYED, 0, 0)
             assert "gone.app" in record.error
             waits.append((record.delay_until - record.updated_at).total_seconds())
-            drain.hasten()
+            end_delays()
         assert waits == pytest.approx([5, 100, 400, 600], abs=1)
 
     def test_a_run_without_code_keeps_its_position_and_runs_once_the_code_is_there(self, drain):
         run = echo.enqueue("a")
         WorkflowStatus.objects.filter(pk=run.id).update(name="gone.app")
-        place = row(run).seq
+        place = run.record.seq
         drain()
-        drain.hasten()
-        assert row(run).line == place
+        end_delays()
+        assert run.record.line == place
         WorkflowStatus.objects.filter(pk=run.id).update(name=echo.name)
         drain()
         assert run.result() == "a"
-        assert row(run).error is None
+        assert run.record.error is None
 
     def test_a_run_with_a_payload_of_an_unknown_serializer_is_deferred(self, drain):
         run = echo.enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(serialization="msgpack", input="\\x93")
         drain()
-        record = row(run)
+        record = run.record
         assert (record.status, record.claims, record.input) == (Status.DELAYED, 0, "\\x93")
         assert "msgpack" in record.error
 
@@ -402,7 +402,7 @@ class TestRunsThatCannotExecute:
         run = echo.using(max_attempts=5).enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(input=text)
         drain()
-        record = row(run)
+        record = run.record
         assert (record.status, record.claims) == (Status.ERROR, 1)
         assert "cannot be read" in record.error
 
@@ -458,7 +458,7 @@ def test_a_recorded_error_that_cannot_be_read_back_is_raised_as_what_can_be_read
         raise AssertionError("it is recorded, so it does not run")
 
     run = body.enqueue()
-    StepFactory(workflow=row(run), step=1, name="nothing", output=None, error="not even JSON")
+    StepFactory(workflow=run.record, step=1, name="nothing", output=None, error="not even JSON")
     drain()
     assert run.status == Status.SUCCESS
     assert "not even JSON" in caught[0]

@@ -13,6 +13,7 @@ from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import book, echo
+from tests.worker_jobs import claim_ready, execute_claimed
 
 
 def lose(run_id):
@@ -39,7 +40,7 @@ def as_it_stands():
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("atomic", [True, False])
-def test_a_checkpoint_is_refused_and_the_writes_of_its_step_go_with_it(drain, take, atomic):
+def test_a_checkpoint_is_refused_and_the_writes_of_its_step_go_with_it(db, take, atomic):
     stood = []
 
     @step(atomic=atomic)
@@ -54,8 +55,7 @@ def test_a_checkpoint_is_refused_and_the_writes_of_its_step_go_with_it(drain, ta
         mark()
 
     body.using(id="w").enqueue()
-    outcomes = drain()
-    assert outcomes[0] == NoLongerOwned()
+    assert execute_claimed(*claim_ready()) == NoLongerOwned()
     assert not Ledger.objects.exists()
     assert not StepOutput.objects.exists()
     if not atomic:
@@ -64,7 +64,7 @@ def test_a_checkpoint_is_refused_and_the_writes_of_its_step_go_with_it(drain, ta
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("caught", [Exception, BaseException])
-def test_a_body_that_swallows_superseded_gets_it_again_at_every_call(drain, take, caught):
+def test_a_body_that_swallows_superseded_gets_it_again_at_every_call(db, take, caught):
     called = []
     told = []
 
@@ -84,7 +84,7 @@ def test_a_body_that_swallows_superseded_gets_it_again_at_every_call(drain, take
         return "all is well"
 
     run = body.using(id="w").enqueue()
-    assert drain()[0] == NoLongerOwned()
+    assert execute_claimed(*claim_ready()) == NoLongerOwned()
     assert called == ["first"]
     assert told == ([Superseded] * 3 if caught is BaseException else [])
     assert run.status != Status.SUCCESS
@@ -106,7 +106,7 @@ ENDINGS = {
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("ending", ENDINGS)
-def test_no_outcome_of_a_lost_run_is_written(drain, take, ending):
+def test_no_outcome_of_a_lost_run_is_written(db, take, ending):
     stood = []
 
     @workflow(max_attempts=2 if ending == "retries" else 1)
@@ -116,7 +116,7 @@ def test_no_outcome_of_a_lost_run_is_written(drain, take, ending):
         return ENDINGS[ending]()
 
     body.using(id="w").enqueue()
-    drain()
+    execute_claimed(*claim_ready())
     assert as_it_stands() == stood[0]
 
 

@@ -18,7 +18,7 @@ from django_durable.models import AppVersion, StepOutput, WorkflowStatus
 from django_durable.signals import workflow_enqueued
 from tests.declarations import undeclare
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
+from tests.worker_jobs import claim_ready, end_delays
 
 pytestmark = pytest.mark.django_db
 
@@ -114,7 +114,7 @@ def test_debounced_calls_become_one_run_with_the_last_arguments(drain, imports):
     assert first.record.delay_until > begun
     other = imports.debounce("other key", 60).enqueue("c")
     assert other != first
-    drain.hasten()
+    end_delays()
     drain()
     assert [first.result(), other.result()] == ["b", "c"]
 
@@ -127,9 +127,9 @@ def test_a_debounced_run_is_delayed_no_longer_than_its_max_wait(imports):
         assert run.record.delay_until < latest
 
 
-def test_a_period_that_is_over_frees_the_key_at_once(drain, imports):
+def test_a_period_that_is_over_frees_the_key_at_once(db, imports):
     first = imports.debounce("key", 60).enqueue("a")
-    drain.hasten()
+    end_delays()
     assert first.status == Status.ENQUEUED
     assert imports.debounce("key", 60).enqueue("b") != first
 
@@ -152,7 +152,7 @@ def test_two_functions_debounce_one_key_in_one_queue_each_for_itself(drain, impo
 
     runs = [each.debounce("user", 60).enqueue("a") for each in (imports, exports)]
     assert [each.debounce("user", 60).enqueue("b") for each in (imports, exports)] == runs
-    drain.hasten()
+    end_delays()
     drain()
     assert [run.result() for run in runs] == ["b", "b out"]
 
@@ -359,7 +359,7 @@ def test_a_version_that_is_made_the_latest_gets_the_unversioned_runs(settings):
         control.set_latest_version("never deployed")
 
 
-def test_a_worker_takes_runs_of_its_own_version_only(drain, settings, imports):
+def test_a_worker_takes_runs_of_its_own_version_only(db, settings, imports):
     settings.DURABLE = {"APP_VERSION": "one"}
     run = imports.enqueue("a")
     settings.DURABLE = {"APP_VERSION": "two"}

@@ -25,9 +25,8 @@ from django_durable.exceptions import (
     WorkflowNotFound,
     WorkflowParked,
 )
-from django_durable.testing import adrain
+from django_durable.testing import adrain, drain
 from django_durable.workflows.wait_for_result import RESULT
-from tests.drain import Drain
 from tests.factories import WorkflowFactory
 from tests.testapp.workflows import echo
 from tests.workflows.test_steps import DeclaredFault
@@ -171,7 +170,7 @@ class TestWaiting:
             return await run.aresult(timeout=60)
 
         run = echo.enqueue(datetime(2026, 1, 1, tzinfo=UTC))
-        Drain()()
+        drain()
         assert async_to_sync(wait)() == datetime(2026, 1, 1, tzinfo=UTC)
 
     def test_a_run_that_is_deleted_meanwhile_is_not_found(self):
@@ -193,7 +192,7 @@ class TestInsideTheTransactionOfATest(TestCase):
 
 def _drain_elsewhere() -> None:
     try:
-        Drain()()
+        drain()
     finally:
         connections.close_all()
 

@@ -8,6 +8,7 @@ import pytest
 
 from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
 from django_durable.exceptions import UnexpectedStep
+from tests.worker_jobs import end_delays
 
 pytestmark = pytest.mark.django_db
 hits: list[str] = []
@@ -73,7 +74,7 @@ def test_an_old_worker_leaves_a_marked_run_to_newer_ones(deploy, drain, newer, c
     assert run.status == Status.DELAYED
     assert "patch(" in caplog.text
     change(newer)
-    drain.hasten()
+    end_delays()
     drain()
     assert run.result() == newer.__name__
     assert len(hits) == len(set(hits))
@@ -86,7 +87,7 @@ def test_deferring_a_run_to_newer_workers_spends_no_attempt_or_claim(deploy, dra
     change(old)
     for _ in range(3):
         drain()
-        drain.hasten()
+        end_delays()
     assert (run.record.attempt, run.record.claims) == (0, claims)
 
 

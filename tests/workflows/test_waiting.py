@@ -25,7 +25,8 @@ from django_durable import (
 from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, OutsideWorkflow, WorkflowNotFound
 from django_durable.models import Message, Queue, StepOutput, WorkflowStatus
-from tests.worker_jobs import queue_woken
+from django_durable.testing import shift
+from tests.worker_jobs import claim_ready, end_delays, queue_woken
 
 pytestmark = pytest.mark.django_db
 HOUR = timedelta(hours=1)
@@ -58,7 +59,7 @@ def test_a_long_sleep_leaves_the_worker_and_keeps_its_place_in_the_limits(drain)
     row = run.record
     assert (row.status, row.claim_token, row.executor_id, row.claims) == (Status.WAITING, None, None, 0)
     assert row.claim_seq is not None
-    assert drain() == []
+    assert drain() == 0
 
 
 def test_a_sleeper_wakes_when_its_time_has_come_and_goes_on(drain, woken):
@@ -129,7 +130,7 @@ def test_a_message_wakes_its_receiver(drain):
     drain()
     assert run.record.wait_topic == "message packed"
     send(run.id, "other", "elsewhere")
-    assert drain() == []
+    assert drain() == 0
     send(run.id, {"parcel": 7}, "packed")
     drain()
     assert run.result() == {"parcel": 7}
@@ -276,7 +277,7 @@ def test_calls_that_need_a_body_are_refused_outside_a_workflow(call):
         call()
 
 
-def test_a_run_of_a_queue_where_waiting_holds_no_slot_gives_its_place_back(drain, woken):
+def test_a_run_of_a_queue_where_waiting_holds_no_slot_gives_its_place_back(drain):
     Queue.objects.create(name="loose", waiting_holds_slot=False, concurrency=1)
 
     @workflow(name="sleeps", queue="loose")
@@ -290,7 +291,7 @@ def test_a_run_of_a_queue_where_waiting_holds_no_slot_gives_its_place_back(drain
     assert [first.status, second.status] == [Status.WAITING, Status.WAITING]
     assert first.record.claim_seq is None
     assert not queue_woken()
-    woken()
+    shift(HOUR)
     assert queue_woken() == {"loose": 2}
     assert (first.status, first.record.seq) == (Status.ENQUEUED, place)
     drain()
@@ -323,7 +324,7 @@ def test_a_wait_swallowed_by_the_body_still_ends_the_execution(drain):
     assert run.status == Status.WAITING
 
 
-def test_a_message_taken_again_after_a_lost_answer_is_the_same_one(drain):
+def test_a_message_taken_again_after_a_lost_answer_is_the_same_one(db):
     @workflow(name="receives")
     def receives():
         return recv("a")
@@ -331,7 +332,7 @@ def test_a_message_taken_again_after_a_lost_answer_is_the_same_one(drain):
     run = receives.enqueue()
     send(run.id, "first", "a")
     send(run.id, "second", "a")
-    (claimed,) = drain.claim()
+    (claimed,) = claim_ready()
     params = {
         "id": run.id,
         "token": claimed.token,
@@ -382,7 +383,7 @@ def test_a_retry_of_the_run_restarts_a_wait_that_timed_out(drain, woken):
     def child():
         recv()
 
-    @workflow(name="parent", max_attempts=2, backoff=lambda *_: 0)
+    @workflow(name="parent", max_attempts=2, backoff=lambda *_: 60)
     def parent():
         return child.enqueue().result(timeout=HOUR - timedelta(minutes=1))
 
@@ -393,6 +394,6 @@ def test_a_retry_of_the_run_restarts_a_wait_that_timed_out(drain, woken):
     drain()
     assert (run.status, run.record.attempt) == (Status.DELAYED, 1)
     assert list(StepOutput.objects.filter(workflow_id=run.id).values_list("step", flat=True)) == [1]
-    drain.hasten()
+    end_delays()
     drain()
     assert run.status == Status.WAITING

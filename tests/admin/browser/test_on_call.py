@@ -12,7 +12,7 @@ from django.db.models.functions import Now
 from django_durable import Status
 from django_durable.admin import run_page
 from django_durable.models import WorkflowStatus
-from tests.drain import Drain
+from django_durable.testing import drain
 from tests.factories import ExecutorFactory, QueueFactory, StepFactory, WorkflowFactory
 
 
@@ -27,12 +27,12 @@ def count(status):
 def run_all():
     """What is in line, as a worker would; on a thread of its own, since Playwright keeps this one."""
 
-    def drain():
-        Drain()("default")
+    def work():
+        drain("default")
         connections.close_all()
 
     with ThreadPoolExecutor(1) as thread:
-        thread.submit(drain).result()
+        thread.submit(work).result()
 
 
 def test_1_an_operator_sees_the_newest_failures(hands):

@@ -1,0 +1,30 @@
+"""Crashes between the steps of a body, where `crash_at` cannot inject one."""
+
+from __future__ import annotations
+
+from django_durable.testing import drain
+from django_durable.testing.faults import Crash
+from django_durable.workflows.context import enclosing_workflow
+
+
+def die(*_):
+    """Crash the worker here, in the way that `crash_at` does."""
+    raise Crash(enclosing_workflow().fence)
+
+
+class DieOnce:
+    """Called in a body, it crashes the worker the first time."""
+
+    def __init__(self):
+        self.alive = True
+
+    def __call__(self):
+        if self.alive:
+            self.alive = False
+            die()
+
+    def then_run(self, handle):
+        """Drain, and check that the worker crashed on the way."""
+        drain()
+        assert not self.alive
+        return handle
