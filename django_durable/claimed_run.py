@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
@@ -47,6 +48,11 @@ class Run(NamedTuple):
     @property
     def fence(self) -> Fence:
         return Fence(self.id, self.token)
+
+    @property
+    def restarts(self) -> int:
+        """How many times the run has called continue_as_new()."""
+        return int(json.loads(self.headers).get("restarts", 0))
 
     @property
     def created_at(self) -> datetime:

@@ -3,6 +3,9 @@
 A retry or rewind keeps the children of a dropped call, and the new call has the same step number. So the new
 children take the first free ids. The parent's checkpoint lists these ids and commits with the children, so an
 existing run that no checkpoint lists never belongs to this call.
+
+Step numbers also begin again after continue_as_new(), so the search starts at the number of the round. That
+skips the ids of earlier rounds without a query, and does not reuse those that retention has freed.
 """
 
 from __future__ import annotations
@@ -67,9 +70,8 @@ def own_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) 
     return f"{sha256(starter.encode()).hexdigest()}{tail}"
 
 
-def free_ids(parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str) -> list[str]:
-    """Return an id for each index, using the lowest `time` at which all of them are free."""
-    time = 1
+def free_ids(parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1) -> list[str]:
+    """Return an id for each index, with the lowest suffix from `time` on at which all of them are free."""
     while True:
         ids = [own_id(parent, index, time=time) for index in indexes]
         if not _taken(ids, using):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from hashlib import sha256
 
 from django_durable.claimed_run import Run
@@ -16,6 +15,6 @@ def idempotency_key(run: Run, number: StepNumber, name: str) -> str:
     after continue_as_new(), so restarts are counted too.
     """
     call = number if number.key is None else sha256(number.key.encode()).hexdigest()[:16]
-    if restarts := json.loads(run.headers).get("restarts"):
+    if restarts := run.restarts:
         call = f"{restarts}.{call}"
     return f"{run.id}-{call}-{sha256(name.encode()).hexdigest()[:8]}"
