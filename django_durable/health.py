@@ -5,34 +5,45 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import timedelta
 
-from django.db import DatabaseError
+from django.db import DatabaseError, InterfaceError
 
 from django_durable.claims.workers_for_a_run import AbleWorkers
-from django_durable.database import routing
+from django_durable.database import routing, statements
 from django_durable.durations import in_words
-from django_durable.find_queues import queues_at_work
+from django_durable.find_queues import MOST_QUEUES, queues_at_work
+from django_durable.maintenance.invariants import unrecovered_runs, violations
 
 SECOND = timedelta(seconds=1)
 
 
-def problems(max_age: timedelta | None = None, app_version: str | None = None) -> list[str]:
-    """List the problems: no live worker, an unserved queue, or a run queued longer than `max_age`.
+def problems(
+    max_age: timedelta | None = None, app_version: str | None = None, *, deep: bool = False
+) -> list[str]:
+    """List the problems: no live worker, an unserved or missing queue, or runs that are stuck.
 
+    A run is stuck if nobody recovers it from a lost worker, or it has been ready for longer than `max_age`.
+    `deep` also checks the invariants of all stored runs, which reads the whole tables.
     With `app_version`, all workers must have that version, as they do after a finished deploy. With several
     databases, all are checked, and each problem names its database.
     """
     return [
         f"database {using!r}: {problem}" if routing.has_several() else problem
         for using in routing.visible()
-        for problem in _of_database(using, max_age, app_version)
+        for problem in _of_database(using, max_age, app_version, deep=deep)
     ]
 
 
-def _of_database(using: str, max_age: timedelta | None, app_version: str | None) -> list[str]:
+def _of_database(using: str, max_age: timedelta | None, app_version: str | None, *, deep: bool) -> list[str]:
     try:
         workers = AbleWorkers(using)
-        return [*_of_workers(workers, app_version, using), *_of_queues(workers, max_age, using)]
-    except DatabaseError as error:
+        return [
+            *_of_workers(workers, app_version, using),
+            *_of_queues(workers, max_age, using),
+            *_missing_queues(using),
+            *([] if max_age is None else _overdue_runs(max_age, using)),
+            *map(str, violations(using) if deep else unrecovered_runs(using)),
+        ]
+    except (DatabaseError, InterfaceError) as error:
         return [f"the database cannot be queried: {error}".strip()]
 
 
@@ -57,5 +68,20 @@ def _of_queues(workers: AbleWorkers, max_age: timedelta | None, using: str) -> I
         if workers.alive and not workers.serving(queue.name):
             yield f"runs wait in queue {queue.name!r}, which no worker serves"
         elif max_age is not None and queue.waited > max_age:
-            waited = timedelta(seconds=queue.waited // SECOND)
-            yield f"in queue {queue.name!r} a run has waited for {in_words(waited)}"
+            yield f"in queue {queue.name!r} a run has waited for {_rounded(queue.waited)}"
+
+
+def _missing_queues(using: str) -> Iterator[str]:
+    for name, *_ in statements.fetch("select_runs_without_queue", {"queues": MOST_QUEUES, "most": 1}, using):
+        yield f"runs wait in queue {name!r}, which does not exist"
+
+
+def _overdue_runs(max_age: timedelta, using: str) -> Iterator[str]:
+    """Report delayed and suspended runs that are due, but that no worker picks up."""
+    for queue, run, overdue in statements.fetch("select_overdue_runs", {}, using):
+        if overdue > max_age:
+            yield f"in queue {queue!r} run {run!r} has been due for {_rounded(overdue)}"
+
+
+def _rounded(duration: timedelta) -> str:
+    return in_words(timedelta(seconds=duration // SECOND))

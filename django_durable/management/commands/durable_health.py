@@ -16,7 +16,7 @@ from django_durable.management.times_and_durations import length
 
 class Command(BaseCommand):
     requires_system_checks = []  # a probe runs often and reports problems itself
-    help = "Exit 1 with the reasons if no worker is alive, or queued runs have no worker."
+    help = "Exit 1 with the reasons if no worker is alive, or runs are stuck."
 
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument(
@@ -24,17 +24,20 @@ class Command(BaseCommand):
             type=length,
             default=timedelta(minutes=15),
             metavar="TIME",
-            help="how long a run may be queued (15m)",
+            help="how long a run may be queued or overdue (15m)",
         )
         parser.add_argument(
             "--app-version", metavar="NAME", help="require all workers to run this version, as after a deploy"
+        )
+        parser.add_argument(
+            "--deep", action="store_true", help="also check the invariants of all runs; reads whole tables"
         )
         parser.add_argument("--format", choices=["text", "json"], default="text")
         add_database_option(parser, default="all")
 
     def handle(self, *args: Any, **options: Any) -> None:
         with chosen(options["database"]) if options["database"] else nullcontext():
-            found = problems(options["max_age"], options["app_version"])
+            found = problems(options["max_age"], options["app_version"], deep=options["deep"])
         if options["format"] == "json":
             self.stdout.write(json.dumps({"healthy": not found, "problems": found}))
         elif not found:

@@ -1,0 +1,21 @@
+-- Find for each unpaused queue the delayed or suspended run that has been due the longest.
+--   rides on   durable_due, durable_wake, durable_wake_into_line; it reads only the runs that are due
+--   locks      nothing
+--   returns    queue name, run id, how long the run has been due
+SELECT DISTINCT ON (due.queue) due.queue, due.id, statement_timestamp() - due.since
+FROM (
+    -- updated_at matters if the time was set in the past
+    SELECT w.queue, w.id, greatest(w.delay_until, w.updated_at) AS since
+    FROM durable_workflow_status AS w
+    WHERE w.status = 'DELAYED' AND w.delay_until <= statement_timestamp()
+    UNION ALL
+    SELECT w.queue, w.id, greatest(w.wake_at, w.updated_at)
+    FROM durable_workflow_status AS w
+    WHERE w.status = 'WAITING' AND w.claim_seq IS NOT NULL AND w.wake_at <= statement_timestamp()
+    UNION ALL
+    SELECT w.queue, w.id, greatest(w.wake_at, w.updated_at)
+    FROM durable_workflow_status AS w
+    WHERE w.status = 'WAITING' AND w.claim_seq IS NULL AND w.wake_at <= statement_timestamp()
+) AS due
+WHERE NOT EXISTS (SELECT FROM durable_queue AS q WHERE q.name = due.queue AND q.paused_at IS NOT NULL)
+ORDER BY due.queue, due.since
