@@ -2,6 +2,8 @@
 
 from django.db import migrations, models
 
+from django_durable.migrations._schema import RunStatements
+
 
 class Migration(migrations.Migration):
     dependencies = [
@@ -9,6 +11,7 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
+        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="executor",
             name="excluded_queues",
@@ -16,4 +19,5 @@ class Migration(migrations.Migration):
                 db_comment="Queues it leaves to other workers", db_default=[], default=list
             ),
         ),
+        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
     ]

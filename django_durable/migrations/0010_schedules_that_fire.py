@@ -13,6 +13,7 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
+        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="schedule",
             name="next_at",
@@ -65,4 +66,5 @@ class Migration(migrations.Migration):
             ),
         ),
         RunStatements("create_schedule_trigger", "drop_schedule_trigger"),
+        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
     ]

@@ -10,14 +10,28 @@ from django.db import router
 from django.db.migrations.operations.base import Operation
 
 from django_durable import sql
+from django_durable.database.statements import fetch
 
 
 class AddIndexBesideWrites(AddIndexConcurrently):
-    """Build an index while workers go on; the migration has `atomic = False`."""
+    """Build an index without blocking writes; the migration has `atomic = False`.
+
+    Such a migration is not rolled back if it is interrupted. When it is repeated, an index that was finished
+    is kept, and one that was left invalid is built again.
+    """
 
     def database_forwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
-        if schema_editor.connection.vendor == "postgresql":
-            super().database_forwards(app_label, schema_editor, from_state, to_state)
+        connection = schema_editor.connection
+        model = to_state.apps.get_model(app_label, self.model_name)
+        if connection.vendor != "postgresql" or not self.allow_migrate_model(connection.alias, model):
+            return
+        names = {"table": model._meta.db_table, "index": self.index.name}
+        found = [] if schema_editor.collect_sql else fetch("select_index_is_valid", names, connection.alias)
+        if found == [(True,)]:
+            return
+        if found:
+            schema_editor.remove_index(model, self.index, concurrently=True)
+        super().database_forwards(app_label, schema_editor, from_state, to_state)
 
     def database_backwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
         if schema_editor.connection.vendor == "postgresql":
