@@ -9,6 +9,7 @@ times out continues without it.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from uuid import UUID
 
 from django.db import OperationalError
@@ -74,7 +75,8 @@ class Claimer:
     def claim(self, queue: str, slots: int) -> ClaimResult:
         """Claim up to `slots` runs; raise RuntimeError inside an outer atomic()."""
         with instrument("claim", queue=queue, slots=slots) as facts:
-            claims = self._claim_among_peers(queue, slots) if slots > 0 else ClaimResult([])
+            claim = partial(self._claim_among_peers, queue, slots)
+            claims = self.cursors.with_fallback([queue], claim) if slots > 0 else ClaimResult([])
             facts["claimed"] = len(claims.runs)
             facts["peer_at_work"] = claims.peer_at_work
         return claims
@@ -102,7 +104,8 @@ class Claimer:
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
         """Poll for the queues that have a run which this worker may start, and update `wakes`."""
-        answer = queues_with_work.poll(queues, self.identity.ready, self.cursors, self.using)
+        poll = partial(queues_with_work.poll, queues, self.identity.ready, self.cursors, self.using)
+        answer = self.cursors.with_fallback(queues, poll)
         self.hints.limits.update(answer.in_line)
         woken = self.hints.note_wakes(queues, answer.wakes)
         found = woken | answer.in_line.keys() | answer.after_cursors

@@ -4,34 +4,47 @@ While any transaction holds the xmin horizon, claimed rows stay in the queue's i
 front reads them all. Cursors skip them. With CURSORS "auto", a queue gets cursors after several reads in a
 row took more than a few milliseconds, unless its full pass shows that they have nothing to skip. The setting
 can also force or forbid cursors.
+
+Cursors are only an optimization. If the server rejects one of their statements, as Amazon Aurora rejects
+pg_control_checkpoint(), the queue is read from the front.
 """
 
 from __future__ import annotations
 
+import logging
 import math
 import random
 import time
 from collections import defaultdict
+from collections.abc import Callable, Sequence
+from typing import TypeVar
 
-from django.db import connections
+from django.db import Error, connections
 
 from django_durable.claims.new_arrivals import NewArrivals, ResultSets
 from django_durable.conf import settings
 from django_durable.database import statements
+from django_durable.database.error_codes import ErrorKind, code_of, kind_of
 from django_durable.instrumentation import instrument
 from django_durable.queues.cursor_positions import WHOLE_QUEUE, Arrival, QueueCursors
 from django_durable.queues.limits import QueueLimits
+from django_durable.text import first_line
 
 SLOW_READ = 0.003  # seconds; cursors are worth their upkeep when a read takes longer
 MOST_CURSORS = 20_000  # cursors per queue; with more, one full pass takes a third of a second
 SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
 BACKOFF_IF_NO_GAIN = 60.0  # seconds of back-off before cursors are tried again where they did not help
 BACKOFF_IF_NO_DEAD_ROWS = 600.0  # seconds, where reads were slow without dead rows, as on a distant server
+BACKOFF_IF_REJECTED = 600.0  # seconds, where the server rejected a statement
 OVERHEAD = 0.03  # the most seconds of a poll and a claim that planning and the network explain
 CLEARLY_SLOWER = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
 POLL_MAX_AGE = 0.02  # seconds for which the first claim after a poll can reuse its result
 JITTER = 0.25  # keeps workers from reading in step; only shortens the interval, so that it stays a bound
 FULL_PASS_FACTOR = 30  # multiplies the interval of full passes: polls find all rows but those edited by hand
+LASTING_ERRORS = frozenset({ErrorKind.BAD_STATEMENT, ErrorKind.BAD_VALUE})
+
+T = TypeVar("T")
+logger = logging.getLogger("django_durable.worker")
 
 
 class Cursors:
@@ -46,6 +59,26 @@ class Cursors:
         self._connection: object = None
         # the time of the last poll, for queues whose next claim may reuse it
         self._polled_at: dict[str, float] = {}
+        self._has_warned = False
+
+    def with_fallback(self, queues: Sequence[str], read: Callable[[], T]) -> T:
+        """Call `read`. If the server rejects it while these queues use cursors, repeat it without them."""
+        with_cursors = [queue for queue in queues if self.is_used_for(queue)]
+        try:
+            return read()
+        except Error as error:
+            if not with_cursors or code_of(error) is None or kind_of(error) not in LASTING_ERRORS:
+                raise
+            reason = first_line(error)
+        for queue in with_cursors:
+            self._choice.refuse(queue, BACKOFF_IF_REJECTED)
+            self.forget(queue)
+        result = read()
+        if not self._has_warned:
+            self._has_warned = True
+            extra = {"event": "cursors_rejected", "database": self.using}
+            logger.warning("Cannot use cursors, so queues are read from the front: %s", reason, extra=extra)
+        return result
 
     def is_used_for(self, queue: str) -> bool:
         """Return whether to read the queue from cursors; never in atomic(), whose writes polls miss."""
