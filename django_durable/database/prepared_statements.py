@@ -158,6 +158,18 @@ def plans(connection: BaseDatabaseWrapper) -> PreparedStatements:
     return found
 
 
+def is_behind_pooler(connection: BaseDatabaseWrapper) -> bool:
+    """Whether a pooler, in any mode, stands between this connection and the server."""
+    return bool(server_process(connection) != connection.connection.info.backend_pid)
+
+
+def server_process(connection: BaseDatabaseWrapper) -> int:
+    """Return the id of the server process that answers this connection's next statement."""
+    with connection.cursor() as cursor:
+        cursor.execute(sql.load("select_server_process"))
+        return int(cursor.fetchone()[0])
+
+
 def _resets_sessions(connection: BaseDatabaseWrapper) -> bool:
     """Whether a psycopg pool calls a `reset` function on returned connections."""
     pool = connection.settings_dict.get("OPTIONS", {}).get("pool")

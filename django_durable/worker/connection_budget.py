@@ -13,6 +13,7 @@ from typing import Any
 from django.db import connections
 
 from django_durable.database import statements
+from django_durable.database.prepared_statements import is_behind_pooler
 from django_durable.registry import isolated_steps, workflows
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.event_loop import DATABASE_THREADS
@@ -39,7 +40,10 @@ class TooFewConnections(Exception):
 
 def within_budget(options: WorkerOptions) -> WorkerOptions:
     """Adapt the options to the connections that are available now; raises TooFewConnections."""
-    available, limit = connections_left(options.using)
+    limits = connections_left(options.using)
+    if not limits:
+        return options
+    available, limit = min(limits)
     if available < LEAST:
         raise TooFewConnections(TOO_FEW.format(LEAST, options.using, max(available, 0), limit))
     needed = connections_needed(options)
@@ -57,14 +61,19 @@ def connections_needed(options: WorkerOptions) -> int:
     return 2 + options.maintains + options.listens + threads + (processes if isolated_steps else 0)
 
 
-def connections_left(using: str) -> tuple[int, str]:
-    """How many connections this process can open, and what limits them."""
-    ((left,),) = statements.fetch("select_connections_left", {}, using)
-    available = int(left) + 1  # this query's connection is closed before the worker starts
-    pool = _size_of_pool(connections.settings[using])
-    if pool is not None and pool < available:
-        return pool, "max_size of the pool"
-    return available, "the limit of the role, the database or the server"
+def connections_left(using: str) -> list[tuple[int, str]]:
+    """Return how many connections each known limit leaves to this process, and the name of that limit.
+
+    The server's limits say nothing behind a pooler, which shares the connections that it already has.
+    """
+    limits = []
+    if not is_behind_pooler(connections[using]):
+        ((left,),) = statements.fetch("select_connections_left", {}, using)
+        # This query's connection is closed before the worker starts.
+        limits.append((int(left) + 1, "the limit of the role, the database or the server"))
+    if (pool := _size_of_pool(connections.settings[using])) is not None:
+        limits.append((pool, "max_size of the pool"))
+    return limits
 
 
 def _size_of_pool(database: dict[str, Any]) -> int | None:
