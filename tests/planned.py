@@ -288,6 +288,9 @@ ADMIN = {
 }
 EXPECTED = {**CLAIM, **LINE, **EXECUTION, **WAITS, **MAILBOX, **CONTROL, **MAINTENANCE, **ADMIN, **SCHEDULES}
 NOT_EXPLAINED = {
+    "select_broken_invariants": "reads all runs, on request",
+    "select_overdue_runs": "reads the runs that are due, for a health check",
+    "select_unrecovered_runs": "reads the runs that have a worker, for a health check",
     **dict.fromkeys(
         ("update_run_times", "update_start_times", "update_step_times"), "in tests, time passes for all rows"
     ),

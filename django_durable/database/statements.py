@@ -57,7 +57,7 @@ def fetch_all(queries: Sequence[Statement], using: str) -> list[Rows]:
     """Run statements in order, each with its own snapshot, in one round trip if possible."""
     connection = connections[using]
     with connection.cursor() as cursor, marks_own_errors():
-        if _binds_on_the_server(connection):
+        if not _takes_several_statements(connection):
             return [rows for rows, _ in _send_one_by_one(queries, cursor, connection)]
         answers = _send(queries, cursor, connection)
         with connection.wrap_database_errors:
@@ -68,7 +68,7 @@ def change(name: str, params: Mapping[str, Any], using: str) -> int:
     """Run the statement `name` and return how many rows it changed."""
     connection = connections[using]
     with connection.cursor() as cursor, marks_own_errors():
-        if _binds_on_the_server(connection):
+        if not _takes_several_statements(connection):
             ((_, count),) = _send_one_by_one([(name, params)], cursor, connection)
             return count
         (answer,) = _send([(name, params)], cursor, connection)
@@ -116,22 +116,33 @@ def _send_one_by_one(
 ) -> list[tuple[Rows, int]]:
     """Return each statement's rows and row count. Uses a transaction, which the planner settings need."""
     is_within = connection.in_atomic_block
-    with nullcontext() if is_within else transaction.atomic(using=connection.alias):
+    with _synchronized(connection), nullcontext() if is_within else transaction.atomic(connection.alias):
         cursor.execute(sql.load("set_plans_and_timeouts"))
-        answers = [_send_alone(name, params, cursor) for name, params in queries]
+        answers = [_send_alone(name, params, cursor, connection) for name, params in queries]
         if is_within:
             cursor.execute(sql.load("set_plans_as_before"))
     return answers
 
 
-def _send_alone(name: str, params: Mapping[str, Any], cursor: Any) -> tuple[Rows, int]:
+def _send_alone(
+    name: str, params: Mapping[str, Any], cursor: Any, connection: BaseDatabaseWrapper
+) -> tuple[Rows, int]:
     if name in UNSORTED:
         cursor.execute(sql.load("set_sorts_forbidden"))
-    cursor.execute(sql.load(name), params)
+    with _synchronized(connection):
+        cursor.execute(sql.load(name), params)
     answer = (cursor.fetchall() if cursor.description else [], int(cursor.rowcount))
     if name in UNSORTED:
         cursor.execute(sql.load("set_sorts_allowed"))
     return answer
+
+
+@contextmanager
+def _synchronized(connection: BaseDatabaseWrapper) -> Iterator[None]:
+    """In psycopg's pipeline mode, wait for all results before and after the block. A nested pipeline does."""
+    pipeline = connection.connection.pipeline() if _is_in_pipeline(connection) else nullcontext()
+    with connection.wrap_database_errors, pipeline:
+        yield
 
 
 def _rows(cursor: Any, answers: Sequence[int]) -> Iterator[Rows]:
@@ -145,12 +156,22 @@ def _rows(cursor: Any, answers: Sequence[int]) -> Iterator[Rows]:
 
 def sends_together(using: str) -> bool:
     """Whether several statements go in one query, which in autocommit mode is one transaction."""
-    return not _binds_on_the_server(connections[using])
+    return _takes_several_statements(connections[using])
 
 
-def _binds_on_the_server(connection: BaseDatabaseWrapper) -> bool:
-    """Whether server-side binding is on, which allows only one statement per query."""
-    return connection.settings_dict.get("OPTIONS", {}).get("server_side_binding") is True
+def _takes_several_statements(connection: BaseDatabaseWrapper) -> bool:
+    """Whether a query may have several statements, which server-side binding and pipeline mode forbid."""
+    if _is_in_pipeline(connection):
+        return False
+    options = connection.settings_dict.get("OPTIONS", {})
+    if "cursor_factory" in options:
+        return hasattr(options["cursor_factory"], "mogrify")  # Only cursors that bind on the client have it.
+    return options.get("server_side_binding") is not True
+
+
+def _is_in_pipeline(connection: BaseDatabaseWrapper) -> bool:
+    raw = connection.connection
+    return raw is not None and bool(raw.pgconn.pipeline_status)
 
 
 def refuse_undone(what: str, using: str) -> None:
@@ -177,6 +198,7 @@ UNSORTED = frozenset(
         "select_waiting_groups_and_priorities",
         "select_waiting_priorities",
         "update_outcomes_without_waiting",
+        "select_next_due_times",
     }
 )
 _PARAMETER = re.compile(r"%\((?=\w+\)s)")

@@ -14,6 +14,7 @@ from django_durable.database import statements
 from django_durable.database.statements import UNSORTED
 from django_durable.runs.checkpoints import Ending
 from django_durable.runs.save_results import settle_params
+from django_durable.worker.maintenance_timer import MaintenanceTimer
 from tests.testapp.workflows import echo
 
 
@@ -48,3 +49,15 @@ def test_a_claim_reads_only_the_runs_that_it_takes_before_the_table_is_analyzed(
             assert len(statements.fetch("update_claimed_from_front", claim, "default")) == 5
         [(entries,)] = execute(read)
     assert entries < 100
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_next_due_time_is_read_from_one_entry_before_the_table_is_analyzed(execute):
+    execute("TRUNCATE durable_workflow_status")
+    execute("DELETE FROM pg_statistic WHERE starelid = 'durable_workflow_status'::regclass")
+    echo.using(delay=3600).enqueue_many([((1,), {})] * 3000)
+    connection.close()
+    with transaction.atomic():
+        assert MaintenanceTimer("default").next_due().promotion > 0
+        [(entries,)] = execute("SELECT pg_stat_get_xact_tuples_returned('durable_due'::regclass)")
+    assert 0 < entries < 10

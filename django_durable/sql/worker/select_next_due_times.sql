@@ -4,15 +4,21 @@
 --   locks      nothing
 --   returns    seconds to the next delayed run, deadline, expiry, wake that requeues a run, and schedule; null if none
 SELECT
-    (SELECT extract(epoch FROM min(w.delay_until) - statement_timestamp())::float8
+    (SELECT extract(epoch FROM w.delay_until - statement_timestamp())::float8
      FROM durable_workflow_status AS w
-     WHERE w.status = 'DELAYED' AND w.executor_id IS NULL),
-    (SELECT extract(epoch FROM min(w.deadline) - statement_timestamp())::float8
+     WHERE w.status = 'DELAYED' AND w.executor_id IS NULL
+     ORDER BY w.delay_until
+     LIMIT 1),
+    (SELECT extract(epoch FROM w.deadline - statement_timestamp())::float8
      FROM durable_workflow_status AS w
-     WHERE w.deadline IS NOT NULL AND w.status IN ('DELAYED', 'ENQUEUED', 'PENDING', 'WAITING')),
-    (SELECT extract(epoch FROM min(w.expires_at) - statement_timestamp())::float8
+     WHERE w.deadline IS NOT NULL AND w.status IN ('DELAYED', 'ENQUEUED', 'PENDING', 'WAITING')
+     ORDER BY w.deadline
+     LIMIT 1),
+    (SELECT extract(epoch FROM w.expires_at - statement_timestamp())::float8
      FROM durable_workflow_status AS w
-     WHERE w.expires_at IS NOT NULL AND w.status IN ('DELAYED', 'ENQUEUED')),
+     WHERE w.expires_at IS NOT NULL AND w.status IN ('DELAYED', 'ENQUEUED')
+     ORDER BY w.expires_at
+     LIMIT 1),
     (SELECT extract(epoch FROM min(first.wake_at) - statement_timestamp())::float8
      FROM durable_queue AS q
      CROSS JOIN LATERAL (
