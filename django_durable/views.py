@@ -5,13 +5,16 @@ from __future__ import annotations
 import asyncio
 import json
 from collections.abc import AsyncIterator, Callable
+from contextlib import suppress
 from datetime import timedelta
 from secrets import compare_digest
 from typing import Any
 
 from asgiref.sync import sync_to_async
+from django.contrib.auth.decorators import login_not_required
 from django.core.exceptions import PermissionDenied
 from django.core.handlers.asgi import ASGIRequest
+from django.db import Error, connections, transaction
 from django.http import (
     Http404,
     HttpRequest,
@@ -30,6 +33,8 @@ MaySee = Callable[[HttpRequest, str], bool]
 PAUSE = 1.0  # seconds between two polls of a run
 SILENCE = 15  # polls without a change, after which a comment keeps proxies from closing the connection
 EVENTS = "text/event-stream"
+# These keep nginx from buffering a stream, and GZipMiddleware from compressing it.
+UNBUFFERED = {"X-Accel-Buffering": "no", "Content-Encoding": "identity"}
 
 
 def may_view_runs(request: HttpRequest, run_id: str) -> bool:
@@ -61,20 +66,19 @@ class RunView(View):
     def _events(self, request: HttpRequest, progress: RunProgress) -> HttpResponseBase:
         """Stream events under ASGI. Under WSGI send one, to free the thread; the browser reconnects."""
         if isinstance(request, ASGIRequest):
-            return StreamingHttpResponse(
-                follow(progress), content_type=EVENTS, headers={"X-Accel-Buffering": "no"}
-            )
+            return StreamingHttpResponse(follow(progress), content_type=EVENTS, headers=UNBUFFERED)
         return HttpResponse(f"retry: {int(PAUSE * 1000)}\n{_event(progress)}", content_type=EVENTS)
 
 
 async def follow(progress: RunProgress) -> AsyncIterator[str]:
     """Yield the current progress as an event, then each change until the run ends."""
+    await sync_to_async(_release_connections)()
     yield _event(progress)
     polls = 0
     while not progress.ended:
         await asyncio.sleep(PAUSE)
         polls += 1
-        now = await sync_to_async(progress_of)(progress.id)
+        now = await sync_to_async(_poll)(progress.id)
         if now is None:
             return
         if now != progress:
@@ -82,6 +86,20 @@ async def follow(progress: RunProgress) -> AsyncIterator[str]:
             yield _event(progress)
         elif polls % SILENCE == 0:
             yield ":\n\n"
+
+
+def _poll(run_id: str) -> RunProgress | None:
+    try:
+        return progress_of(run_id)
+    finally:
+        _release_connections()
+
+
+def _release_connections() -> None:
+    """Close the request's connections, or return them to their pool. A stream may last for days."""
+    for connection in connections.all(initialized_only=True):
+        if not connection.in_atomic_block:
+            connection.close()
 
 
 def _event(progress: RunProgress) -> str:
@@ -93,6 +111,14 @@ class GuardedView(View):
 
     http_method_names = ["get", "head", "options"]
     token: str | None = None
+
+    @classmethod
+    def as_view(cls, **initkwargs: Any) -> Callable[..., HttpResponseBase]:
+        """Exempt the view from LoginRequiredMiddleware and ATOMIC_REQUESTS, so that it always answers."""
+        view = login_not_required(super().as_view(**initkwargs))
+        for alias in connections:
+            view = transaction.non_atomic_requests(alias)(view)
+        return view
 
     def may_see(self, request: HttpRequest) -> bool:
         given = request.headers.get("Authorization", "")
@@ -111,8 +137,10 @@ class HealthView(GuardedView):
     def get(self, request: HttpRequest) -> JsonResponse:
         problems = health.problems(self.max_age, self.app_version)
         body: dict[str, Any] = {"healthy": not problems}
-        if problems and self.may_see(request):
-            body["problems"] = problems
+        # Loading a session or a user needs the database, whose outage may be the problem to report.
+        with suppress(Error):
+            if problems and self.may_see(request):
+                body["problems"] = problems
         return JsonResponse(body, status=503 if problems else 200, headers={"Cache-Control": "no-store"})
 
 

@@ -4,15 +4,19 @@ from __future__ import annotations
 
 import json
 from datetime import timedelta
+from functools import partial
 
 import pytest
 from asgiref.sync import async_to_sync, sync_to_async
 from django.contrib.auth.models import AnonymousUser, Permission, User
 from django.core.exceptions import PermissionDenied
+from django.db import connection
 from django.db.models.functions import Now
 from django.http import Http404
+from django.middleware.gzip import GZipMiddleware
 from django.template import Context, Template
 from django.test import AsyncRequestFactory, RequestFactory
+from django.urls import path
 
 from django_durable import control, set_event, sleep, workflow
 from django_durable.health import problems
@@ -171,3 +175,53 @@ def test_the_metrics_view_accepts_the_token_and_refuses_an_anonymous_user():
         view(request)
     answer = view(RequestFactory().get("/", headers={"Authorization": "Bearer secret"}))
     assert b'durable_queue_waiting_runs{queue="default"} 0.0' in answer.content
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_stream_is_not_compressed_and_holds_no_connection_between_reads(load, monkeypatch):
+    monkeypatch.setattr("django_durable.views.PAUSE", 0)
+    run = load.enqueue(0.25)
+    view = GZipMiddleware(partial(RunView.as_view(may_see=anyone), run_id=run.id))
+    headers = {"Accept": "text/event-stream", "Accept-Encoding": "gzip"}
+    response = view(AsyncRequestFactory().get("/", headers=headers))
+    is_connected = sync_to_async(lambda: connection.connection is not None)
+
+    async def read():
+        async for event in response:
+            assert event.startswith(b"data:")
+            assert not await is_connected()
+            if b"CANCELLED" not in event:
+                await control.acancel(run)
+        return event
+
+    assert b"CANCELLED" in async_to_sync(read)()
+
+
+@pytest.fixture
+def monitored(settings, monkeypatch):
+    """A site that wraps each request in a transaction."""
+
+    class Urls:
+        urlpatterns = (
+            path("health", HealthView.as_view(token="secret")),
+            path("metrics", MetricsView.as_view(token="secret")),
+        )
+
+    settings.ROOT_URLCONF = Urls
+    monkeypatch.setitem(connection.settings_dict, "ATOMIC_REQUESTS", True)
+
+
+def test_health_and_metrics_do_not_redirect_to_the_login_page(monitored, client, settings):
+    settings.MIDDLEWARE = [*settings.MIDDLEWARE, "django.contrib.auth.middleware.LoginRequiredMiddleware"]
+    assert client.get("/health").status_code == 503
+    assert client.get("/metrics").status_code == 403
+    assert client.get("/metrics", headers={"Authorization": "Bearer secret"}).status_code == 200
+
+
+@pytest.mark.django_db(transaction=True)
+def test_health_reports_an_outage_even_to_a_user_with_a_session(monitored, admin_client, monkeypatch):
+    connection.close()
+    with monkeypatch.context() as patch:
+        patch.setitem(connection.settings_dict, "NAME", "no_such_database")
+        response = admin_client.get("/health")
+    assert (response.status_code, response.json()) == (503, {"healthy": False})
