@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable, Iterator
+from types import NoneType
 
 from django.db import Error
 from django.db.models import Count
@@ -11,6 +12,7 @@ from prometheus_client import REGISTRY, CollectorRegistry, Counter, Histogram, s
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
+from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
 from django_durable.database import routing
 from django_durable.database.aware_datetimes import aware
 from django_durable.find_queues import MOST_COUNTED, queues_at_work
@@ -20,6 +22,16 @@ from django_durable.models.schedule import Schedule
 
 MOST_LIMITS = 1000  # one key per customer would create too many time series
 SECONDS = (0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300, 1800, 3600)
+OUTCOME_LABELS: dict[type, str] = {
+    Completed: "completed",
+    Failed: "failed",
+    Cancelled: "cancelled",
+    Parked: "parked",
+    Deferred: "deferred",
+    Waiting: "waiting",
+    NoLongerOwned: "overtaken",
+    NoneType: "broken_off",
+}
 
 logger = logging.getLogger("django_durable.metrics")
 
@@ -137,7 +149,7 @@ class Process:
         facts = span.facts
         if span.name == "workflow":
             outcome = facts.get("outcome")
-            ended = "broken_off" if outcome is None else type(outcome).__name__.lower()
+            ended = OUTCOME_LABELS[type(outcome)]
             self._runs.labels(facts["workflow"], facts["queue"], ended).inc()
             self._seconds.labels(facts["workflow"]).observe(span.seconds)
         elif span.name == "step.failed":

@@ -12,6 +12,7 @@ from contextvars import ContextVar
 from typing import Any
 
 from opentelemetry import trace
+from opentelemetry.context import attach, detach
 from opentelemetry.propagate import extract, inject
 from opentelemetry.trace import Span, SpanKind, StatusCode
 
@@ -23,8 +24,10 @@ from django_durable.workflows.context import enclosing_workflow
 from django_durable.workflows.step_context import StepContext, around_steps
 
 SYSTEM = "messaging.system"  # OpenTelemetry's attribute names for message queues
-SENDS = {SYSTEM: "django_durable", "messaging.operation.type": "send"}
-PROCESSES = {SYSTEM: "django_durable", "messaging.operation.type": "process"}
+OPERATION_TYPE = "messaging.operation.type"
+OPERATION_NAME = "messaging.operation.name"
+SENDS = {SYSTEM: "django_durable", OPERATION_TYPE: "send", OPERATION_NAME: "enqueue"}
+PROCESSES = {SYSTEM: "django_durable", OPERATION_TYPE: "process", OPERATION_NAME: "run"}
 
 _enqueueing: ContextVar[Span | None] = ContextVar("durable_enqueueing", default=None)
 
@@ -60,8 +63,12 @@ class TraceContext:
             "durable.workflow": run.name,
             "durable.attempt": run.attempt + 1,
         }
-        with self._span(f"run {run.name}", SpanKind.CONSUMER, facts, extract(value)):
-            yield
+        token = attach(extract(value))  # the parent span and the baggage
+        try:
+            with self._span(f"run {run.name}", SpanKind.CONSUMER, facts):
+                yield
+        finally:
+            detach(token)
 
     def _step(self, step: StepContext) -> AbstractContextManager[None]:
         facts: dict[str, Any] = {"durable.step": step.name, "durable.attempt": step.attempt}
@@ -70,9 +77,9 @@ class TraceContext:
         return self._span(f"step {step.name}", SpanKind.INTERNAL, facts)
 
     @contextmanager
-    def _span(self, name: str, kind: SpanKind, facts: dict[str, Any], parent: Any = None) -> Iterator[None]:
+    def _span(self, name: str, kind: SpanKind, facts: dict[str, Any]) -> Iterator[None]:
         with self._tracer.start_as_current_span(
-            name, parent, kind, facts, record_exception=False, set_status_on_exception=False
+            name, kind=kind, attributes=facts, record_exception=False, set_status_on_exception=False
         ) as span:
             try:
                 yield

@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 import socket
 from datetime import UTC, datetime, timedelta
+from typing import get_args
 from urllib.request import urlopen
 
 import pytest
 from django.db.models.functions import Now
 
 from django_durable import control, step, workflow
+from django_durable.claimed_run import Outcome
 from django_durable.models import Limit, Queue, Schedule, WorkflowStatus
 from django_durable.testing import drain
 from tests.factories import ExecutorFactory
@@ -121,3 +123,9 @@ def unused_port():
     with socket.socket() as found:
         found.bind(("127.0.0.1", 0))
         return found.getsockname()[1]
+
+
+def test_every_outcome_has_a_label_that_the_docs_name():
+    page = (ROOT / "docs/monitoring.md").read_text()
+    assert set(get_args(Outcome)) <= metrics.OUTCOME_LABELS.keys()
+    assert [label for label in metrics.OUTCOME_LABELS.values() if f"`{label}`" not in page] == []

@@ -12,6 +12,8 @@ from django_durable.signals import workflow_enqueued
 from django_durable.testing import drain, shift
 from django_durable.workflows.step_context import around_steps
 
+baggage = pytest.importorskip("opentelemetry.baggage")
+context = pytest.importorskip("opentelemetry.context")
 trace = pytest.importorskip("opentelemetry.trace")
 memory = pytest.importorskip("opentelemetry.sdk.trace.export.in_memory_span_exporter")
 sdk = pytest.importorskip("opentelemetry.sdk.trace")
@@ -135,3 +137,21 @@ def test_a_failure_marks_its_spans_as_errors_and_respects_the_redact_setting(set
 
 def hide(value, **_):
     return "hidden"
+
+
+def test_baggage_reaches_the_steps_of_its_own_run_only():
+    @step
+    def read_customer():
+        return baggage.get_baggage("customer")
+
+    @workflow(name="traced.baggage")
+    def traced():
+        return read_customer()
+
+    token = context.attach(baggage.set_baggage("customer", "7"))
+    with_baggage = traced.enqueue()
+    context.detach(token)
+    without = traced.enqueue()
+    drain()
+    assert (with_baggage.result(), without.result()) == ("7", None)
+    assert spans()["run traced.baggage"].attributes["messaging.operation.name"] == "run"
