@@ -1,45 +1,111 @@
-"""Notifies listening workers of new work; without a notice, the next poll finds it."""
+"""Notifies listening workers that there may be work. Without a notification, their next poll finds it.
+
+PostgreSQL takes one lock for the whole commit of every transaction that has sent a notification, including
+the wait for the disk and for replicas. If all transactions notified, they would commit one at a time. So a
+notification is normally sent after the commit, in a transaction of its own that has nothing to flush.
+
+An enqueue saves that round trip by notifying in its own statement, provided that it gets an advisory lock.
+Only one such transaction is open at a time, so none waits for another. The others notify after their commit
+and never rely on the lock's holder, which may be slow or roll back.
+
+A process sends about PER_SECOND notifications a second and drops the rest. It decides at the commit, so a
+dropped notification always follows closely on a burst of delivered ones. Listeners measure the same rate,
+and poll once more when a burst has ended.
+"""
 
 from __future__ import annotations
 
+import logging
 import threading
 import time
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from django.db import Error, connections
 
 from django_durable.conf import settings
 from django_durable.database import statements
 
 PER_SECOND = 10
+# Notifications are dropped below this many permits. It is more than the one permit that an enqueue needs,
+# so that a permit which is refilled during an enqueue goes to the next enqueue and costs no round trip.
+RESERVE = 2
+LONGEST_SILENCE = (RESERVE + 1) / PER_SECOND  # seconds after a burst in which notifications may be dropped
+
+logger = logging.getLogger("django_durable")
 
 
 class Throttle:
-    """A token bucket that allows `rate` permits a second, and holds at most one second's worth."""
+    """A token bucket that gains `rate` permits a second, and holds at most one second's worth."""
 
     def __init__(self, rate: float) -> None:
         self.rate = rate
-        self._permits = rate
-        self._refilled = time.monotonic()
+        self._full_at = 0.0
         self._lock = threading.Lock()
 
-    def allows(self) -> bool:
+    @property
+    def permits(self) -> float:
+        return self.rate * (1 - max(0.0, self._full_at - time.monotonic()))
+
+    def take(self) -> None:
+        """Use up a permit, or what is left of one."""
         with self._lock:
             now = time.monotonic()
-            self._permits = min(self.rate, self._permits + (now - self._refilled) * self.rate)
-            self._refilled = now
-            if self._permits < 1:
-                return False
-            self._permits -= 1
-            return True
+            self._full_at = min(max(self._full_at, now) + 1 / self.rate, now + 1)
 
 
 _throttle = Throttle(PER_SECOND)
 
 
-def is_notice_due() -> bool:
-    """Whether to send a notice now: notices are enabled, and the rate limit grants one."""
-    return settings().notify and _throttle.allows()
-
-
 def give_notice(using: str) -> None:
-    """Send a notice when the caller's transaction commits, unless the rate limit is reached."""
-    if is_notice_due():
-        statements.fetch("notify_workers", {}, using)
+    """Notify the workers when the caller's transaction commits, or now if there is none."""
+    if settings().notify:
+        _notify_on_commit(using, is_sent=False)
+
+
+def fetch_and_notify(name: str, params: Mapping[str, Any], using: str) -> statements.Rows:
+    """Run a statement whose last column is `notify_at_commit`. Notify the workers if it returns a row."""
+    is_enabled = settings().notify
+    rows = statements.fetch(name, {**params, "notify": is_enabled and _throttle.permits >= 1}, using)
+    if is_enabled and rows:
+        _notify_on_commit(using, is_sent=rows[0][-1])
+    return rows
+
+
+class _AfterCommit(NamedTuple):
+    """Counts the notification that a transaction has delivered, or else sends one."""
+
+    using: str
+    is_sent: bool
+
+    def __call__(self) -> None:
+        if self.is_sent:
+            _throttle.take()
+        elif _throttle.permits >= RESERVE:
+            _throttle.take()
+            try:
+                statements.fetch("notify_workers", {}, self.using)
+            except Error as error:  # The work is committed, so the caller must not see a failure.
+                extra = {"event": "notify_failed", "database": self.using}
+                logger.warning("Could not notify the workers, which will poll: %s", error, extra=extra)
+
+
+def _notify_on_commit(using: str, *, is_sent: bool) -> None:
+    connection: Any = connections[using]
+    if not connection.in_atomic_block and connection.get_autocommit():
+        _AfterCommit(using, is_sent)()
+    elif not _runs_commit_hooks(connection):
+        if not is_sent:
+            statements.fetch("notify_workers", {}, using)
+    elif not any(isinstance(hook, _AfterCommit) for _, hook, _ in connection.run_on_commit):
+        connection.on_commit(_AfterCommit(using, is_sent))
+
+
+def _runs_commit_hooks(connection: Any) -> bool:
+    """Whether atomic() will commit the open transaction, and not the caller or a TestCase."""
+    blocks = connection.atomic_blocks
+    return bool(blocks) and connection.commit_on_exit and not blocks[0]._from_testcase
+
+
+def is_notice_due() -> bool:
+    return settings().notify and _throttle.permits >= 1

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from django_durable.database import statements
+from django_durable.database.notices import give_notice
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.models.transition_signal import announce, skipping_refused_runs
 from django_durable.payloads import recorded_exceptions
@@ -28,6 +29,8 @@ class OverdueRuns:
 def cancel_overdue(using: str, batch: int = BATCH) -> OverdueRuns:
     """Cancel one batch of timed-out runs and one of expired runs, the longest overdue first."""
     timed_out = _cancel("time_out", "update_past_deadline", "deadline", using, batch)
+    if timed_out:
+        give_notice(using)  # A waiting run may have held a slot of a limit.
     return OverdueRuns(timed_out, _cancel("expire", "update_expired", "expired", using, batch))
 
 

@@ -13,8 +13,8 @@ from django.db import IntegrityError, models, transaction
 from django.db.models import Q
 from django.db.models.functions import Coalesce
 
-from django_durable.conf import settings
-from django_durable.database import routing, statements
+from django_durable.database import routing
+from django_durable.database.notices import give_notice
 from django_durable.durations import LONGEST_DURATION
 from django_durable.exceptions import InvalidLimit, InvalidOption
 from django_durable.option_names import suggestion
@@ -34,13 +34,14 @@ class Settable(models.Model):
         abstract = True
 
     def save(self, *, using: str | None = None, **options: Any) -> None:
-        super().save(using=using or self._state.db or routing.current(), **options)
-        _notify_workers(self._state.db)
+        using = using or self._state.db or routing.current()
+        super().save(using=using, **options)
+        give_notice(using)
 
     def delete(self, using: str | None = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
         using = using or self._state.db or routing.current()
         deleted = super().delete(using, keep_parents)
-        _notify_workers(using)
+        give_notice(using)
         return deleted
 
 
@@ -56,10 +57,18 @@ class PinnedQuerySet(models.QuerySet[M]):
 
 
 class SettableQuerySet(PinnedQuerySet[M]):
+    def update(self, **values: Any) -> int:
+        changed = super().update(**values)
+        if changed:
+            give_notice(self.db)
+        return changed
+
+    update.alters_data = True  # type: ignore[attr-defined]
+
     def delete(self) -> tuple[int, dict[str, int]]:
         deleted = super().delete()
         if deleted[0]:
-            _notify_workers(self.db)
+            give_notice(self.db)
         return deleted
 
     delete.queryset_only = True  # type: ignore[attr-defined] # as Django's own: no manager deletes all
@@ -104,12 +113,6 @@ class SettableQuerySet(PinnedQuerySet[M]):
             return to_field_type(name, fields[name], value)
         except InvalidOption as fault:
             raise InvalidLimit(what, str(fault)) from None
-
-
-def _notify_workers(using: str | None) -> None:
-    """Notify the workers on commit; PostgreSQL merges the notices of one transaction."""
-    if settings().notify and using is not None:
-        statements.fetch("notify_workers", {}, using)
 
 
 def at_least_one(table: str, *columns: str) -> list[models.CheckConstraint]:

@@ -15,6 +15,7 @@ from django.db import connections, models, router, transaction
 
 from django_durable.conf import settings
 from django_durable.database import routing
+from django_durable.database.notices import give_notice
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models import DEFAULT_QUEUE, Queue
@@ -52,6 +53,8 @@ def make_missing(using: str) -> None:
     if DEFAULT_QUEUE not in there and routing.holds_queue(using, DEFAULT_QUEUE):
         missing.append(Queue(name=DEFAULT_QUEUE))
     Queue.objects.using(using).bulk_create(missing, ignore_conflicts=True)
+    if missing:
+        give_notice(using)
 
 
 def not_as_declared(using: str) -> Iterator[str]:

@@ -55,9 +55,12 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
     if options.delay is None and options.run_at is None:
         raise InvalidOption("give delay or run_at")
     times = {"delay": options.delay, "run_at": options.run_at}
-    return in_transaction(
+    changed = in_transaction(
         lambda: change_status("postpone", ids, times, "update_start_time", using=using), using
     )
+    if changed:
+        give_notice(using)
+    return changed
 
 
 def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, using: str) -> list[str]:

@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from django_durable.database import statements
+from django_durable.database.notices import give_notice
 from django_durable.exceptions import InvalidOption, TransitionRefused, WorkflowNotFound
 from django_durable.models.transition_signal import announce, together
 from django_durable.models.workflow import WorkflowStatus
@@ -45,6 +46,8 @@ def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
     )
     ended = [row[0] for row in rows]
     wake_waiters(ended, using)
+    if ended:
+        give_notice(using)  # A waiting run may have held a slot of a limit.
     return ended
 
 

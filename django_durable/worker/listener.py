@@ -1,13 +1,14 @@
-"""Listens for notices on a dedicated connection. They only reduce latency; polling finds all work."""
+"""Listens for notifications on a dedicated connection. They only reduce latency; polling finds all work."""
 
 from __future__ import annotations
 
 import logging
+import math
 import selectors
 import socket
 import time
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import closing, suppress
 from typing import Any
 from uuid import uuid4
 
@@ -17,7 +18,9 @@ from django.db import OperationalError, connections
 from django_durable import sql
 from django_durable.database import statements
 from django_durable.database.error_codes import hang_up
+from django_durable.database.notices import LONGEST_SILENCE, PER_SECOND, Throttle
 from django_durable.database.outages import is_connection_wanted
+from django_durable.database.prepared_statements import is_behind_pooler, server_process
 from django_durable.worker.background_loop import Job
 
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
@@ -34,7 +37,10 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Listener(Job):
-    """Calls `on_notice` after each notice and each connect. A probe checks that notices arrive."""
+    """Calls `on_notice` after each notification and each connect. A probe checks that notifications arrive.
+
+    It calls it once more after a burst of notifications, because their sender may have dropped the last ones.
+    """
 
     name = "listener"
 
@@ -47,6 +53,8 @@ class Listener(Job):
         self._interrupt_writer: socket.socket | None = None
         self._last_received = 0.0
         self._has_warned = False
+        self._throttle = Throttle(PER_SECOND)  # It never has more permits than that of any sender.
+        self._repeat_at = math.inf
 
     def interrupt(self) -> None:
         """End the wait for notices."""
@@ -69,7 +77,11 @@ class Listener(Job):
             return RETRY_WHEN_FULL
         if not self.is_listening:
             return self._connect()
-        if self._received or self._wait(LONGEST_WAIT):
+        until_repeat = self._repeat_at - time.monotonic()
+        if until_repeat <= 0:
+            self._repeat_at = math.inf
+            self.on_notice()
+        elif self._received or self._wait(min(until_repeat, LONGEST_WAIT)):
             self._pass_on()
         elif time.monotonic() - self._last_received > PROBE_AFTER and not self._comes_back(self._send):
             raise OperationalError("notices do not arrive any more") from psycopg.OperationalError()
@@ -78,15 +90,28 @@ class Listener(Job):
     def _connect(self) -> float:
         self._disconnect()
         self._open_interrupt_pair()
-        statements.fetch("listen", {}, self.using)
-        self._raw.add_notify_handler(self._receive)
-        self.is_listening = self._comes_back(self._send_from_elsewhere)
+        if not self._shares_sessions():
+            statements.fetch("listen", {}, self.using)
+            self._raw.add_notify_handler(self._receive)
+            self.is_listening = self._comes_back(self._send_from_elsewhere)
         self.on_notice()
         if self.is_listening:
             return 0.0
         self._warn_of_no_notices()
         self._disconnect()
         return RETRY_WITHOUT_NOTICES
+
+    def _shares_sessions(self) -> bool:
+        """Whether a pooler in transaction mode is in the way. A LISTEN would stay on one of its sessions.
+
+        Such a pooler either gives our session to another client, or gives us another session.
+        """
+        own = connections[self.using]
+        if not is_behind_pooler(own):
+            return False
+        with closing(connections.create_connection(self.using)) as other:
+            first, second, others = server_process(own), server_process(own), server_process(other)
+        return first != second or others == first
 
     def _receive(self, notice: Any) -> None:
         self._received.append(notice.payload)
@@ -125,19 +150,20 @@ class Listener(Job):
 
     def _send_from_elsewhere(self, probe: str) -> None:
         """Send the probe on another connection: a session gets its own even through a pooler."""
-        other = connections.create_connection(self.using)
-        try:
+        with closing(connections.create_connection(self.using)) as other:
             other.ensure_connection()
             with other.wrap_database_errors:
                 other.connection.execute(sql.load("notify_test"), {"probe": probe})
-        finally:
-            other.close()
 
     def _pass_on(self) -> None:
         """Call `on_notice` if a notice arrived. Notices have an empty payload, unlike probes."""
         self._last_received = time.monotonic()
         received, self._received = self._received, []
-        if "" in received:
+        if count := received.count(""):
+            for _ in range(count):
+                self._throttle.take()
+            if self._throttle.permits < PER_SECOND / 2:
+                self._repeat_at = self._last_received + LONGEST_SILENCE
             self.on_notice()
 
     def _wait(self, seconds: float) -> bool:

@@ -77,6 +77,19 @@ def test_an_enqueue_that_is_rolled_back_is_not_heard(ear):
     assert ear.hears_nothing
 
 
+def test_a_burst_of_notifications_is_followed_by_one_more_poll():
+    """Its sender may have dropped the notifications of later enqueues."""
+    calls = []
+    listener = Listener("default", lambda: calls.append("poll"))
+    listener.tick()
+    with connection.cursor() as cursor:
+        for _ in range(notices.PER_SECOND):
+            cursor.execute("NOTIFY durable_line")
+    calls.clear()
+    until(lambda: listener.tick() == 0 and len(calls) == 2)
+    listener.finish()
+
+
 def test_a_probe_of_another_worker_is_no_notice(ear):
     other = Ear()
     other.job_thread.start()

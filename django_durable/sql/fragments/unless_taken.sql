@@ -3,4 +3,4 @@ ON CONFLICT DO NOTHING
 RETURNING
     id, (SELECT (extract(epoch FROM statement_timestamp()) * 1000000)::bigint),
     EXISTS (SELECT FROM durable_queue AS q WHERE q.name = %(queue)s),
-    (SELECT pg_notify('durable_line', '') WHERE %(notify)s::boolean)
+    {{notify_at_commit}}

@@ -1,7 +1,7 @@
 -- Enqueue one run and notify the workers. An id or deduplication id that is taken adds nothing.
 --   rides on   durable_workflow_status_pkey and durable_deduplication, to find conflicts
---   locks      the row it inserts; with a notice the notice queue, at commit
---   returns    the id if it was inserted, the time in microseconds, and whether the queue exists
+--   locks      the row it inserts; if it notifies, an advisory lock, and the notification queue at commit
+--   returns    the id if it was inserted, the time in microseconds, whether the queue exists, and whether it notifies
 WITH given AS (
     SELECT
         %(id)s::text AS id, %(input)s::text AS input, %(partition_key)s::text AS partition_key,

@@ -1,0 +1,145 @@
+"""Committed work reaches a listening worker, whatever other transactions do meanwhile."""
+
+from __future__ import annotations
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+
+import pytest
+from django.db import connection, connections, transaction
+
+from django_durable import control
+from django_durable.database import notices
+from django_durable.models import Queue
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture(autouse=True)
+def throttle(monkeypatch):
+    monkeypatch.setattr(notices, "_throttle", notices.Throttle(notices.PER_SECOND))
+    return notices._throttle
+
+
+@pytest.fixture
+def received():
+    """A function that returns how many notifications have arrived since its last call."""
+    Queue.objects.get_or_create(name="default")
+    with closing(connections.create_connection("default")) as listener:
+        listener.ensure_connection()
+        payloads = []
+        listener.connection.add_notify_handler(lambda notification: payloads.append(notification.payload))
+        listener.connection.execute("LISTEN durable_line")
+
+        def count():
+            listener.connection.execute("NOTIFY durable_line, 'end'")  # They arrive in commit order.
+            found = payloads.count("")
+            payloads.clear()
+            return found
+
+        yield count
+
+
+def on_another_connection(function):
+    def call():
+        with closing(connections["default"]):
+            function()
+
+    with ThreadPoolExecutor(1) as pool:
+        pool.submit(call).result()
+
+
+def test_an_enqueue_notifies_in_its_own_statement(received, django_assert_num_queries):
+    with django_assert_num_queries(1):
+        echo.enqueue()
+    assert received() == 1
+
+
+def test_a_transaction_notifies_once_without_another_statement(received, django_assert_num_queries):
+    with django_assert_num_queries(32), transaction.atomic():  # with BEGIN and COMMIT
+        for _ in range(30):
+            echo.enqueue()
+    assert received() == 1
+    echo.enqueue()
+    assert received() == 1
+
+
+def test_an_open_transaction_neither_holds_back_nor_swallows_other_notifications(received):
+    def enqueue_in_a_transaction():
+        with transaction.atomic():
+            echo.enqueue()
+
+    with transaction.atomic():
+        echo.enqueue()
+        for enqueue in (echo.enqueue, enqueue_in_a_transaction, lambda: echo.enqueue_many([((), {})] * 2)):
+            on_another_connection(enqueue)
+            assert received() == 1
+        transaction.set_rollback(True)
+    assert received() == 0
+
+
+def test_a_transaction_that_began_in_a_burst_notifies_at_its_commit(received, throttle):
+    for _ in range(notices.PER_SECOND):
+        throttle.take()
+    with transaction.atomic():
+        echo.enqueue()
+        time.sleep(notices.LONGEST_SILENCE)
+    assert received() == 1
+
+
+def test_an_enqueue_notifies_after_an_earlier_one_was_rolled_back_to_a_savepoint(received):
+    with transaction.atomic():
+        with transaction.atomic():
+            echo.enqueue()
+            transaction.set_rollback(True)
+        echo.enqueue()
+    assert received() == 1
+
+
+def test_a_transaction_that_is_managed_by_hand_notifies(received):
+    control.pause("default")
+    received()
+    transaction.set_autocommit(False)
+    try:
+        control.unpause("default")
+        transaction.commit()
+        assert received() == 1
+    finally:
+        transaction.set_autocommit(True)
+
+
+@pytest.mark.django_db
+def test_a_test_case_captures_no_commit_hook_of_an_enqueue(django_capture_on_commit_callbacks):
+    with django_capture_on_commit_callbacks() as callbacks:
+        echo.enqueue()
+    assert callbacks == []
+
+
+def test_a_failure_to_notify_does_not_fail_a_committed_change(caplog):
+    run = echo.using(delay=3600).enqueue()
+    with transaction.atomic():
+        transaction.on_commit(connection.connection.close)
+        control.cancel(run)
+    connection.close()
+    assert "notify_failed" in [record.event for record in caplog.records]
+    assert [row.id for row in control.list_workflows(status="CANCELLED")] == [run.id]
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        lambda run: control.unpause("default"),
+        lambda run: control.set_delay(run, delay=0),
+        lambda run: control.cancel(run),
+        lambda run: Queue.objects.update(concurrency=5),
+    ],
+    ids=["unpause", "set_delay", "cancel", "update"],
+)
+def test_a_change_that_may_let_a_run_start_notifies(received, change):
+    control.pause("default")
+    run = echo.using(delay=3600).enqueue()
+    received()
+    change(run)
+    assert received() == 1
