@@ -18,6 +18,7 @@ from django.utils import timezone, translation
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
+from django_durable.database import tenants
 from django_durable.database.routing import DatabaseScope
 from django_durable.text import quoted
 
@@ -33,7 +34,7 @@ class ContextHook(Protocol):
         """Called at enqueue: a plain JSON value to take along, or None."""
 
     def restored(self, value: Any) -> AbstractContextManager[Any]:
-        """Called around the body with what was captured."""
+        """Entered around each execution of the body, and around an isolated step in its process."""
 
 
 def capture() -> dict[str, Any]:
@@ -68,7 +69,7 @@ def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContext
     has_defaults = _has_defaults.get()
     if has_defaults:
         _has_defaults.set(False)  # the body may change them, and run once more in this context
-        if headers == "{}":
+        if headers == "{}" and not tenants.is_installed():
             return UNCHANGED
     given = json.loads(headers) if isinstance(headers, str) else headers
     return _overridden(given, workflow_id, has_defaults=has_defaults)
@@ -82,6 +83,8 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
         if not has_defaults or "timezone" in given:
             # None selects the default zone; the override also undoes any zone that the body activates
             stack.enter_context(timezone.override(_loaded_zone(given.get("timezone"), workflow_id)))
+        if tenants.is_installed():
+            stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
         for path in settings().context if given else ():
             if path in given:
                 stack.enter_context(_hook(path).restored(given[path]))

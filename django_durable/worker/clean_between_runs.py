@@ -20,14 +20,11 @@ from psycopg import IsolationLevel
 from psycopg.pq import TransactionStatus
 
 from django_durable.database.outages import is_connection_wanted, note_connection
+from django_durable.database.session_changes import changes_session
+from django_durable.database.tenants import has_tenants
 
-# statements whose effect outlives a transaction
-CHANGES_SESSION = re.compile(
-    r"\A\W*(?:set\s+(?!local\b|constraints\b|transaction\b)|reset|listen|prepare|discard|create\s+temp)"
-    r"|\bset_config\b|\bpg_(?:try_)?advisory_lock",
-    re.IGNORECASE,
-)
 OWN_CHANGES = "'durable.before'"  # marks the package's own session changes, which it undoes itself
+TENANT_SWITCH = re.compile(r"SET search_path = [^;]+")
 IDLE = 30.0
 IDLE_CHECK_INTERVAL = 5.0  # seconds until an idle slot checks whether another one needs its connection
 BRIEF = 1.0  # seconds that a connection without an age (CONN_MAX_AGE = 0) is kept for the slot's next run
@@ -155,9 +152,19 @@ class _Watch:
 
     def __call__(self, execute: Callable[..., Any], sql: Any, params: Any, many: bool, context: Any) -> Any:
         _mine.used.add(self.alias)
-        text = sql if isinstance(sql, str) else sql.as_string(None) if hasattr(sql, "as_string") else str(sql)
-        if OWN_CHANGES not in text and CHANGES_SESSION.search(text):
+        text = _as_string(sql)
+        # django-tenants sets the search path again before the next run's first statement.
+        is_undone = OWN_CHANGES in text or (
+            TENANT_SWITCH.fullmatch(text) and has_tenants(context["connection"])
+        )
+        if not is_undone and changes_session(text):
             _mine.changed.add(self.alias)
         if context["connection"].vendor == "postgresql":
             _mine.cursors.add(context["cursor"].cursor)
         return execute(sql, params, many, context)
+
+
+def _as_string(sql: Any) -> str:
+    if isinstance(sql, bytes):
+        return sql.decode(errors="replace")
+    return str(sql.as_string(None) if hasattr(sql, "as_string") else sql)

@@ -10,7 +10,8 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable
-from concurrent.futures import Executor, Future, ThreadPoolExecutor
+from concurrent.futures import Executor, Future
+from contextvars import copy_context
 from functools import partial
 from queue import Empty, SimpleQueue
 from typing import Any, ParamSpec, TypeVar
@@ -18,9 +19,11 @@ from typing import Any, ParamSpec, TypeVar
 from asgiref.sync import SyncToAsync, ThreadSensitiveContext
 from django.db import Error, connections
 
+from django_durable.database import tenants
 from django_durable.database.outages import note_connection, note_outage
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.worker import clean_between_runs
+from django_durable.workflows.context import current
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -96,7 +99,7 @@ class OneAtATime(Executor):
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         future: Future[R] = Future()
-        call = _BlockingCall(future, partial(function, *args, **kwargs), self._next)
+        call = _BlockingCall(future, partial(tenants.bind(function), *args, **kwargs), self._next)
         with self._lock:
             if self._is_busy:
                 self._waiting.append(call)
@@ -114,7 +117,7 @@ class OneAtATime(Executor):
         self._threads.put(call)
 
 
-class ClosingThreads(ThreadPoolExecutor):
+class ClosingThreads(tenants.TenantThreadPool):
     """The threads of `asyncio.to_thread`. They keep no connection, as the worker's budget counts none."""
 
     def __init__(self, using: str) -> None:
@@ -132,6 +135,8 @@ class ClosingThreads(ThreadPoolExecutor):
             finally:
                 connections.close_all()
 
+        if current() is not None:  # With the body's context, a durable call on this thread is refused.
+            return super().submit(copy_context().run, call_and_close)
         return super().submit(call_and_close)
 
 

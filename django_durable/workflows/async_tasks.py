@@ -21,6 +21,7 @@ from contextvars import Context, copy_context
 from types import FrameType
 from typing import Any, NamedTuple
 
+from django_durable.database import tenants
 from django_durable.exceptions import (
     DeadlinePassed,
     GivenUp,
@@ -64,6 +65,8 @@ class CountingTaskFactory:
         self.before = before
 
     def __call__(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
+        if options.get("context") is None and tenants.is_installed():
+            options["context"] = tenants.create_task_context()
         scope, run = scope_here.get(), current()
         if scope is None or run is None:  # tasks of a step do not count: a replay does not start them
             return self._make(loop, work, **options)

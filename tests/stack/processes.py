@@ -167,7 +167,7 @@ class Project:
         """Kill every process and print its output, which pytest shows if the test has failed."""
         for process in self.processes:
             process.kill()
-            print(f"--- {process.arguments[1:]}\n{process.output}")
+            print(f"--- {' '.join(process.arguments[1:])[:100]!r}\n{process.output}")
 
     def _run(self, *arguments, **environment):
         process = self.start(*arguments, **environment)

@@ -1,0 +1,160 @@
+"""Carries the active tenant of django-tenants to the threads and tasks that work for a run.
+
+django-tenants keeps the tenant on Django's connection object. Each thread has its own connection objects, and
+so does async code, so the tenant does not follow a call the way a context variable does.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Iterator, Mapping
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
+from contextlib import contextmanager, nullcontext
+from contextvars import Context, copy_context
+from typing import Any, NamedTuple, ParamSpec, TypeVar
+
+from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
+from django.conf import settings
+from django.db import connections
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+
+class ActiveTenant(NamedTuple):
+    """The arguments of a connection's `set_tenant()`."""
+
+    tenant: Any
+    include_public: bool
+
+
+Tenants = Mapping[str, ActiveTenant]  # by database alias
+
+
+def is_installed() -> bool:
+    return hasattr(settings, "TENANT_MODEL")
+
+
+def has_tenants(connection: object) -> bool:
+    """Return whether the connection uses the database backend of django-tenants."""
+    return hasattr(connection, "set_tenant")
+
+
+def get_active() -> Tenants:
+    """Return the tenants that are active in the calling thread or task."""
+    return {each.alias: ActiveTenant(each.tenant, each.include_public_schema) for each in _get_connections()}
+
+
+def activate(tenants: Tenants) -> None:
+    for alias, active in tenants.items():
+        connection: Any = connections[alias]
+        connection.set_tenant(*active)
+
+
+@contextmanager
+def override(tenants: Tenants) -> Iterator[None]:
+    """Activate the tenants for a block, and the public schema on all other databases.
+
+    Afterwards the previous tenants are restored, whatever the block did.
+    """
+    previous = get_active()
+    try:
+        _reset_to(tenants)
+        with _carry_to_parent_thread() if _is_under_async_to_sync() else nullcontext():
+            yield
+    finally:
+        _reset_to(previous)
+
+
+def bind(function: Callable[P, R]) -> Callable[P, R]:
+    """Make a function use the caller's tenants on whichever thread calls it."""
+    if not is_installed():
+        return function
+    tenants = get_active()
+
+    def call(*args: P.args, **kwargs: P.kwargs) -> R:
+        with override(tenants):
+            return function(*args, **kwargs)
+
+    return call
+
+
+def bind_awaitable(awaitable: Awaitable[R]) -> Awaitable[R]:
+    """Make an awaitable use the caller's tenants in whichever task awaits it."""
+    if not is_installed():
+        return awaitable
+    tenants = get_active()
+
+    async def call() -> R:
+        with override(tenants):
+            return await awaitable
+
+    return call()
+
+
+def create_task_context() -> Context:
+    """Copy the current context for a new task, which can then switch tenants without affecting others."""
+    context = copy_context()
+    context.run(_replace_connections)
+    return context
+
+
+class TenantThreadPool(ThreadPoolExecutor):
+    """Calls each function with the tenants of the task that submits it."""
+
+    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+        return super().submit(bind(function), *args, **kwargs)
+
+
+class _ParentThread(Executor):
+    """Does the same for the thread that waits in `async_to_sync`."""
+
+    def __init__(self, executor: Executor) -> None:
+        self._executor = executor
+
+    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+        return self._executor.submit(bind(function), *args, **kwargs)
+
+
+def _get_connections() -> list[Any]:
+    return list(filter(has_tenants, connections.all(initialized_only=True))) if is_installed() else []
+
+
+def _reset_to(tenants: Tenants) -> None:
+    for connection in _get_connections():
+        if connection.alias not in tenants:
+            connection.set_schema_to_public()
+    activate(tenants)
+
+
+def _replace_connections() -> None:
+    """Replace the connection objects that a task inherits. Async code never opens them."""
+    tenants = get_active()
+    for alias in tenants:
+        connections[alias] = connections.create_connection(alias)
+    _reset_to(tenants)
+
+
+def _is_under_async_to_sync() -> bool:
+    try:
+        asyncio.get_running_loop()
+    except RuntimeError:
+        return False
+    return getattr(AsyncToSync.executors, "current", None) is not None
+
+
+@contextmanager
+def _carry_to_parent_thread() -> Iterator[None]:
+    """Bind the blocking calls of async code that runs outside a worker, as in `drain()` and `start()`."""
+    loop = asyncio.get_running_loop()
+    if loop in AsyncToSync.loop_thread_executors:  # The loop was created for this call alone.
+        loop.set_default_executor(TenantThreadPool())
+    parent, context = AsyncToSync.executors.current, ThreadSensitiveContext()
+    SyncToAsync.context_to_thread_executor[context] = _ParentThread(parent)
+    token = SyncToAsync.thread_sensitive_context.set(context)
+    AsyncToSync.executors.current = None  # sync_to_async would prefer it to the executor of the context.
+    try:
+        yield
+    finally:
+        AsyncToSync.executors.current = parent
+        SyncToAsync.thread_sensitive_context.reset(token)
