@@ -24,6 +24,7 @@ class StepOutput(models.Model):
     key = models.TextField(
         null=True, db_comment="Which task called, or the key given; null: the number tells"
     )
+    fingerprints = models.TextField(null=True, db_comment="Of an enqueue: hashes of its arguments, as JSON")
     attempts = models.IntegerField(default=1)
     started_at = models.DateTimeField()
     completed_at = models.DateTimeField()
