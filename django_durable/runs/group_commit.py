@@ -20,9 +20,10 @@ from django_durable.database.transactions import is_locked, read_committed
 from django_durable.exceptions import Refused
 from django_durable.models.transition_signal import has_receivers
 from django_durable.runs.checkpoints import Checkpoint, Ending, step_params
-from django_durable.runs.ownership import still_owned
+from django_durable.runs.ownership import fetch_checked, still_owned
 from django_durable.runs.save_results import defer, settle_params, settle_waking
 from django_durable.runs.suspend_and_wake import suspend_all
+from django_durable.runs.witnesses import track
 
 WriteSome = Callable[[Sequence[Ending], str], set[Fence]]
 
@@ -60,10 +61,14 @@ def record_and_settle(
             ("update_outcomes_without_waiting", settle_params(endings, behind) | {"wakes_waiters": False})
         )
     along = [] if claim is None else [("set_commit_noted", {}), *claim.queries, ("set_commit_as_noted", {})]
-    answers = statements.fetch_all([*queries, *along], using)
+    recording = [(each.fence, each.step) for each in checkpoints]
+    answers = fetch_checked([*queries, *along], _fences(endings), using, recording)
     claimed = None if claim is None else claim.take(answers[len(queries) + 1 : -1])
     del answers[len(queries) :]
     steps: dict[int, bool] = dict(answers[0]) if checkpoints else {}
+    for index in steps:
+        fence, step = recording[index]
+        track(fence).confirm_step(step)
     settled = answers[-1] if endings else []
     ended = {endings[index].fence for index, is_left in settled if not is_left}
     awaited = {endings[index].fence for index, is_left in settled if is_left}

@@ -2,18 +2,71 @@
 
 from __future__ import annotations
 
-from collections.abc import Set
+import logging
+from collections.abc import Iterable, Sequence, Set
 
 from django_durable.claimed_run import Fence
 from django_durable.database import statements
+from django_durable.database.bulk_rows import plain_array, text_array, uuid_array
 from django_durable.database.notices import give_notice
+from django_durable.database.statements import Rows, Statement
 from django_durable.exceptions import Superseded
+from django_durable.runs.witnesses import track
+
+REVOKED = (
+    "The database has failed over or restarted, and recent writes of workflow %r may be lost. "
+    "The run will be replayed from its remaining records."
+)
+
+logger = logging.getLogger("django_durable.outages")
 
 
-def lock_own_run(fence: Fence, using: str) -> None:
-    """Hold the run's row for the rest of the transaction; raises Superseded."""
-    if not statements.fetch("lock_own_run", {"id": fence.workflow_id, "token": fence.token}, using):
+def fetch_checked(
+    queries: Sequence[Statement], fences: Iterable[Fence], using: str, steps: Iterable[tuple[Fence, int]] = ()
+) -> list[Rows]:
+    """Run statements that these claims guard, after revoking the claims whose commits were lost.
+
+    `steps` are the checkpoints that the statements write. Confirm each one once it is committed.
+    """
+    writes: dict[Fence, list[int]] = {fence: [] for fence in fences}
+    for fence, step in steps:
+        writes.setdefault(fence, []).append(step)
+    expected = [
+        (*fence, *witness, f"{age:.6f}")
+        for fence, numbers in writes.items()
+        for witness, age in track(fence).begin_write(numbers)
+    ]
+    if not expected:
+        return statements.fetch_all(queries, using)
+    ids, tokens, numbers, servers, ages = zip(*expected, strict=True)
+    params = {
+        "ids": text_array(ids),
+        "tokens": uuid_array(tokens),
+        "steps": plain_array(numbers),
+        "servers": plain_array(servers),
+        "ages": plain_array(ages),
+    }
+    revoked, *answers = statements.fetch_all([("update_revoked_claims", params), *queries], using)
+    for (workflow_id,) in revoked:
+        logger.warning(REVOKED, workflow_id, extra={"event": "commits_lost", "workflow_id": workflow_id})
+    return answers
+
+
+def fetch_as_owner(fence: Fence, statement: str, using: str, **values: object) -> Rows:
+    """Run a statement that one claim guards. It returns no rows if the execution was superseded."""
+    params = {"id": fence.workflow_id, "token": fence.token, **values}
+    return fetch_checked([(statement, params)], [fence], using)[0]
+
+
+def lock_own_run(fence: Fence, using: str) -> int:
+    """Lock the run's row for the rest of the transaction, or raise Superseded.
+
+    Return the server's start time, which is the witness of a transaction that writes no checkpoint.
+    """
+    rows = fetch_as_owner(fence, "lock_own_run", using)
+    if not rows:
         raise Superseded(fence)
+    return int(rows[0][0])
 
 
 def still_owned(fences: Set[Fence], using: str) -> Set[Fence]:

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from django.db import transaction
+from django.db import connections, transaction
 
 from django_durable.claimed_run import (
     Cancelled,
@@ -23,15 +23,15 @@ from django_durable.claimed_run import (
     Waiting,
 )
 from django_durable.claims.rate_limits import uncount_starts
-from django_durable.database import statements
 from django_durable.database.bulk_rows import plain_array, text_array, uuid_array
 from django_durable.database.outages import through_outages
 from django_durable.database.transactions import read_committed
 from django_durable.exceptions import Superseded
 from django_durable.models.transition_signal import SETTLE, announce, has_receivers, together
 from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt, step_params
-from django_durable.runs.ownership import free_places
+from django_durable.runs.ownership import fetch_as_owner, fetch_checked, free_places
 from django_durable.runs.suspend_and_wake import suspend_all, wake_waiters
+from django_durable.runs.witnesses import track
 from django_durable.statuses import PARKED, Status
 
 NOTHING: Mapping[Fence, int] = {}
@@ -85,8 +85,16 @@ def write_checkpoints(checkpoints: Sequence[Checkpoint], using: str) -> dict[int
     """Write checkpoints in one statement.
 
     Returns a dict from index to whether the checkpoint is new, only for runs that are still owned.
+    A caller that has opened a transaction must confirm the new checkpoints after its commit.
     """
-    return dict(statements.fetch("insert_steps", step_params(checkpoints), using))
+    steps = [(checkpoint.fence, checkpoint.step) for checkpoint in checkpoints]
+    (rows,) = fetch_checked([("insert_steps", step_params(checkpoints))], (), using, steps)
+    is_committed = not connections[using].in_atomic_block
+    for index, is_new in rows:
+        if is_committed or not is_new:
+            fence, step = steps[index]
+            track(fence).confirm_step(step)
+    return dict(rows)
 
 
 def write_ending(ending: Ending, using: str) -> bool:
@@ -99,7 +107,8 @@ def write_ending(ending: Ending, using: str) -> bool:
         case Waiting():
             return bool(suspend_all([(ending.fence, ending.outcome.wait)], using))
     if not has_receivers():
-        rows = statements.fetch("update_outcomes", settle_params([ending]) | {"wakes_waiters": False}, using)
+        params = settle_params([ending]) | {"wakes_waiters": False}
+        (rows,) = fetch_checked([("update_outcomes", params)], [ending.fence], using)
         if not any(has_waiters for _, has_waiters in rows):
             return bool(rows)
     with read_committed(using), transaction.atomic(using=using):
@@ -108,7 +117,8 @@ def write_ending(ending: Ending, using: str) -> bool:
 
 def settle_waking(endings: Sequence[Ending], statement: str, using: str) -> set[Fence]:
     """Write outcomes, wake their waiters and send the signal, in the open transaction; raises Refused."""
-    rows = statements.fetch(statement, settle_params(endings) | {"wakes_waiters": True}, using)
+    params = settle_params(endings) | {"wakes_waiters": True}
+    (rows,) = fetch_checked([(statement, params)], [ending.fence for ending in endings], using)
     held = [endings[index].fence for index, _ in rows]
     ids = [fence.workflow_id for fence in held]
     wake_waiters(ids, using)
@@ -143,8 +153,6 @@ def _settlement(outcome: Outcome) -> tuple[str, str | None, str | None]:
 def defer(fence: Fence, outcome: Deferred, using: str) -> set[Fence]:
     """Delay the run. Returns a set with its fence, or an empty set if the run is no longer owned."""
     params = {
-        "id": fence.workflow_id,
-        "token": fence.token,
         "delay": f"{outcome.seconds:.6f} seconds",
         "failures": outcome.failures,
         "forgiven": outcome.forgiven,
@@ -155,6 +163,8 @@ def defer(fence: Fence, outcome: Deferred, using: str) -> set[Fence]:
     with together(using):
         if outcome.is_unstarted:
             uncount_starts([fence], using)
-        deferred = [workflow_id for (workflow_id,) in statements.fetch("update_retry_later", params, using)]
+        deferred = [
+            workflow_id for (workflow_id,) in fetch_as_owner(fence, "update_retry_later", using, **params)
+        ]
         announce("defer", deferred, using)
     return {fence} if deferred else set()

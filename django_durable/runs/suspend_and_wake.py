@@ -18,6 +18,7 @@ from django_durable.database.bulk_rows import text_array, uuid_array
 from django_durable.database.notices import give_notice
 from django_durable.database.transactions import read_committed
 from django_durable.models.transition_signal import announce, together
+from django_durable.runs.ownership import fetch_as_owner, fetch_checked
 
 
 class SuspendResult(Enum):
@@ -31,7 +32,7 @@ class SuspendResult(Enum):
 def suspend(fence: Fence, wait: Wait, using: str) -> SuspendResult:
     """Suspend the run unless its wait is over. Locks it FOR UPDATE, then the awaited runs in id order."""
     with read_committed(using), transaction.atomic(using=using):
-        if not statements.fetch("lock_run_before_wait", fence._asdict() | {"id": fence.workflow_id}, using):
+        if not fetch_as_owner(fence, "lock_run_before_wait", using):
             return SuspendResult.SUPERSEDED
         if _has_come(fence, wait, using):
             return SuspendResult.HAS_COME
@@ -51,7 +52,8 @@ def suspend_all(waits: Sequence[tuple[Fence, Wait]], using: str) -> set[Fence]:
         "several": text_array(json.dumps(wait.topics) if wait.topics else None for _, wait in waits),
     }
     with together(using):
-        held = {Fence(*row) for row in statements.fetch("update_suspended", params, using)}
+        (rows,) = fetch_checked([("update_suspended", params)], [fence for fence, _ in waits], using)
+        held = {Fence(*row) for row in rows}
         announce("suspend", [fence.workflow_id for fence in held], using)
     return held
 

@@ -71,6 +71,7 @@ class AtomicStep:
             ended = self.attempts.succeeded(value)
             output = self._record(ended)
             self.reached_commit = True
+        self.context.witnesses.confirm_step(self.attempts.number or 0)
         return ended._replace(value=as_replayed(value, output, self.context.run.serialization))
 
     def _is_recorded(self) -> bool:
@@ -83,6 +84,7 @@ class AtomicStep:
     def _found(self) -> StepOutcome:
         """Return the outcome of an earlier attempt that committed although its response was lost."""
         run, number, using = self.context.run, self.attempts.number or 0, self.context.using
+        self.context.witnesses.confirm_step(number)
         recorded = through_outages(lambda: read_step(run.id, number, using), using)
         return self.attempts.succeeded(replayed(recorded))
 

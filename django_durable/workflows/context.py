@@ -28,6 +28,7 @@ from django_durable.exceptions import (
 )
 from django_durable.runs.checkpoints import Checkpoint, Receipt, Recorder, StepNumber, StoredCheckpoint
 from django_durable.runs.steps_to_repeat import FailureOrigin, SeenFailures
+from django_durable.runs.witnesses import Witnesses, track
 from django_durable.workflows.branch_state import Branches
 from django_durable.workflows.durable_call import NonBlocking, Operation, Raised
 from django_durable.workflows.ignored_cancels import slow_down
@@ -80,6 +81,10 @@ class WorkflowContext:
     cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
     threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
     _connection: BaseDatabaseWrapper | None = None  # of a sync body's thread
+    witnesses: Witnesses = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.witnesses = track(self.fence)
 
     @cached_property
     def lost_connections(self) -> LostConnections:

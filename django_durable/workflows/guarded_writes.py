@@ -11,24 +11,29 @@ from typing import Any, TypeVar
 
 from django.db import transaction
 
-from django_durable.database import statements
 from django_durable.database.outages import through_outages
 from django_durable.database.transactions import read_committed, through_conflicts
 from django_durable.exceptions import Superseded
-from django_durable.runs.ownership import lock_own_run
+from django_durable.runs.ownership import fetch_as_owner, lock_own_run
 from django_durable.workflows.context import WorkflowContext, current, enclosing_workflow
 from django_durable.workflows.step_context import step_number
 
 R = TypeVar("R")
 
 
-def write_own_run(context: WorkflowContext, statement: str, **values: object) -> statements.Rows:
-    """Send a statement that the run's claim guards, through outages. Raises Superseded if it finds no row."""
-    params = {"id": context.run.id, "token": context.run.token, **values}
-    rows = through_outages(lambda: statements.fetch(statement, params, context.using), context.using)
+def fetch_own_run(context: WorkflowContext, statement: str, **values: object) -> tuple[Any, ...]:
+    """Run a statement that the run's claim guards, through outages. Return its row, or raise Superseded."""
+    using = context.using
+    rows = through_outages(lambda: fetch_as_owner(context.fence, statement, using, **values), using)
     if not rows:
         raise Superseded(context.fence)
-    return rows
+    return rows[0]
+
+
+def write_own_run(context: WorkflowContext, statement: str, **values: object) -> None:
+    """Change the run's records with a statement that returns the server's start time as its witness."""
+    (server,) = fetch_own_run(context, statement, **values)
+    context.witnesses.confirm_write(server)
 
 
 def fenced(do: Callable[[int], Any]) -> Any:
@@ -55,8 +60,10 @@ def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
 def _while_owned(context: WorkflowContext, act: Callable[[], R], *, own_row_first: bool) -> R:
     with read_committed(context.using), transaction.atomic(using=context.using):
         if own_row_first:
-            lock_own_run(context.fence, context.using)
-        value = act()
-        if not own_row_first:
-            lock_own_run(context.fence, context.using)
-        return value
+            server = lock_own_run(context.fence, context.using)
+            value = act()
+        else:
+            value = act()
+            server = lock_own_run(context.fence, context.using)
+    context.witnesses.confirm_write(server)
+    return value

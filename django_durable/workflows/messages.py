@@ -27,7 +27,7 @@ from django_durable.workflows.calls_that_write import WriteResult, effect, recor
 from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.database_of_run import RunAddress
 from django_durable.workflows.durable_call import DurableCall, NonBlocking, Operation, at_once
-from django_durable.workflows.guarded_writes import guarded, write_own_run
+from django_durable.workflows.guarded_writes import fetch_own_run, guarded
 from django_durable.workflows.history import read_topics
 from django_durable.workflows.replay import is_light, replayed
 from django_durable.workflows.sleep import NOTHING, poll_until, seconds_of, timer
@@ -111,11 +111,13 @@ def _poll(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
 
 def _take(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
     """Consume and record the oldest message in one statement. Returns NOTHING if there is none."""
-    rows = write_own_run(
+    is_there, payload, serialization = fetch_own_run(
         context, "update_message_received", topic=topic, step=number, name=RECV, key=number.key
     )
-    is_there, payload, serialization = rows[0]
-    return serializer.decode(payload, serialization) if is_there else NOTHING
+    if not is_there:
+        return NOTHING
+    context.witnesses.confirm_step(number)
+    return serializer.decode(payload, serialization)
 
 
 def _deliver_alone(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:

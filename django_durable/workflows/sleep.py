@@ -18,7 +18,7 @@ from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.ownership import still_owned
 from django_durable.workflows.context import WorkflowContext, required
 from django_durable.workflows.durable_call import DurableCall, NonBlocking, Operation, Pause
-from django_durable.workflows.guarded_writes import write_own_run
+from django_durable.workflows.guarded_writes import fetch_own_run, write_own_run
 from django_durable.workflows.lost_connections import LostConnections
 from django_durable.workflows.step_attempts import Attempts
 
@@ -70,7 +70,7 @@ def _wait(context: WorkflowContext, until: float) -> Operation:
 
 
 def _record_attempts(context: WorkflowContext, attempts: Attempts, until: float) -> None:
-    write_own_run(
+    fetch_own_run(
         context,
         "insert_failed_attempts",
         step=attempts.number,
@@ -81,6 +81,7 @@ def _record_attempts(context: WorkflowContext, attempts: Attempts, until: float)
             {"until": until, "failures": attempts.failures, "errors": attempts.record_last_error()}
         ),
     )
+    context.witnesses.confirm_step(-(attempts.number or 0))
 
 
 def _now(context: WorkflowContext) -> float:

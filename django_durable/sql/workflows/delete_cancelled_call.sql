@@ -1,7 +1,7 @@
 -- Delete the checkpoint that marks a call as cancelled, so that the call can run and be recorded.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      the run's row, then the checkpoint
---   returns    the id; nothing if the run was superseded
+--   returns    the server's start time; nothing if the run was superseded
 WITH owned AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
@@ -12,4 +12,4 @@ WITH owned AS MATERIALIZED (
     USING owned
     WHERE s.workflow_id = owned.id AND s.step = %(step)s AND s.name = %(name)s
 )
-SELECT owned.id FROM owned
+SELECT {{server_start}} FROM owned

@@ -2,7 +2,7 @@
 -- A child that the call started is kept. A message that it received can be received again.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox
 --   locks      the run's row, the checkpoint, the message
---   returns    the id; nothing if the run was superseded
+--   returns    the server's start time; nothing if the run was superseded
 WITH owned AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
@@ -23,4 +23,4 @@ WITH owned AS MATERIALIZED (
     FROM owned
     WHERE m.workflow_id = owned.id AND m.consumed_step = %(step)s
 )
-SELECT owned.id FROM owned
+SELECT {{server_start}} FROM owned

@@ -1,7 +1,7 @@
 -- Record when a sleep ended, so that a replay ends it in the same order relative to the body's other branches.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      the run's row, then the checkpoint
---   returns    the id; nothing if the run was superseded
+--   returns    the server's start time; nothing if the run was superseded
 WITH owned AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
@@ -13,4 +13,4 @@ WITH owned AS MATERIALIZED (
     FROM owned
     WHERE s.workflow_id = owned.id AND s.step = %(step)s
 )
-SELECT owned.id FROM owned
+SELECT {{server_start}} FROM owned

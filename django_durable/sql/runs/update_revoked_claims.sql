@@ -1,0 +1,25 @@
+-- Revoke the claims of executions whose commits were lost, by replacing their tokens. See runs/witnesses.py.
+-- Under REPEATABLE READ, a checkpoint that is younger than this transaction may be invisible. It cannot have been
+-- lost, because the transaction would not have survived the failover.
+--   rides on   durable_step_output_pkey, durable_workflow_status_pkey
+--   locks      only the runs that it revokes
+--   returns    the ids of those runs
+WITH lost AS MATERIALIZED (
+    SELECT witness.id, witness.token
+    FROM unnest(
+        %(ids)s::text[], %(tokens)s::uuid[], %(steps)s::int[], %(servers)s::bigint[], %(ages)s::float8[]
+    ) AS witness (id, token, step, server, age)
+    WHERE CASE
+        WHEN witness.step IS NULL THEN witness.server <> {{server_start}}
+        -- not EXISTS, for which the planner may read the whole table
+        WHEN (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = witness.id AND s.step = witness.step)
+            THEN false
+        ELSE current_setting('transaction_isolation') = 'read committed'
+            OR clock_timestamp() - witness.age * interval '1 second' < transaction_timestamp()
+    END
+)
+UPDATE durable_workflow_status AS w
+SET claim_token = gen_random_uuid()
+FROM lost
+WHERE w.id = ANY(ARRAY(SELECT lost.id FROM lost)) AND w.id = lost.id AND w.claim_token = lost.token
+RETURNING w.id
