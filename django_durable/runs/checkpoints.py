@@ -34,6 +34,7 @@ class StoredCheckpoint(NamedTuple):
     child: str | None
     completed_at: float  # Unix time, which is faster to read than a datetime
     key: str | None = None
+    fingerprints: str | None = None  # of an enqueue: identifies its arguments
     later: Callable[[], StoredCheckpoint] | None = None  # loads the full row if a large output was left out
 
 
@@ -53,6 +54,7 @@ class Checkpoint(NamedTuple):
     child: str | None = None
     attempts: int = 1
     seconds: float = 0.0
+    fingerprints: str | None = None
 
     @classmethod
     def of(
@@ -100,6 +102,7 @@ def step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
         "children": text_array(column["child"]),
         "attempts": plain_array(column["attempts"]),
         "seconds": plain_array([f"{seconds:.6f}" for seconds in column["seconds"]]),
+        "fingerprints": text_array(column["fingerprints"]),
         "keys": text_array([checkpoint.key for checkpoint in checkpoints]),
     }
 

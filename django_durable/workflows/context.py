@@ -125,7 +125,9 @@ class WorkflowContext:
         if self._connection is None and current_task() is None:  # Django gives a task another connection
             self._connection = connections[self.using]
         if self._connection is not None and len(self._connection.atomic_blocks) > self.atomic_depth:
-            raise InsideTransaction(call)
+            raise InsideTransaction(
+                call, "a rollback would undo its record. Move the whole atomic() block into a step"
+            )
 
     def begin_call(self, name: str, title: str) -> tuple[StepNumber, StoredCheckpoint | None]:
         """Number a durable call, and find its checkpoint. Error messages refer to it by `title`."""

@@ -36,7 +36,7 @@ def _checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, StoredCh
         return through_outages(lambda: read_step(workflow_id, step, using), using)
 
     return {
-        row[0]: StoredCheckpoint._make((*row[:-2], partial(later, row[0]) if row[-2] else None))
+        row[0]: StoredCheckpoint(*row[:-2], later=partial(later, row[0]) if row[-2] else None)  # type: ignore[misc]
         for row in rows
     }
 
