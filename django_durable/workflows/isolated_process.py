@@ -4,23 +4,23 @@ from __future__ import annotations
 
 import os
 import pickle
-import signal
+import socket
 import sys
-import threading
 import time
 from collections.abc import Callable
-from contextlib import suppress
 from importlib import import_module
-from multiprocessing.connection import Connection
 from typing import Any, NamedTuple, NoReturn
 
-import django
 from django.db import connections
 
 from django_durable.claimed_run import Run
 from django_durable.database import routing
+from django_durable.workflows import telemetry
 from django_durable.workflows.context import WorkflowContext, running_workflow
-from django_durable.workflows.step_context import StepContext, running_step
+from django_durable.workflows.isolated_logs import forward_logs
+from django_durable.workflows.step_context import StepContext, step_here
+
+NUMBER_SIZE = 8  # bytes of a number on the channel
 
 
 class IsolatedCall(NamedTuple):
@@ -36,6 +36,8 @@ class IsolatedCall(NamedTuple):
     run: Run | None
     using: str
     databases: dict[str, str]
+    log_levels: dict[str, int]
+    trace: dict[str, str]
 
 
 class IsolatedResult(NamedTuple):
@@ -51,32 +53,24 @@ class IsolatedResult(NamedTuple):
 OUT_OF_MEMORY = pickle.dumps(IsolatedResult(is_out_of_memory=True))  # made while there still is memory
 
 
-def main(to_worker: Connection, from_worker: Connection, pickled: bytes) -> None:
-    """Report that the process is ready, run the step, and send its result."""
-    os.setsid()
-    _end_with_worker(from_worker)
-    django.setup()
+def main(channel: socket.socket, logs: socket.socket) -> None:
+    """Read a call from the channel and execute it.
+
+    The replies are the process id when the step begins, then the size of the result, then the result.
+    """
+    with channel.makefile("rb") as request:
+        directory, sys.path[:], pickled = pickle.load(request)
+    os.chdir(directory)
     work: IsolatedCall = pickle.loads(pickled)
     function = _prepare(work)
-    to_worker.send(None)
-    to_worker.send_bytes(_result(work, function))
-
-
-def _end_with_worker(from_worker: Connection) -> None:
-    """Kill this process group when the pipe closes. The worker never writes, so readable means closed."""
-
-    def watch() -> None:
-        with suppress(EOFError, OSError):
-            from_worker.poll(None)
-        os.killpg(0, signal.SIGKILL)
-
-    if sys.platform == "linux":  # the kernel does it too, as a step that holds the GIL stops the thread
-        import fcntl
-
-        fcntl.fcntl(from_worker, fcntl.F_SETOWN, -os.getpid())
-        fcntl.fcntl(from_worker, fcntl.F_SETSIG, signal.SIGKILL)
-        fcntl.fcntl(from_worker, fcntl.F_SETFL, os.O_ASYNC)
-    threading.Thread(target=watch, daemon=True).start()
+    forward_logs(logs, work.log_levels)
+    channel.sendall(os.getpid().to_bytes(NUMBER_SIZE))
+    result = _result(work, function)
+    channel.sendall(len(result).to_bytes(NUMBER_SIZE))
+    channel.sendall(result)
+    sys.stdout.flush()
+    sys.stderr.flush()
+    telemetry.flush()
 
 
 def _prepare(work: IsolatedCall) -> Callable[..., Any]:
@@ -127,12 +121,14 @@ def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
 
     run, using = work.run, work.using
     due = None if work.timeout is None else time.monotonic() + work.timeout  # it may have waited for its turn
-    with running_step(work.step._replace(due=due)):
-        if run is None:
-            return function(*work.args, **work.kwargs)
-        context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)
-        with routing.DatabaseScope(using), running_workflow(context), restored(run.headers, run.id):
-            return function(*work.args, **work.kwargs)
+    step_here.set(work.step._replace(due=due))
+    if run is None:
+        telemetry.continue_trace(work.trace)
+        return function(*work.args, **work.kwargs)
+    context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)
+    with routing.DatabaseScope(using), running_workflow(context), restored(run.headers, run.id):
+        telemetry.continue_trace(work.trace)
+        return function(*work.args, **work.kwargs)
 
 
 def _call_no_step(*call: Any) -> NoReturn:

@@ -1,7 +1,6 @@
 """Runs a step that is declared `isolated=True` in a process of its own, which can be ended at any moment.
 
-The processes are forked from one that has loaded Django and does nothing else, so that a step starts within
-milliseconds and inherits neither threads nor connections. `isolated_process` is the code that runs in them.
+This is the worker's side. `fork_server` creates the processes, and `isolated_process` runs in them.
 """
 
 from __future__ import annotations
@@ -11,29 +10,30 @@ import logging
 import os
 import pickle
 import signal
-from contextlib import AbstractAsyncContextManager, nullcontext, suppress
-from multiprocessing import context as contexts
-from multiprocessing import get_all_start_methods
-from multiprocessing.connection import Connection
-from multiprocessing.process import BaseProcess
+import socket
+import sys
+from collections.abc import Callable
+from contextlib import AbstractAsyncContextManager, ExitStack, nullcontext, suppress
+from contextvars import copy_context
 from typing import Any
 from weakref import WeakKeyDictionary
 
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.registry import StepDeclaration
+from django_durable.workflows import fork_server, isolated_logs, telemetry
 from django_durable.workflows.context import enclosing_workflow
-from django_durable.workflows.isolated_process import IsolatedCall, IsolatedResult, main
+from django_durable.workflows.isolated_process import NUMBER_SIZE, IsolatedCall, IsolatedResult
 from django_durable.workflows.lost_connections import FIRST_PAUSE, LONGEST_PAUSE, MOST_LOSSES
 from django_durable.workflows.step_context import step_context
 
 ASYNC_PROCESSES = 8  # isolated steps at a time for all async runs of a worker; sync runs have one per slot
+EXIT_TIMEOUT = 5.0  # seconds for a process to flush its telemetry, or to disappear after a kill
+CHUNK_SIZE = 1 << 18
 NO_CONNECTION = "%s got no connection to the database, or lost it; it is called again in %.1f s"
 
 logger = logging.getLogger("django_durable.outages")
 
-_forks = "forkserver" in get_all_start_methods()
-_processes = contexts.ForkServerContext() if _forks else contexts.SpawnContext()
-_processes.set_forkserver_preload(["django_durable.workflows.isolated_preload"])
+_fork_server = fork_server.ForkServer()
 _turns: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKeyDictionary()
 
 
@@ -41,6 +41,11 @@ async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: di
     """Call the step in a child process, and return its value or raise its error."""
     from django_durable.payloads import serializer  # needs the driver; steps can be declared without it
 
+    if not fork_server.is_supported():
+        raise InvalidOption(
+            f"{step.title} is isolated, which needs a POSIX system such as Linux or macOS. "
+            "Run the worker there, or remove isolated=True."
+        )
     pickled = _pickled(step, args, kwargs)
     async with _turn():
         result = await _call_through_outages(step, pickled)
@@ -83,24 +88,21 @@ async def _call_in_process(step: StepDeclaration, pickled: bytes) -> IsolatedRes
 
     Nothing here waits for the database threads, which other steps may hold for long.
     """
-    results, to_worker = _processes.Pipe(duplex=False)
-    from_worker, lifeline = _processes.Pipe(duplex=False)
-    process = _processes.Process(target=main, args=(to_worker, from_worker, pickled))
-    try:
-        await asyncio.to_thread(process.start)
-        to_worker.close()
-        from_worker.close()
-        await _sent_or_ended(process, results)
-        _receive(step, process, results)  # the process is ready; the timeout starts now
-        async with asyncio.timeout(step.timeout):
-            await _sent_or_ended(process, results)
-        result: IsolatedResult = await asyncio.to_thread(_receive, step, process, results)
-    except TimeoutError:
-        raise StepTimeout(step.name, step.timeout or 0) from None
-    finally:
-        lifeline.close()
-        _end(process)
-    return result
+    with ExitStack() as sockets:
+        process = StepProcess(sockets)
+        try:
+            await process.start(pickled)
+            async with asyncio.timeout(step.timeout):
+                await process.wait_for(process.has_returned)
+            await process.wait_for(process.has_result)
+            await process.wait_for_exit()
+        except TimeoutError:
+            raise StepTimeout(step.name, step.timeout or 0) from None
+        finally:
+            await process.kill()
+    if not process.has_result():
+        raise StepProcessDied(step.name, process.exit_code)
+    return await asyncio.to_thread(process.load_result)
 
 
 def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> bytes:
@@ -118,6 +120,8 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
         None if context is None else context.run,
         "default" if context is None else context.using,
         {alias: connections[alias].settings_dict["NAME"] for alias in connections},  # tests change NAME
+        isolated_logs.get_levels(),
+        telemetry.capture_trace(),
     )
     try:
         return pickle.dumps(work)
@@ -126,19 +130,99 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
         raise InvalidOption(f"{what}: {error}") from None
 
 
-async def _sent_or_ended(process: BaseProcess, results: Connection) -> None:
-    """Wait for a message or the end of the process. Its own children may keep the pipe open after that."""
-    await _readable(results.fileno(), process.sentinel)
-    if not results.poll() and _exists(process):  # only the fork server has ended, as at a TERM to the group
-        await _readable(results.fileno())
+class StepProcess:
+    """The worker's ends of the three sockets of a step process, and what has arrived on them."""
 
+    def __init__(self, sockets: ExitStack) -> None:
+        pairs = [[sockets.enter_context(end) for end in socket.socketpair()] for _ in range(3)]
+        ours, self._theirs = zip(*pairs, strict=True)
+        self._lifeline, self._channel, self._logs = ours
+        self._received = {end: bytearray() for end in ours}
+        self._open = set(ours)
+        for end in ours:
+            end.setblocking(False)
 
-def _exists(process: BaseProcess) -> bool:
-    try:
-        os.kill(process.pid or 0, 0)
-    except ProcessLookupError:
-        return False
-    return True
+    async def start(self, pickled: bytes) -> None:
+        """Start the process, and wait until it calls the step."""
+        _fork_server.fork(*self._theirs)
+        for end in self._theirs:
+            end.close()
+        request = pickle.dumps((os.getcwd(), sys.path, pickled))
+        with suppress(ConnectionError):  # The process has died, which the wait will notice.
+            await asyncio.get_running_loop().sock_sendall(self._channel, request)
+        await self.wait_for(self.has_started)
+
+    def has_started(self) -> bool:
+        return len(self._received[self._channel]) >= NUMBER_SIZE
+
+    def has_returned(self) -> bool:
+        return len(self._received[self._channel]) >= 2 * NUMBER_SIZE
+
+    def has_result(self) -> bool:
+        reply = self._received[self._channel]
+        return len(reply) >= 2 * NUMBER_SIZE + int.from_bytes(reply[NUMBER_SIZE : 2 * NUMBER_SIZE])
+
+    def load_result(self) -> IsolatedResult:
+        result: IsolatedResult = pickle.loads(memoryview(self._received[self._channel])[2 * NUMBER_SIZE :])
+        return result
+
+    @property
+    def exit_code(self) -> int:
+        """The code that the supervisor has reported, or 1 if there was no supervisor."""
+        return int(self._received[self._lifeline] or 1)
+
+    async def wait_for(self, condition: Callable[[], bool]) -> None:
+        """Receive replies and log records until the condition holds or the process has exited."""
+        while self._open and not condition():
+            # A daemon that the step has forked may keep the sockets open, so do not wait for them to close.
+            has_exited = bool(self._received[self._lifeline])
+            if not has_exited:
+                await _readable(*(end.fileno() for end in self._open))
+            if not self._receive() and has_exited:
+                self._open.clear()
+            await self._handle_logs()
+
+    async def wait_for_exit(self) -> None:
+        with suppress(TimeoutError):
+            async with asyncio.timeout(EXIT_TIMEOUT):
+                await self.wait_for(lambda: False)
+
+    async def kill(self) -> None:
+        """Kill the process and all that it has started."""
+        if not self._open:
+            return
+        if self._lifeline in self._open:
+            with suppress(OSError):  # The supervisor has just exited.
+                self._lifeline.shutdown(socket.SHUT_WR)
+        elif self.has_started() and not self._received[self._lifeline]:  # The supervisor was killed.
+            with suppress(ProcessLookupError):
+                os.killpg(int.from_bytes(self._received[self._channel][:NUMBER_SIZE]), signal.SIGKILL)
+        if self.has_started():
+            await self.wait_for_exit()
+
+    def _receive(self) -> bool:
+        """Read what is available on each socket, and return whether there was anything."""
+        has_read = False
+        for end in list(self._open):
+            try:
+                data = end.recv(CHUNK_SIZE)
+            except BlockingIOError:
+                continue
+            except ConnectionError:
+                data = b""
+            self._received[end] += data
+            has_read = True
+            if not data:
+                self._open.remove(end)
+        return has_read
+
+    async def _handle_logs(self) -> None:
+        *lines, self._received[self._logs] = self._received[self._logs].split(b"\n")
+        if lines:  # Handlers may block or use the database, and a timeout must not drop their records.
+            loop = asyncio.get_running_loop()
+            await asyncio.shield(
+                loop.run_in_executor(None, copy_context().run, isolated_logs.handle_logs, lines)
+            )
 
 
 async def _readable(*files: int) -> None:
@@ -151,22 +235,3 @@ async def _readable(*files: int) -> None:
     finally:
         for file in files:
             loop.remove_reader(file)
-
-
-def _receive(step: StepDeclaration, process: BaseProcess, results: Connection) -> Any:
-    """Read the message that has begun to arrive; raises StepProcessDied if there is none."""
-    with suppress(EOFError, OSError):
-        if results.poll():
-            return results.recv()
-    process.join()
-    raise StepProcessDied(step.name, process.exitcode or 0)
-
-
-def _end(process: BaseProcess) -> None:
-    """Kill the process and all processes that it started."""
-    if process.pid is None:
-        return
-    with suppress(ProcessLookupError, PermissionError):  # it has no group of its own yet, or is gone
-        os.killpg(process.pid, signal.SIGKILL)
-    process.kill()
-    process.join()

@@ -306,7 +306,6 @@ def holds_the_gil(path):
     re.match("(a+)+$", "a" * 40 + "b")
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="elsewhere only a thread watches the worker")
 def test_it_ends_with_a_killed_worker_even_if_it_holds_the_gil(tmp_path):
     pid = tmp_path / "pid"
     pid.touch()
@@ -320,16 +319,18 @@ def test_it_ends_with_a_killed_worker_even_if_it_holds_the_gil(tmp_path):
 
 
 @step(isolated=True)
-def outlives_the_fork_server():
-    server = os.getppid()
-    os.kill(server, signal.SIGTERM)
-    until(lambda: not is_running(server))
+def outlives_its_supervisor():
+    supervisor = os.getppid()
+    fork_server = int(Path(f"/proc/{supervisor}/stat").read_text().rpartition(")")[2].split()[1])
+    for pid in (fork_server, supervisor):
+        os.kill(pid, signal.SIGTERM)
+    until(lambda: not is_running(fork_server) and not is_running(supervisor))
     time.sleep(0.1)
     return "done"
 
 
-def test_it_goes_on_when_a_term_to_the_workers_group_ends_the_fork_server():
-    assert outlives_the_fork_server() == "done"
+def test_it_continues_when_the_fork_server_and_its_supervisor_are_terminated():
+    assert outlives_its_supervisor() == "done"
     assert day_after(date(2026, 2, 28))[1] == date(2026, 3, 1)
 
 
