@@ -10,6 +10,7 @@ from django_durable.database.transactions import in_transaction
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.payloads import recorded_exceptions
 from django_durable.runs.guarded_update import end_runs, refusal_of, storable_ids
+from django_durable.runs.task_runs import send_finished_on_commit
 
 PARENT_CANCELLED = "its parent was cancelled"
 
@@ -44,4 +45,5 @@ def _cancel(ids: Sequence[str], reason: str, using: str, own: str | None) -> lis
     error = recorded_exceptions.describe(WorkflowCancelled(ids[0] if len(ids) == 1 else "", reason))
     others = [each for each in ids if each != own]
     changed = in_transaction(partial(end_runs, others, error, using), using)
+    send_finished_on_commit(changed, using)
     return changed if own is None or own not in ids else [*changed, own]

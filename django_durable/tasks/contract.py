@@ -12,7 +12,7 @@ if TYPE_CHECKING or find_spec("django.tasks"):
     from django.tasks.backends.immediate import ImmediateBackend
     from django.tasks.base import Task, TaskContext, TaskError, TaskResult, TaskResultStatus
     from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
-    from django.tasks.signals import task_enqueued, task_finished, task_started
+    from django.tasks.signals import log_task_finished, task_enqueued, task_finished, task_started
     from django.utils.json import normalize_json
 elif not find_spec("django_tasks"):
     raise ModuleNotFoundError(
@@ -27,7 +27,7 @@ else:
     from django_tasks.base import Task, TaskContext, TaskError, TaskResult, TaskResultStatus
     from django_tasks.exceptions import InvalidTaskError as InvalidTask
     from django_tasks.exceptions import TaskResultDoesNotExist
-    from django_tasks.signals import task_enqueued, task_finished, task_started
+    from django_tasks.signals import log_task_finished, task_enqueued, task_finished, task_started
     from django_tasks.utils import normalize_json
 
 if TYPE_CHECKING:
@@ -49,6 +49,7 @@ __all__ = [
     "TaskResult",
     "TaskResultDoesNotExist",
     "TaskResultStatus",
+    "log_task_finished",
     "normalize_json",
     "task_backends",
     "task_enqueued",

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import inspect
 import json
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import timedelta
-from functools import lru_cache
 from hashlib import sha256
 from typing import Any
 
@@ -15,7 +13,7 @@ from django_durable.exceptions import InvalidOption
 from django_durable.ids_and_keys import MAX_BYTES
 from django_durable.key_templates import check_template
 from django_durable.options import Options
-from django_durable.registry import schedulable_tasks
+from django_durable.registry import get_signature, schedulable_tasks
 from django_durable.retry_policy import RetryOn, RetryPolicy
 from django_durable.tasks.contract import AnyTask, TaskResult
 from django_durable.tasks.scheduled_task import ScheduledTask
@@ -23,8 +21,6 @@ from django_durable.tasks.scheduled_task import ScheduledTask
 TaskBackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | float | None]
 KEYS = ("limit_key", "partition_key", "unique")
 OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "timeout", *KEYS)
-
-_signature = lru_cache(maxsize=1024)(inspect.signature)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -67,7 +63,7 @@ def check_options(task: AnyTask) -> None:
     for name in KEYS:
         template = getattr(task, name, None)
         if isinstance(template, str):
-            check_template(name, template, _signature(task.func).parameters, f"task {task.module_path}")
+            check_template(name, template, get_signature(task.func).parameters, f"task {task.module_path}")
         elif template not in (None, True, False) or (template is not None and name != "unique"):
             raise InvalidOption(f"{name} must be a text; it is of type {type(template).__name__}")
 
@@ -81,7 +77,7 @@ def retry_policy(backoff: float | TaskBackOff | None, retry_on: RetryOn | None) 
 def filled_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
     """Fill a key template from one call. Raises TypeError if the arguments do not fit the function."""
     given = ["context", *args] if task.takes_context else args
-    bound = _signature(task.func).bind(*given, **kwargs)
+    bound = get_signature(task.func).bind(*given, **kwargs)
     bound.apply_defaults()
     return template.format_map(bound.arguments)
 

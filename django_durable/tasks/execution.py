@@ -7,56 +7,78 @@ import logging
 import sys
 from collections.abc import Callable
 from dataclasses import dataclass
-from importlib import import_module
 from inspect import iscoroutinefunction
 from traceback import format_exception
-from typing import Any, ClassVar
+from typing import Any
 
 from asgiref.sync import sync_to_async
 from django.dispatch import Signal
-from django.utils import timezone
 
-from django_durable.claimed_run import Run
+from django_durable.claimed_run import Completed, Outcome, Run
 from django_durable.database import routing
 from django_durable.database.outages import is_outage
-from django_durable.exceptions import Cancel, ControlFlow, DeadlinePassed, Fail
+from django_durable.exceptions import ControlFlow
 from django_durable.models import WorkflowStatus
 from django_durable.options import Options
-from django_durable.registry import WorkflowDeclaration
+from django_durable.payloads import serializer
+from django_durable.payloads.imports import ImportRefused
 from django_durable.retry_policy import LONGEST_INTERVAL, RetryPolicy
+from django_durable.runs.request_context import restored
+from django_durable.runs.task_runs import BaseTaskDeclaration
 from django_durable.tasks.contract import (
     AnyTask,
-    Task,
     TaskContext,
     TaskError,
     TaskResult,
     TaskResultStatus,
+    log_task_finished,
     normalize_json,
     task_backends,
     task_finished,
     task_started,
 )
 from django_durable.tasks.durable_task import retry_policy
-from django_durable.tasks.results import header, result_of, result_of_first_attempt
+from django_durable.tasks.results import TaskNotFound, header, import_task, result_of, result_of_first_attempt
 from django_durable.tasks.scheduled_task import ScheduledTask
 from django_durable.workflows.context import enclosing_workflow, running_workflow
 
 DELAY = "_django_durable_delay"  # an attribute set on an error: the seconds until the next attempt
-ENDS_THE_TASK = (Cancel, DeadlinePassed, Fail)  # control flow after which the task is over
 
 logger = logging.getLogger("django_durable.tasks")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class TaskDeclaration(WorkflowDeclaration):
-    """A task of django.tasks as a workflow function: its steps are recorded, its own enqueues are not."""
-
-    may_do_without_steps: ClassVar[bool] = True
+class TaskDeclaration(BaseTaskDeclaration):
+    """A task of django.tasks as a workflow function."""
 
     task: AnyTask
 
     def as_scheduled(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> ScheduledTask:
         return ScheduledTask(self.task, args, kwargs)
+
+    def only_logs(self, run: Run, outcome: Outcome) -> bool:
+        # Each entry begins with the receiver's lookup key, which is made of its id() and its sender's.
+        receivers = [entry[0][0] for entry in task_finished.receivers]
+        return isinstance(outcome, Completed) and receivers == [id(log_task_finished)]
+
+    def log_finished(self, run: Run) -> None:
+        result = result_of_first_attempt(run, [], {})  # the log line has only the id, path and status
+        object.__setattr__(result, "status", TaskResultStatus.SUCCESSFUL)
+        task_finished.send_robust(None, task_result=result)
+
+    def send_finished(self, row: WorkflowStatus, cause: BaseException | None) -> None:
+        result = result_of(row)
+        error = cause or (serializer.decode_error(row.error) if row.error else None)
+        with restored(row.headers, row.id):
+            if error is None:
+                _send(task_finished, result)
+                return
+            traceback = error.__traceback__
+            try:
+                raise error
+            except BaseException:  # receivers, such as Django's logger, read the error from sys.exc_info()
+                error.__traceback__ = traceback
+                _send(task_finished, result)
 
 
 class TaskRetries(RetryPolicy):
@@ -71,17 +93,19 @@ class TaskRetries(RetryPolicy):
 
 def find_task(name: str) -> TaskDeclaration | None:
     """Import the task at this dotted path and return its declaration; None if there is no such task."""
-    module_name, _, attribute = name.rpartition(".")
-    if not module_name or module_name.partition(".")[0] in sys.stdlib_module_names:
+    if "." not in name or name.partition(".")[0] in sys.stdlib_module_names:
         return None
     try:
-        found = getattr(import_module(module_name), attribute, None)
-    except ModuleNotFoundError:
+        task = import_task(name)
+    except (ModuleNotFoundError, TaskNotFound):
+        return None
+    except ImportRefused as refusal:
+        logger.warning("Task %s was not imported: %s", name, refusal)
         return None
     except Exception:
         logger.exception("the module of task %s cannot be imported", name)
         return None
-    return declaration_of(found) if isinstance(found, Task) else None
+    return declaration_of(task)
 
 
 def declaration_of(task: AnyTask) -> TaskDeclaration:
@@ -103,12 +127,11 @@ def _body(task: AnyTask) -> Callable[..., Any]:
     def body(*args: Any, **kwargs: Any) -> Any:
         attempt = TaskAttempt.begin(task, args, kwargs)
         try:
-            value = attempt.returned(task.func(*attempt.context, *args, **kwargs))
+            value = task.func(*attempt.context, *args, **kwargs)
         except BaseException as error:
             attempt.failed(error)
             raise
-        attempt.succeeded(value)
-        return value
+        return attempt.returned(value)
 
     return body
 
@@ -119,20 +142,19 @@ def _async_body(task: AnyTask) -> Callable[..., Any]:
     async def body(*args: Any, **kwargs: Any) -> Any:
         attempt = await sync_to_async(TaskAttempt.begin)(task, args, kwargs)
         try:
-            value = attempt.returned(await task.func(*attempt.context, *args, **kwargs))
+            value = await task.func(*attempt.context, *args, **kwargs)
         except asyncio.CancelledError:
             raise
         except BaseException as error:
             await sync_to_async(attempt.failed)(error)
             raise
-        await sync_to_async(attempt.succeeded)(value)
-        return value
+        return attempt.returned(value)
 
     return body
 
 
 class TaskAttempt:
-    """One attempt of a task; it updates the TaskResult and sends the signals."""
+    """One attempt of a task; it sends `task_started`, and decides on a retry."""
 
     def __init__(self, task: AnyTask, run: Run, result: TaskResult[..., Any]) -> None:
         self.task = task
@@ -150,7 +172,7 @@ class TaskAttempt:
         else:
             result = result_of_first_attempt(run, list(args), kwargs)
         attempt = cls(task, run, result)
-        attempt._send(task_started)
+        _send(task_started, result)
         return attempt
 
     @property
@@ -158,6 +180,7 @@ class TaskAttempt:
         return (TaskContext(task_result=self.result),) if self.task.takes_context else ()
 
     def returned(self, value: Any) -> Any:
+        """Return the value as it is stored. If that fails, the work is done, so the task is not retried."""
         try:
             return normalize_json(value)
         except (TypeError, ValueError) as refused:
@@ -165,31 +188,20 @@ class TaskAttempt:
                 f"what task {self.task.module_path} returned is not JSON serializable: {refused}"
             ) from refused
 
-    def succeeded(self, value: Any) -> None:
-        self._set(status=TaskResultStatus.SUCCESSFUL, finished_at=timezone.now(), _return_value=value)
-        self._send(task_finished)
-
     def failed(self, error: BaseException) -> None:
-        """Handle a failure. Call it in the `except` block, so that receivers can use `sys.exc_info()`."""
-        if isinstance(error, ControlFlow) and not isinstance(error, ENDS_THE_TASK):
-            return  # the run waits, or another worker has it
-        if is_outage(error, routing.current()):
-            return  # the body is called again once the database is back
+        """Decide whether the task is retried after this error, and mark the error for `TaskRetries`."""
+        if isinstance(error, ControlFlow) or is_outage(error, routing.current()):
+            return
         path = f"{type(error).__module__}.{type(error).__qualname__}"
         task_error = TaskError(exception_class_path=path, traceback="".join(format_exception(error)))
         self.result.errors.append(task_error)
-        delay = self._delay(error)
-        if delay is None:
-            self._set(status=TaskResultStatus.FAILED, finished_at=timezone.now())
-            self._send(task_finished)
-        else:
-            self._set(status=TaskResultStatus.READY)
+        if (delay := self._delay(error)) is not None:
             vars(error)[DELAY] = delay
 
     def _delay(self, error: BaseException) -> float | None:
         """Return the seconds until the next attempt, or None if there is none."""
         failures = self.run.attempt + 1
-        if isinstance(error, ControlFlow) or failures >= self.run.max_attempts:
+        if failures >= self.run.max_attempts:
             return None
         backoff, retry_on = (self._option(name) for name in ("backoff", "retry_on"))
         policy = retry_policy(backoff, retry_on)
@@ -206,11 +218,8 @@ class TaskAttempt:
         option = getattr(self.backend, "option", None)  # other backends have none
         return option(self.task, name) if option is not None else None
 
-    def _set(self, **facts: Any) -> None:
-        for name, value in facts.items():
-            object.__setattr__(self.result, name, value)
 
-    def _send(self, signal: Signal) -> None:
-        """Send a signal outside the body, so that receivers add no steps; their errors are logged."""
-        with running_workflow(None):
-            signal.send_robust(type(self.backend), task_result=self.result)
+def _send(signal: Signal, result: TaskResult[..., Any]) -> None:
+    """Send a signal outside any body, so that receivers add no steps. Their errors are logged."""
+    with running_workflow(None):
+        signal.send_robust(type(task_backends[result.backend]), task_result=result)

@@ -10,16 +10,16 @@ from typing import Any
 
 from django.conf import settings
 from django.utils import timezone
-from django.utils.module_loading import import_string
 
 from django_durable.claimed_run import Run
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
+from django_durable.payloads.imports import find_stored
 from django_durable.payloads.recorded_exceptions import summary
+from django_durable.runs.task_runs import HEADER
 from django_durable.statuses import Status
-from django_durable.tasks.contract import AnyTask, TaskError, TaskResult, TaskResultStatus
+from django_durable.tasks.contract import AnyTask, Task, TaskError, TaskResult, TaskResultStatus
 
-HEADER = "task"  # the run header that holds a task's backend and run_after
 UNKNOWN_WORKER = ""  # for old attempts whose details are no longer stored
 
 STATUSES: Mapping[str, TaskResultStatus] = {
@@ -32,6 +32,10 @@ STATUSES: Mapping[str, TaskResultStatus] = {
     Status.CANCELLED: TaskResultStatus.FAILED,
     Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED: TaskResultStatus.FAILED,
 }
+
+
+class TaskNotFound(ImportError):
+    """A module exists, but has no task of that name."""
 
 
 def header(task: AnyTask) -> dict[str, Any]:
@@ -103,9 +107,18 @@ def _workers(run: WorkflowStatus, failed: list[dict[str, Any]]) -> Iterator[str]
         yield str(run.executor_id or run.last_executor or UNKNOWN_WORKER)
 
 
+def import_task(name: str) -> AnyTask:
+    """Return the task at a stored dotted path; raises ImportError if there is none."""
+    module_name, _, attribute = name.rpartition(".")
+    found = find_stored(module_name, attribute)
+    if not isinstance(found, Task):
+        raise TaskNotFound(f"module {module_name!r} has no task {attribute!r}")
+    return found
+
+
 def _task_of(name: str, queue: str, priority: int, headers: str | dict[str, Any]) -> AnyTask:
     """Rebuild the task as it was enqueued, without validation: its queue may be gone from the settings."""
-    declared: AnyTask = import_string(name)
+    declared = import_task(name)
     given = json.loads(headers) if isinstance(headers, str) else headers
     kept = given.get(HEADER) or {}
     run_after = kept.get("run_after")

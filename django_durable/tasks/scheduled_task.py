@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import inspect
 from typing import Any
 
 from django_durable.options import Options
-from django_durable.registry import WorkflowDeclaration, workflows
+from django_durable.registry import WorkflowDeclaration, get_signature, workflows
 from django_durable.tasks.contract import AnyTask
 
 
@@ -19,7 +18,7 @@ class ScheduledTask:
         self._task = task
         self._call = list(args), kwargs
         try:
-            inspect.signature(task.func).bind(*["context"] * task.takes_context, *args, **kwargs)
+            get_signature(task.func).bind(*["context"] * task.takes_context, *args, **kwargs)
         except TypeError as error:
             raise TypeError(f"task {self.name!r} cannot be called with these arguments: {error}") from None
 
