@@ -14,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from subprocess import Popen
 
-from django_durable.worker.autoreload import CodeChanges
+from django_durable.worker.autoreload import CodeChanges, log_change
 from django_durable.worker.command_line import heartbeat_of
 from django_durable.worker.stop_signals import StopRequests, log_stacks
 
@@ -22,6 +22,7 @@ WATCH = 0.2
 GRACE = 10.0  # seconds to wait for workers beyond their shutdown timeout
 HEALTHY = 10.0  # seconds after which a crash no longer counts as a failed start
 LONGEST_PAUSE = 30.0
+BURST_TRIES = 3  # failed starts after which a burst gives up on a child
 FAILED = 1  # exit code of a process that an error ended
 
 logger = logging.getLogger("django_durable.worker")
@@ -35,7 +36,7 @@ class ChildProcess:
         self.process: subprocess.Popen[bytes] | None = None
         self.starts_at = 0.0
         self._began = 0.0
-        self._deaths = 0
+        self.deaths = 0
 
     def spawn(self) -> None:
         self._began = time.monotonic()
@@ -57,14 +58,17 @@ class ChildProcess:
             self.process.stdin.close()
         self.process = None
         lived = time.monotonic() - self._began
-        self._deaths = 0 if code == 0 or lived > HEALTHY else self._deaths + 1
-        pause = min(2.0 ** min(self._deaths - 2, 16), LONGEST_PAUSE) if self._deaths > 1 else 0.0
+        self.deaths = 0 if code == 0 or lived > HEALTHY else self.deaths + 1
+        pause = min(2.0 ** min(self.deaths - 2, 16), LONGEST_PAUSE) if self.deaths > 1 else 0.0
         self.starts_at = time.monotonic() + pause
         return code
 
 
 class ProcessSupervisor:
-    """Replaces each child that ends, unless it exits with 0 in burst mode. Uses no database connection."""
+    """Replaces each child that ends. Uses no database connection.
+
+    A burst has to end, so there only a child that has crashed is replaced, and not for ever.
+    """
 
     def __init__(
         self,
@@ -84,6 +88,7 @@ class ProcessSupervisor:
         self.burst = burst
         self.changes = changes
         self.heartbeat_file = heartbeat_file
+        self._has_failed = False
 
     def run(self) -> int:
         """Supervise the children until they are done or stopped. Returns the exit code."""
@@ -99,7 +104,7 @@ class ProcessSupervisor:
             self._start_changed_code()
             self._beat()
         self._stop()
-        return self.requests.exit_code
+        return self.requests.exit_code or (FAILED if self._has_failed else 0)
 
     def _fill(self) -> None:
         for child in self.children:
@@ -115,6 +120,10 @@ class ProcessSupervisor:
             code = child.reap()
             if code == 0 and self.burst:
                 self.children.remove(child)
+            elif self.burst and (code == FAILED or child.deaths >= BURST_TRIES):
+                self.children.remove(child)
+                self._has_failed = True
+                _log_exit(pid, code, "nothing")
             elif not self.requests.wants_stop:
                 waits = self.changes is not None and code == FAILED
                 child.starts_at = math.inf if waits else child.starts_at
@@ -123,7 +132,7 @@ class ProcessSupervisor:
     def _start_changed_code(self) -> None:
         path = None if self.changes is None else self.changes.next()
         if path is not None:
-            logger.info("%s changed: draining, to start again", path, extra={"event": "reload"})
+            log_change(path)
             self._pull(STOP)
             for child in self.children:
                 child.starts_at = 0.0
@@ -175,7 +184,15 @@ STOP = b"."
 FORCE = b"!"
 
 
-def watch_parent(requests: StopRequests, descriptor: int = 0) -> None:
+def detach_stdin() -> int:
+    """Move the parent's pipe off standard input, where steps would read it, and return its new descriptor."""
+    pipe = os.dup(0)
+    with open(os.devnull) as nothing:
+        os.dup2(nothing.fileno(), 0)
+    return pipe
+
+
+def watch_parent(requests: StopRequests, descriptor: int) -> None:
     """Start a thread that reads the parent's stop requests from this file descriptor."""
     threading.Thread(
         target=_follow, args=(requests, descriptor), name="durable-parent-watch", daemon=True

@@ -7,6 +7,8 @@ import os
 from argparse import ArgumentParser
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
+from datetime import timedelta
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
@@ -15,9 +17,9 @@ from django.core.exceptions import ImproperlyConfigured
 from django_durable.conf import settings
 from django_durable.database import routing
 from django_durable.durations import read
-from django_durable.exceptions import InvalidIdentifier
+from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.ids_and_keys import check_identifier
-from django_durable.text import quoted
+from django_durable.text import closest, did_you_mean, quoted
 from django_durable.worker.cpu_cores import cores
 
 HANDED_ON = {
@@ -41,7 +43,10 @@ FLAGS = {
     "no_listen": "--no-listen",
     "no_maintenance": "--no-maintenance",
     "no_scheduler": "--no-scheduler",
+    "reload": "--reload",
 }
+# options that concern the whole process, which a worker on a thread does not own
+COMMAND_ONLY = {"child", "format", "metrics_port", "processes", "reload"}
 
 
 def add_arguments(parser: ArgumentParser) -> None:
@@ -65,7 +70,7 @@ def _add_work(add: Callable[..., object]) -> None:
 def _add_stopping(add: Callable[..., object]) -> None:
     add("--burst", action="store_true", help="exit when no run is ready or running; delayed runs stay")
     add("--max-tasks", type=_from(1, int), metavar="N", help="exit after claiming this many runs")
-    add("--max-memory", type=_from(1, int), metavar="MB", help="exit when the process uses more than this")
+    add("--max-memory", type=_megabytes, metavar="MB", help="exit when the process uses more than this")
     add(
         "--shutdown-timeout",
         type=_from(0, _seconds),
@@ -95,7 +100,7 @@ def worker_options(given: Mapping[str, Any]) -> WorkerOptions:
     """Build the options from parsed arguments, with defaults from the settings; invalid settings raise."""
     own = settings()
     using = given["database"] or database_of_queues(given["queues"])
-    return WorkerOptions(
+    options = WorkerOptions(
         using=using,
         queues=tuple(dict.fromkeys(given["queues"])),
         exclude=tuple(given["exclude"]),
@@ -113,6 +118,40 @@ def worker_options(given: Mapping[str, Any]) -> WorkerOptions:
         heartbeat_file=given["heartbeat_file"],
         core=given["core"],
     )
+    if options.serves_nothing:
+        names = ", ".join(options.queues)
+        raise ImproperlyConfigured(f"--exclude removes every queue that --queue names: {names}")
+    return options
+
+
+def parse_keywords(keywords: Mapping[str, Any]) -> WorkerOptions:
+    """Build the options from keywords named like the command's options, and validate them as it does."""
+    parser = ArgumentParser(exit_on_error=False)
+    add_arguments(parser)
+    known = {"queue", *vars(parser.parse_args([]))} - COMMAND_ONLY
+    arguments = []
+    for name, value in keywords.items():
+        if name in COMMAND_ONLY:
+            raise TypeError(f"The option {name!r} needs a worker in its own process: use run_queues.")
+        if name not in known:
+            raise TypeError(f"A worker has no option {name!r}{did_you_mean(closest(name, known))}")
+        option = HANDED_ON.get(name, f"--{name.replace('_', '-')}")
+        if name in FLAGS:
+            arguments += [option] if value else []
+        else:
+            arguments += [f"{option}={each}" for each in _as_list(value)]
+    try:
+        return worker_options(vars(parser.parse_args(arguments)))
+    except argparse.ArgumentError as error:
+        raise InvalidOption(f"Invalid worker option: {error}") from None
+
+
+def _as_list(value: object) -> list[object]:
+    if value is None or value == "":
+        return []
+    if isinstance(value, timedelta):
+        return [value.total_seconds()]
+    return list(value) if isinstance(value, Iterable) and not isinstance(value, str) else [value]
 
 
 def database_of_queues(queues: Iterable[str]) -> str:
@@ -151,6 +190,12 @@ def _core(text: str) -> int:
     if not cores():
         raise argparse.ArgumentTypeError("this system does not support CPU pinning")
     return int(_from(0, int)(text))
+
+
+def _megabytes(text: str) -> int:
+    if find_spec("resource") is None:
+        raise argparse.ArgumentTypeError("this system cannot measure memory; use --max-tasks instead")
+    return int(_from(1, int)(text))
 
 
 def _writable(text: str) -> Path:

@@ -3,35 +3,49 @@
 from __future__ import annotations
 
 import asyncio
+import logging
+import sys
 import threading
 from collections.abc import Awaitable, Callable
+from dataclasses import replace
 from typing import Any
 
 from django.db import connections
 
-from django_durable.conf import settings
-from django_durable.worker.command_line import WorkerOptions, database_of_queues
+from django_durable.worker.command_line import parse_keywords
 from django_durable.worker.stop_signals import StopRequests
 
 GRACE = 10.0  # seconds beyond the shutdown timeout
+SHUTDOWN_TIMEOUT = 20.0  # seconds; gunicorn and Kubernetes kill a process after 30
+SWITCHES = ("listens", "maintains", "schedules")  # opposites of no_listen, no_maintenance and no_scheduler
+NO_LIFESPAN = (
+    "This server sends no ASGI lifespan events, so the worker cannot drain when the server stops. Its runs "
+    "will be recovered after its lease has expired. Enable lifespan events to avoid this."
+)
+
 Application = Callable[[Any, Any, Any], Awaitable[None]]
+
+logger = logging.getLogger("django_durable.worker")
 
 
 class BackgroundWorker:
     """Runs `run_queues` on a thread, with keyword options such as `slots=2`. Does not survive a fork."""
 
     def __init__(self, *, database: str | None = None, **options: Any) -> None:
-        using = database or database_of_queues(options.get("queues", ()))
-        own = settings()
-        defaults = {"poll_interval": own.poll_interval, "listens": own.notify, "shutdown_timeout": 20.0}
-        self.options = WorkerOptions(using=using, **{**defaults, **options})
+        switches = {name: options.pop(name) for name in SWITCHES if name in options}
+        keywords = {"database": database, "shutdown_timeout": SHUTDOWN_TIMEOUT, **options}
+        self.options = replace(parse_keywords(keywords), **switches)
         self._requests = StopRequests()
         self._thread: threading.Thread | None = None
 
     def start(self) -> None:
-        """Begin to work on the queues; returns at once."""
-        from django_durable.worker.worker import Worker  # needs the models
+        """Begin to work on the queues, unless the worker is running already. Returns at once."""
+        from django_durable.worker.worker import Worker, refuse_gevent  # needs the models
 
+        if self._thread is not None and self._thread.is_alive():
+            return
+        refuse_gevent()
+        self._requests = StopRequests()
         supervisor = Worker(self.options, self._requests)
 
         def work() -> None:
@@ -51,17 +65,43 @@ class BackgroundWorker:
 
 
 def with_worker(application: Application, **options: Any) -> Application:
-    """Wrap an ASGI application so that a worker runs from the server's startup to its shutdown."""
+    """Wrap an ASGI application so that a worker runs from the server's startup to its shutdown.
+
+    If the server sends no lifespan events, the worker starts with the first request.
+    """
+    worker = BackgroundWorker(**options)  # Servers ignore errors in lifespan events, so validate now.
+    has_started = False
 
     async def serve(scope: Any, receive: Any, send: Any) -> None:
-        if scope["type"] != "lifespan":
-            return await application(scope, receive, send)
-        worker = BackgroundWorker(**options)
-        await receive()
-        await asyncio.to_thread(worker.start)
-        await send({"type": "lifespan.startup.complete"})
-        await receive()
-        await asyncio.to_thread(worker.stop)
-        await send({"type": "lifespan.shutdown.complete"})
+        nonlocal has_started
+        is_first, has_started = not has_started, True
+        if scope["type"] == "lifespan":
+            return await _follow_lifespan(worker, receive, send)
+        if is_first:
+            _stop_with_server(worker)
+            await asyncio.to_thread(worker.start)
+        return await application(scope, receive, send)
 
     return serve
+
+
+async def _follow_lifespan(worker: BackgroundWorker, receive: Any, send: Any) -> None:
+    await receive()
+    try:
+        await asyncio.to_thread(worker.start)
+    except Exception as error:
+        await send({"type": "lifespan.startup.failed", "message": f"The worker cannot start: {error!r}"})
+        raise
+    await send({"type": "lifespan.startup.complete"})
+    await receive()
+    await asyncio.to_thread(worker.stop)
+    await send({"type": "lifespan.shutdown.complete"})
+
+
+def _stop_with_server(worker: BackgroundWorker) -> None:
+    """Drain when Daphne's reactor stops. In `atexit`, runs could no longer start threads."""
+    reactor = sys.modules.get("twisted.internet.reactor")
+    if reactor is not None and reactor.running:
+        reactor.addSystemEventTrigger("after", "shutdown", worker.stop)
+    else:
+        logger.warning(NO_LIFESPAN, extra={"event": "no_lifespan"})

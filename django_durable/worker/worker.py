@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-import gc
 import logging
 import os
+import sys
 import time
+
+from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.conf import settings
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.connection_budget import connections_needed
 from django_durable.worker.cpu_cores import pin_to_core
-from django_durable.worker.stop_signals import ExitStatus, StopRequests, log_stacks
+from django_durable.worker.stop_signals import ExitStatus, StopRequests, fork_signals, log_stacks
 from django_durable.worker.threads import WorkerThreads
 from django_durable.worker.when_to_exit import ExitCondition
 
@@ -24,6 +26,16 @@ GRACE_WHEN_FORCED = 2.0  # replaces GRACE after a second signal
 logger = logging.getLogger("django_durable.worker")
 
 
+def refuse_gevent() -> None:
+    """Raise if threads are greenlets: Django would see the worker's event loop in all of them."""
+    monkey = sys.modules.get("gevent.monkey")
+    if monkey is not None and monkey.is_module_patched("threading"):
+        raise ImproperlyConfigured(
+            "A worker needs real threads, but gevent has patched this process. Run `manage.py run_queues` "
+            "in a process without gevent's patches, or give gunicorn `--worker-class gthread`."
+        )
+
+
 class Worker:
     """One worker. At a stop request it drains and releases the rest; a second signal skips the drain."""
 
@@ -34,11 +46,11 @@ class Worker:
         self.exit_condition = ExitCondition(options, self.threads)
         self._stuck_after = max(settings().lease, MIN_STUCK_AFTER)
 
+    @fork_signals.enabled()
     def run(self) -> ExitStatus:
         began = time.monotonic()
         if self.options.core is not None:
             pin_to_core(self.options.core)
-        gc.freeze()  # loaded modules are never garbage, so collections need not scan them
         self.threads.start()
         self._announce()
         while not self.requests.wants_stop and not self.exit_condition.is_met():

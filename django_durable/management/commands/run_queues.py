@@ -28,7 +28,7 @@ from django_durable.management.databases import require_postgres
 from django_durable.management.missing_migrations import NOT_MIGRATED, missing_migrations
 from django_durable.text import first_line
 from django_durable.worker import child_processes
-from django_durable.worker.autoreload import CodeChanges
+from django_durable.worker.autoreload import CodeChanges, watch_late_imports
 from django_durable.worker.child_processes import ProcessSupervisor, start_again
 from django_durable.worker.command_line import WorkerOptions, add_arguments, child_arguments, worker_options
 from django_durable.worker.connecting import bound_waits, refused_for_good
@@ -115,21 +115,25 @@ class Command(BaseCommand):
             logger.warning("could not count the available connections: %s", first_line(error))
         _close_idle_connections()
         if options["child"]:
-            child_processes.watch_parent(self.requests)
+            child_processes.watch_parent(self.requests, child_processes.detach_stdin())
+            if options["reload"]:
+                watch_late_imports(self.requests)
         if options["metrics_port"] is not None:
             _serve_metrics(options["metrics_port"])
+        gc.freeze()  # Loaded modules are never garbage, so collections need not scan them.
         return Worker(parsed, self.requests).run()
 
     def _parent(self, options: dict[str, Any]) -> ExitStatus:
         using = _parse_options(options).using
         self._require_databases(using, waits=not options["burst"])
         _close_idle_connections()
+        reloads = self._reloads(options)
         commands = [
-            start_again("run_queues", child_arguments(options, number))
+            start_again("run_queues", child_arguments({**options, "reload": reloads}, number))
             for number in range(1, options["processes"] + 1)
         ]
         timeout = options["shutdown_timeout"]
-        changes = CodeChanges() if self._reloads(options) else None
+        changes = CodeChanges() if reloads else None
         parent = ProcessSupervisor(
             commands,
             self.requests,
@@ -182,13 +186,13 @@ def _serve_metrics(port: int) -> None:
 
 
 def _parse_options(options: dict[str, Any]) -> WorkerOptions:
+    from django_durable.worker.worker import refuse_gevent  # needs the driver
+
     try:
-        parsed = worker_options(options)
-    except ImproperlyConfigured as error:  # happens if the system checks were skipped
+        refuse_gevent()
+        return worker_options(options)
+    except ImproperlyConfigured as error:
         raise CommandError(first_line(error)) from None
-    if parsed.serves_nothing:
-        raise CommandError(f"--exclude removes every queue that --queue names: {', '.join(parsed.queues)}")
-    return parsed
 
 
 def _require_driver() -> None:
