@@ -11,6 +11,7 @@ from django_durable.claimed_run import Fence, NoLongerOwned, Outcome, Run
 from django_durable.exceptions import Superseded
 from django_durable.instrumentation import Span, report
 from django_durable.runs.checkpoints import StoredCheckpoint
+from django_durable.runs.witnesses import track
 from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import WorkflowContext
 
@@ -28,6 +29,7 @@ class Execution:
     ) -> None:
         self.run = run
         self.fence = run.fence
+        self.witnesses = track(self.fence)  # kept for the outcome, which is written after the body has ended
         self.history = history if run.has_history else {}  # None: it has yet to be read
         self.due = due_of(run)
         self.is_stopped = False

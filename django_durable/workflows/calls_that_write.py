@@ -76,6 +76,7 @@ def _commit(
                 with running_workflow(None), routing.DatabaseScope(context.using, pinned=True):
                     done = do(number)
                 _record(context, number, name, done)
+            context.witnesses.confirm_step(number)
             return done.value
         except CommittedBefore:
             return _found(context, number)
