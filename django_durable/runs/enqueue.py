@@ -13,9 +13,9 @@ from django.db import connections, transaction
 
 from django_durable.claimed_run import from_microseconds
 from django_durable.conf import settings
-from django_durable.database import routing, statements
+from django_durable.database import routing
 from django_durable.database.bulk_rows import batch_slices, text_array
-from django_durable.database.notices import is_notice_due
+from django_durable.database.notices import fetch_and_notify
 from django_durable.exceptions.errors import (
     ConflictingWorkflow,
     InvalidOption,
@@ -181,7 +181,7 @@ def insert_many(
 
 def _insert_all(ids: list[str], params: dict[str, Any], using: str) -> None:
     if params["parent"] is None:
-        answer = statements.fetch("insert_runs_with_new_ids", {**params, "notify": is_notice_due()}, using)
+        answer = fetch_and_notify("insert_runs_with_new_ids", params, using)
         _announce(ids, params, queue_exists=answer[0][0])
     elif taken := set(ids) - _insert("insert_runs", params, using).keys():
         raise WorkflowIDInUse(min(taken))
@@ -200,7 +200,7 @@ def _insert(
     statement: str, params: dict[str, Any], using: str, *, makes_queue: bool = False
 ) -> dict[str, int]:
     """Insert the runs whose ids are free. Returns their ids, with the time in microseconds since 1970."""
-    answer = statements.fetch(statement, {**params, "notify": is_notice_due()}, using)
+    answer = fetch_and_notify(statement, params, using)
     inserted: dict[str, int] = {row[0]: row[1] for row in answer}
     queue_exists = not answer or answer[0][2]
     if not queue_exists and makes_queue:
