@@ -70,22 +70,22 @@ class ScheduledRun(NamedTuple):
 
 
 def enqueue_child(
-    name: str, options: Options, call: Call, parent: tuple[str, int], **kept: Any
+    name: str, options: Options, call: Call, parent: tuple[str, int], *, restarts: int = 0, **kept: Any
 ) -> EnqueueResult:
     """Enqueue a child. Its default id is made of the parent's id and the step number.
 
     If an unrelated run or the child of a dropped call has that id, it is left alone and the next free id is
-    used. `kept` is passed on to `enqueue_one`.
+    used. `restarts` is how often the parent has continued as new. `kept` goes to `enqueue_one`.
     """
     given = encoded(name, call)
     if options.id is not None:
         return enqueue_one(name, options, given, parent, **kept)
-    own = own_id(parent)
+    own = own_id(parent, time=restarts + 1)
     while True:
         try:
             return enqueue_one(name, options.changed(id=own, on_conflict="reject"), given, parent, **kept)
         except (WorkflowIDInUse, ConflictingWorkflow):
-            [own] = free_ids(parent, [None], routing.current())
+            [own] = free_ids(parent, [None], routing.current(), restarts + 1)
 
 
 def enqueue_one(
@@ -141,12 +141,12 @@ def enqueue_scheduled(
 
 
 def enqueue_children(
-    name: str, options: Options, calls: Sequence[Call], parent: tuple[str, int]
+    name: str, options: Options, calls: Sequence[Call], parent: tuple[str, int], *, restarts: int = 0
 ) -> list[str]:
     """Enqueue many children. Returns their ids, made of the parent's id, the step number and an index."""
     using = routing.current()
     while True:
-        ids = free_ids(parent, range(1, len(calls) + 1), using)
+        ids = free_ids(parent, range(1, len(calls) + 1), using, restarts + 1)
         try:
             with transaction.atomic(using=using):
                 return insert_many(name, options, ids, calls, parent)

@@ -45,7 +45,9 @@ def begin(backend: BaseTaskBackend, task: AnyTask, call: JsonCall, options: Opti
     workflow_id = context.run.id
 
     def put_child(number: int) -> WriteResult:
-        child = enqueue.enqueue_child(name, options, (tuple(args), kwargs), (workflow_id, number), **kept)
+        child = enqueue.enqueue_child(
+            name, options, (tuple(args), kwargs), (workflow_id, number), restarts=context.run.restarts, **kept
+        )
         result = _task_result(backend, task, call, child)
         return WriteResult(result.id, child=result.id)
 

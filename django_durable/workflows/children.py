@@ -71,7 +71,11 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
     inherited = _inherited(context, options)
 
     def do(number: int) -> WriteResult:
-        return WriteResult(enqueue_runs.enqueue_children(name, inherited, calls, (context.run.id, number)))
+        return WriteResult(
+            enqueue_runs.enqueue_children(
+                name, inherited, calls, (context.run.id, number), restarts=context.run.restarts
+            )
+        )
 
     return converted(effect(context, ENQUEUE_MANY, do), lambda ids: list(map(Handle, ids)))
 
@@ -95,7 +99,9 @@ def _start(context: WorkflowContext, name: str, options: Options, call: Call) ->
     inherited = _inherited(context, options)
 
     def do(number: int) -> WriteResult:
-        child = enqueue_runs.enqueue_child(name, inherited, call, (context.run.id, number))
+        child = enqueue_runs.enqueue_child(
+            name, inherited, call, (context.run.id, number), restarts=context.run.restarts
+        )
         return WriteResult(child.id, child=child.id)
 
     return effect(context, ENQUEUE, do)
