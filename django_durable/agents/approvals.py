@@ -1,9 +1,15 @@
-"""Lets people approve an agent's tool calls. The run holds no worker while it waits for their message."""
+"""Lets people approve an agent's tool calls. The run holds no worker while it waits for their message.
+
+Some providers give many tool calls the same id. An answer must never decide a later call, so a request
+whose id the run has used before gets a suffix. The step that publishes the requests records their ids.
+"""
 
 from __future__ import annotations
 
 import asyncio
+from dataclasses import dataclass, field
 from datetime import timedelta
+from itertools import chain, count
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -14,12 +20,46 @@ from pydantic_ai.tools import DeferredToolRequests, DeferredToolResults, RunCont
 from django_durable import arecv, aset_event
 from django_durable.agents.operations import run_as_step
 from django_durable.agents.run_ids import calls_of
-from django_durable.workflows.context import current
+from django_durable.models import WorkflowStatus
+from django_durable.workflows.blocking_calls import in_thread
+from django_durable.workflows.context import WorkflowContext, current
+from django_durable.workflows.guarded_writes import guarded
+from django_durable.workflows.replay import replayed
 from django_durable.workflows.step_numbers import Numbering
 
 EVENT = "approval"
+SUFFIX_FORMAT = 3  # workers of earlier formats listen on the provider's id, without the suffix
 
-_waiting: WeakKeyDictionary[Numbering, dict[str, object]] = WeakKeyDictionary()  # calls of one execution
+Request = dict[str, Any]  # an entry of the event
+
+
+@dataclass(slots=True)
+class Requests:
+    """The approval requests of one execution, from all its agents."""
+
+    waiting: dict[str, Request] = field(default_factory=dict)
+    used_ids: set[str] = field(default_factory=set)
+    has_read_history: bool = False
+
+    def add(self, request_id: str, call: ToolCallPart) -> None:
+        self.used_ids.add(request_id)
+        self.waiting[request_id] = {
+            "id": request_id,
+            "tool": call.tool_name,
+            "arguments": call.args_as_dict(),
+        }
+
+    def choose_id(self, call_id: str, restarts: int) -> str:
+        """Return an id that no request of the run has had.
+
+        continue_as_new() forgets the ids of earlier rounds, so later rounds always add their number.
+        """
+        first = f"{call_id}#round{restarts + 1}" if restarts else call_id
+        candidates = chain([first], (f"{first}#{number}" for number in count(2)))
+        return next(each for each in candidates if each not in self.used_ids)
+
+
+_requests: WeakKeyDictionary[Numbering, Requests] = WeakKeyDictionary()
 
 
 class Approvals(HandleDeferredToolCalls[Any]):
@@ -38,34 +78,65 @@ class Approvals(HandleDeferredToolCalls[Any]):
         workflow = current()
         if workflow is None or not requests.approvals:
             return None
-        waiting = _waiting.setdefault(workflow.numbering, {})
-        for call in requests.approvals:
-            waiting[call.tool_call_id] = {
-                "id": call.tool_call_id,
-                "tool": call.tool_name,
-                "arguments": call.args_as_dict(),
-            }
-        await _publish(waiting)
-        decisions = await asyncio.gather(*(self._decided(call, waiting) for call in requests.approvals))
-        return requests.build_results(approvals=dict(decisions))
+        state = _requests.setdefault(workflow.numbering, Requests())
+        ids = await _publish_new(workflow, state, requests.approvals)
+        decisions = await asyncio.gather(*(self._decide(request_id, state) for request_id in ids))
+        call_ids = [call.tool_call_id for call in requests.approvals]
+        return requests.build_results(approvals=dict(zip(call_ids, decisions, strict=True)))
 
-    async def _decided(self, call: ToolCallPart, waiting: dict[str, object]) -> tuple[str, bool | ToolDenied]:
-        topic = f"{EVENT} {call.tool_call_id}"
+    async def _decide(self, request_id: str, state: Requests) -> bool | ToolDenied:
+        topic = f"{EVENT} {request_id}"
         with calls_of(topic):
             answer = await arecv(topic, timeout=self._answer_timeout)
-        del waiting[call.tool_call_id]
-        await _publish(waiting)
+        state.waiting.pop(request_id, None)
+        await run_as_step(EVENT, lambda: _publish(state))
         if answer is None:
-            return call.tool_call_id, ToolDenied("Nobody has approved this call.")
-        return call.tool_call_id, ToolDenied(answer) if isinstance(answer, str) else answer is True
+            return ToolDenied("Nobody has approved this call.")
+        return ToolDenied(answer) if isinstance(answer, str) else answer is True
 
 
-async def _publish(waiting: dict[str, object]) -> None:
-    """Publish the waiting calls in a step, so that the admin shows them as its result."""
-    calls = list(waiting.values())
+async def _publish_new(workflow: WorkflowContext, state: Requests, calls: list[ToolCallPart]) -> list[str]:
+    """Publish a request for each call in one step, and return the ids of the requests."""
 
-    async def publish() -> list[object]:
-        await aset_event(EVENT, calls)
-        return calls
+    async def publish() -> list[Request]:
+        if not state.has_read_history:  # a concurrent agent may not have replayed its requests yet
+            state.used_ids.update(await in_thread(lambda: _read_recorded_ids(workflow)))
+            state.has_read_history = True
+        chosen = []
+        for call in calls:
+            chosen.append(state.choose_id(call.tool_call_id, workflow.run.restarts))
+            state.add(chosen[-1], call)
+        result = list(state.waiting.values())  # it ends with the new requests
+        if chosen != [call.tool_call_id for call in calls]:
+            await in_thread(lambda: guarded(lambda: _exclude_older_workers(workflow)))
+        await _publish(state)
+        return result
 
-    await run_as_step(EVENT, publish)
+    recorded = (await run_as_step(EVENT, publish))[-len(calls) :]
+    ids = []
+    for call, request in zip(calls, recorded, strict=True):
+        has_suffix = request["id"].startswith(f"{call.tool_call_id}#")
+        ids.append(request["id"] if has_suffix else call.tool_call_id)
+        state.add(ids[-1], call)
+    return ids
+
+
+async def _publish(state: Requests) -> list[Request]:
+    """Publish the waiting requests, and return them so that the admin shows them as the step's result."""
+    requests = list(state.waiting.values())
+    await aset_event(EVENT, requests)
+    return requests
+
+
+def _read_recorded_ids(workflow: WorkflowContext) -> set[str]:
+    results = [replayed(row) for row in list(workflow.history.values()) if row.name == EVENT]
+    requests = chain.from_iterable(result for result in results if isinstance(result, list))
+    return {str(request.get("id")) for request in requests if isinstance(request, dict)}
+
+
+def _exclude_older_workers(workflow: WorkflowContext) -> None:
+    """Raise the run's `min_format`. The caller has locked its row."""
+    run = WorkflowStatus.objects.using(workflow.using).filter(pk=workflow.run.id)
+    headers = run.values_list("headers", flat=True).get()
+    if headers.get("min_format", 0) < SUFFIX_FORMAT:
+        run.update(headers=headers | {"min_format": SUFFIX_FORMAT})

@@ -142,6 +142,10 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         with calls_of(f"patch {patch_id}"):
             return await apatch(patch_id)
 
+    def _rolls_up_child_workflow_usage(self) -> bool:
+        """Have pydantic-ai apply the usage that `record_tool_usage()` stores in a tool's result."""
+        return True
+
     async def _replay_stable_token(self, ctx: RunContext[AgentDepsT]) -> str | None:
         if current() is None:
             return None

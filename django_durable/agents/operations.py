@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
-from functools import cache
+from dataclasses import dataclass, replace
+from functools import cache, partial
 from typing import Any
 
 from pydantic_ai.durable_exec import (
+    BoundDurableOperation,
+    DurableOperation,
     DurableOperationId,
     JournalCallableOperationBackend,
+    ToolsetCallToolId,
     is_non_retryable,
     model_error_retry_after,
 )
@@ -22,6 +25,7 @@ from pydantic_ai.exceptions import (
 
 from django_durable import step, step_context
 from django_durable.agents.run_ids import calls_of
+from django_durable.agents.usage import record_tool_usage
 from django_durable.exceptions import StepRetriesExhausted
 
 REFUSALS = frozenset({400, 401, 402, 403, 404, 413, 422})  # HTTP statuses that a retry would get again
@@ -91,6 +95,11 @@ def _may_pass(error: BaseException) -> bool:
 
 class StepBackend(JournalCallableOperationBackend[StepOptions]):
     """The backend through which pydantic-ai runs each operation of an agent."""
+
+    def bind(self, operation: DurableOperation[Any, Any, Any]) -> BoundDurableOperation[Any, Any, Any]:
+        if isinstance(operation.operation_id, ToolsetCallToolId):
+            operation = replace(operation, handler=partial(record_tool_usage, operation.handler))
+        return super().bind(operation)
 
     async def execute(
         self,

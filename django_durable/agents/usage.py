@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import json
 import time
-from dataclasses import dataclass, field
+from collections.abc import Awaitable, Callable
+from copy import copy
+from dataclasses import dataclass, field, replace
+from typing import Any
 from weakref import WeakKeyDictionary
 
 from pydantic_ai.usage import RunUsage
@@ -47,6 +50,22 @@ async def keep_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
     if has_ended or time.monotonic() - used.written_at >= PAUSE:
         used.written_at = time.monotonic()
         await in_thread(lambda: _write(workflow, used.as_json()))
+
+
+async def record_tool_usage(call_tool: Callable[[Any], Awaitable[Any]], params: Any) -> Any:
+    """Call a tool, and record in its result what it added to `ctx.usage`, as by running a second agent.
+
+    The tool gets a copy of the usage, which keeps concurrent tools apart. pydantic-ai adds the recorded
+    difference to the run's usage, both now and in every replay.
+    """
+    shared: RunUsage = params.ctx.usage
+    before, own = copy(shared), copy(shared)
+    try:
+        result = await call_tool(replace(params, ctx=replace(params.ctx, usage=own)))
+    except BaseException:
+        shared.incr(own - before)  # there is no result to record it in
+        raise
+    return result if own == before else replace(result, usage_delta=own - before)
 
 
 def _write(workflow: WorkflowContext, usage: str) -> None:

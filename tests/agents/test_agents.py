@@ -13,13 +13,14 @@ import pytest
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
 
 from django.urls import reverse
-from pydantic_ai import Agent
+from pydantic_ai import Agent, RunContext
 from pydantic_ai.capabilities import AbstractCapability, Instrumentation
+from pydantic_ai.exceptions import UsageLimitExceeded
 from pydantic_ai.messages import ModelResponse, TextPart, ToolCallPart, ToolReturnPart
 from pydantic_ai.models.function import FunctionModel
-from pydantic_ai.usage import RequestUsage
+from pydantic_ai.usage import RequestUsage, UsageLimits
 
-from django_durable import asleep, get_event, send, workflow
+from django_durable import asleep, continue_as_new, get_event, send, workflow
 from django_durable.agents import Approvals, DjangoDurability, usage
 from django_durable.testing import crash_at, drain, shift
 
@@ -168,6 +169,77 @@ def test_an_approval_applies_only_to_its_own_tool_call_even_if_it_is_sent_twice(
     assert support.done["refund"] == 1
 
 
+def refund_in_turn(*orders):
+    """Script a model that refunds one order per response, and gives every call the same id."""
+
+    def respond(messages, info):
+        done = sum(isinstance(part, ToolReturnPart) for each in messages for part in each.parts)
+        calls = [ToolCallPart("refund", {"order": order}, tool_call_id="call_0") for order in orders]
+        return ModelResponse(parts=[[*calls, TextPart("done")][done]])
+
+    return respond
+
+
+def waiting_ids(run):
+    return [call["id"] for call in get_event(run.id, "approval")]
+
+
+def test_a_second_click_in_the_admin_does_not_approve_a_later_call_with_the_same_id(support, admin_client):
+    support.agent = support.deployed(approve=True, respond=refund_in_turn(1, 2, 3))
+    run = support.workflow.enqueue("Three are broken")
+    drain()
+    assert "min_format" not in run.record.headers
+    address = reverse("admin:durable_workflowstatus_change", args=[run.id])
+    for order in (1, 2, 3):
+        page = admin_client.get(address).context["durable"]
+        (call,) = page["approvals"]
+        assert call.arguments == f'{{"order": {order}}}'
+        for clicks in (2, 1):  # a double click, and then one on a stale page
+            for _ in range(clicks):
+                admin_client.post(page["message"]["address"], {"topic": call.topic, "message": "true"})
+            drain()
+            assert support.done["refund"] == order
+    assert run.result() == "done"
+    assert run.record.headers["min_format"] == 3
+
+
+def test_a_second_click_does_not_approve_a_call_after_continue_as_new(support):
+    agent = support.deployed(approve=True, respond=refund_in_turn(1))
+
+    @workflow(name="chat")
+    async def chat():
+        await agent.run("It is broken")
+        continue_as_new()
+
+    run = chat.enqueue()
+    drain()
+    for refunds in (1, 2, 3):
+        (request_id,) = waiting_ids(run)
+        for _ in range(2):
+            send(run.id, True, f"approval {request_id}")
+        drain()
+        assert support.done["refund"] == refunds
+
+
+def test_concurrent_agents_whose_calls_share_an_id_are_decided_separately(support):
+    agents = [support.deployed(approve=True, respond=refund_in_turn(order)) for order in (1, 2)]
+
+    @workflow(name="pair")
+    async def pair():
+        results = await asyncio.gather(*(agent.run("It is broken") for agent in agents))
+        return [each.all_messages()[-2].parts[0].content for each in results]
+
+    run = pair.enqueue()
+    drain()
+    ids = {call["arguments"]["order"]: call["id"] for call in get_event(run.id, "approval")}
+    send(run.id, True, f"approval {ids[2]}")
+    drain()
+    assert waiting_ids(run) == [ids[1]]
+    send(run.id, "No", f"approval {ids[1]}")
+    drain()
+    assert run.result() == ["No", "refunded order 2"]
+
+
 def test_a_call_that_nobody_decides_in_time_is_refused(support):
     support.agent = support.deployed(approve=True, timeout=timedelta(hours=1))
     run = support.workflow.enqueue("My cup is broken")
@@ -229,6 +301,41 @@ def test_usage_that_two_agent_runs_share_is_counted_once(support, monkeypatch, p
     drain()
     used = {"requests": 2, "tool_calls": 0, "input_tokens": 200, "output_tokens": 20, "cost": 0.004}
     assert run.record.attributes == {"usage": used}
+
+
+@pytest.mark.parametrize("limit", [None, 2500])
+def test_usage_of_agents_inside_concurrent_tools_survives_replays_and_counts_toward_limits(support, limit):
+    async def find(messages, info):
+        await asyncio.sleep(0)
+        return ModelResponse(parts=[TextPart("found")], usage=RequestUsage(input_tokens=1000))
+
+    def respond(messages, info):
+        tools = [["research", "research"], ["refund"], ["research"], []][len(messages) // 2]
+        parts = [ToolCallPart(tool, {"order": 7}) for tool in tools] or [TextPart("done")]
+        return ModelResponse(parts=parts, usage=RequestUsage(input_tokens=5))
+
+    researcher = Agent(FunctionModel(find), name="researcher")
+    agent = support.deployed(approve=True, respond=respond)
+
+    @agent.tool
+    async def research(ctx: RunContext, order: int) -> str:
+        return (await researcher.run("Find it", usage=ctx.usage)).output
+
+    @workflow(name="delegate")
+    async def delegate():
+        await agent.run("It is broken", usage_limits=UsageLimits(input_tokens_limit=limit))
+
+    run = delegate.enqueue()
+    drain()
+    assert run.record.attributes["usage"]["input_tokens"] == 2010
+    send(run.id, True, f"approval {waiting_ids(run)[0]}")
+    drain()
+    if limit is None:
+        used = run.record.attributes["usage"]
+        assert (used["input_tokens"], used["requests"]) == (3020, 7)
+    else:
+        with pytest.raises(UsageLimitExceeded):
+            run.result()
 
 
 def test_an_agent_outside_of_workflows_runs_as_without_durability(support):
