@@ -5,11 +5,12 @@ from __future__ import annotations
 from typing import Any, NoReturn
 
 from django_durable.claimed_run import NoLongerOwned, Outcome, Run, Wait, Waiting
-from django_durable.database import statements
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import ContinuedAsNew
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
+from django_durable.runs.ownership import fetch_as_owner
+from django_durable.runs.witnesses import track
 from django_durable.workflows.context import required
 
 
@@ -27,6 +28,11 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
 
 def restart(run: Run, given: ContinuedAsNew, using: str) -> Outcome:
     """Reset the run and suspend it for no time, so that other runs or a shutdown can come first."""
-    params = {"id": run.id, "token": run.token, "input": given.input, "serialization": given.serialization}
-    held = through_outages(lambda: statements.fetch("update_continued_as_new", params, using), using)
-    return Waiting(Wait(until=run.started_at)) if held else NoLongerOwned()
+    params = {"input": given.input, "serialization": given.serialization}
+    rows = through_outages(
+        lambda: fetch_as_owner(run.fence, "update_continued_as_new", using, **params), using
+    )
+    if not rows:
+        return NoLongerOwned()
+    track(run.fence).confirm_deletion(server=rows[0][0])
+    return Waiting(Wait(until=run.started_at))

@@ -4,7 +4,7 @@
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox, durable_message_once,
 --              durable_stream_entry_pkey, durable_event_history_pkey
 --   locks      the run's row, then the rows it changes
---   returns    the id; nothing if the run was superseded
+--   returns    the server's start time; nothing if the run was superseded
 WITH owned AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
@@ -48,4 +48,4 @@ SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_a
     headers = w.headers || jsonb_build_object('restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1)
 FROM owned
 WHERE w.id = owned.id
-RETURNING w.id
+RETURNING {{server_start}}
