@@ -9,12 +9,13 @@ import pytest
 from django.contrib.admin.utils import quote as key
 
 from django_durable.models import Limit, Queue
-from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
+from tests.admin.runs import run_in
+from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 
 pytestmark = pytest.mark.django_db
 
 MODELS: dict[str, Any] = {
-    "workflowstatus": WorkflowFactory,
+    "workflowstatus": run_in,
     "queue": QueueFactory,
     "limit": LimitFactory,
     "executor": ExecutorFactory,
@@ -52,7 +53,7 @@ def test_an_id_with_a_nul_character_causes_no_server_error(admin_client, model, 
 @pytest.mark.parametrize("model", MODELS)
 @pytest.mark.parametrize("name", ["q", "status", "queue", "name", "pk__in", "parent__exact", "p", "o", "all"])
 def test_odd_query_parameters_cause_no_server_error_and_are_escaped(admin_client, model, name):
-    MODELS[model].create()
+    MODELS[model]()
     for value in ODD:
         response = admin_client.get(f"/admin/durable/{model}/?{name}={quote(value)}", follow=True)
         assert response.status_code in (200, 400), value
@@ -65,14 +66,14 @@ def test_odd_query_parameters_cause_no_server_error_and_are_escaped(admin_client
     ids=lambda term: term[:12],
 )
 def test_a_search_for_an_attribute_that_no_run_can_have_finds_nothing(admin_client, term):
-    MODELS["workflowstatus"].create(attributes={"a": 1})
+    MODELS["workflowstatus"](attributes={"a": 1})
     response = admin_client.get("/admin/durable/workflowstatus/", {"q": term}, follow=True)
     assert list(response.context["cl"].result_list) == []
 
 
 @pytest.mark.parametrize(("model", "action"), ACTIONS)
 def test_an_action_ignores_a_selected_id_with_a_nul_character(admin_client, model, action):
-    row = MODELS[model].create()
+    row = MODELS[model]()
     for chosen, found in (([NUL], 0), ([NUL, row.pk], 1)):
         form = {"action": action, "_selected_action": chosen, "post": "yes"}
         response = admin_client.post(f"/admin/durable/{model}/", form, follow=True)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from datetime import timedelta
 
 import psycopg
 import pytest
@@ -15,7 +14,8 @@ from django.urls import reverse
 from django_durable import Status, control
 from django_durable.admin import bulk_changes
 from django_durable.models import WorkflowStatus
-from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
+from tests.admin.runs import run_in
+from tests.factories import ExecutorFactory, QueueFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -28,11 +28,11 @@ def ask(client, command, **filters):
 
 
 def failed(count, **columns):
-    return WorkflowFactory.create_batch(count, status=Status.ERROR, **columns)
+    return [run_in(Status.ERROR, **columns) for _ in range(count)]
 
 
 def queued(**columns):
-    return WorkflowFactory(status=Status.ENQUEUED, **columns)
+    return run_in(Status.ENQUEUED, **columns)
 
 
 def statuses(**filters):
@@ -48,7 +48,7 @@ def _few_at_once(monkeypatch):
 
 def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client):
     failed(3, queue="mail")
-    WorkflowFactory(status=Status.SUCCESS, queue="mail")
+    run_in(Status.SUCCESS, queue="mail")
     html = ask(admin_client, "retry", queue="mail").content.decode()
     assert "queue &#x27;mail&#x27;" in html
     assert "Retry: 3 runs" in html
@@ -66,7 +66,7 @@ def test_a_list_without_a_filter_is_never_changed(admin_client):
 def test_a_run_that_failed_after_the_confirmation_page_was_shown_is_not_retried(admin_client):
     failed(2)
     address = ask(admin_client, "retry", status="ERROR").context["address"]
-    late = WorkflowFactory(status=Status.ERROR, updated_at=Now() + timedelta(seconds=1))
+    late = run_in(Status.ERROR)
     admin_client.post(address)
     assert statuses(pk=late.pk) == [Status.ERROR]
     assert WorkflowStatus.objects.filter(status=Status.ENQUEUED).count() == 2
@@ -76,7 +76,8 @@ def test_a_run_that_failed_after_the_confirmation_page_was_shown_is_not_retried(
 def test_a_command_on_many_runs_enqueues_a_background_run_and_redirects_to_its_page(admin_client, drain):
     ExecutorFactory()
     QueueFactory(name="mail")
-    WorkflowFactory.create_batch(5, status=Status.ENQUEUED, queue="mail")
+    for _ in range(5):
+        queued(queue="mail")
     response = admin_client.post(ask(admin_client, "cancel", queue="mail").context["address"], follow=True)
     assert not WorkflowStatus.objects.filter(status=Status.CANCELLED).exists()
     run = WorkflowStatus.objects.get(name=bulk_changes.NAME)
@@ -88,8 +89,8 @@ def test_a_command_on_many_runs_enqueues_a_background_run_and_redirects_to_its_p
 def test_the_background_run_changes_each_run_once_and_counts_those_it_skips(admin_client, drain):
     ExecutorFactory()
     QueueFactory(name="mail", paused_at=Now())
-    runs = [WorkflowFactory(status=Status.ENQUEUED, queue="mail") for _ in range(5)]
-    WorkflowFactory(status=Status.SUCCESS, queue="mail")
+    runs = [run_in(Status.ENQUEUED, queue="mail") for _ in range(5)]
+    run_in(Status.SUCCESS, queue="mail")
     admin_client.post(ask(admin_client, "cancel", queue="mail").context["address"])
     drain()
     assert statuses(pk__in=[run.pk for run in runs]) == [Status.CANCELLED]

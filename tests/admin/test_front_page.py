@@ -6,10 +6,12 @@ from datetime import timedelta
 
 import pytest
 from django.contrib.auth.models import Permission, User
+from django.db.models import F
 from django.db.models.functions import Now
 
 from django_durable import Status
-from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
+from tests.admin.runs import altered, run_in
+from tests.factories import ExecutorFactory, QueueFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -26,8 +28,8 @@ def row(client, queue):
     return next(each for each in shown(client)["queues"] if each.name == queue)
 
 
-def failed(error, **columns):
-    return WorkflowFactory(status=Status.ERROR, raised=error, **columns)
+def failed(error, ago=timedelta(), **options):
+    return altered(run_in(Status.ERROR, raised=error, **options), completed_at=F("completed_at") - ago)
 
 
 @pytest.fixture
@@ -35,11 +37,11 @@ def mail():
     QueueFactory(name="mail", concurrency=2)
     ExecutorFactory(queues=["mail"])
     for _ in range(3):
-        WorkflowFactory(status=Status.ENQUEUED, queue="mail")
-    WorkflowFactory(status=Status.PENDING, queue="mail")
-    WorkflowFactory(status=Status.WAITING, queue="mail")
+        run_in(Status.ENQUEUED, queue="mail")
+    run_in(Status.PENDING, queue="mail")
+    run_in(Status.WAITING, queue="mail")
     failed(ValueError("no"), queue="mail")
-    WorkflowFactory(status=Status.SUCCESS, queue="mail")
+    run_in(Status.SUCCESS, queue="mail")
 
 
 def test_each_number_of_a_queue_leads_to_just_the_runs_that_it_counts(admin_client, mail):
@@ -56,8 +58,8 @@ def test_each_number_of_a_queue_leads_to_just_the_runs_that_it_counts(admin_clie
 
 def test_the_longest_wait_is_found_behind_runs_of_a_higher_priority(admin_client):
     QueueFactory(name="mail")
-    old = WorkflowFactory(status=Status.ENQUEUED, queue="mail", updated_at=Now() - timedelta(hours=5))
-    WorkflowFactory(status=Status.ENQUEUED, queue="mail", priority=9)
+    old = altered(run_in(Status.ENQUEUED, queue="mail"), updated_at=Now() - timedelta(hours=5))
+    run_in(Status.ENQUEUED, queue="mail", priority=9)
     queue = row(admin_client, "mail")
     assert queue.oldest == "5 h"
     assert queue.oldest_url.endswith(f"/{old.pk}/change/")
@@ -65,8 +67,8 @@ def test_the_longest_wait_is_found_behind_runs_of_a_higher_priority(admin_client
 
 def test_the_page_lists_problems_that_need_a_person_and_can_unpause_a_queue(admin_client):
     QueueFactory(name="mail", paused_at=Now())
-    WorkflowFactory(status=Status.ENQUEUED, queue="mail")
-    WorkflowFactory(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
+    run_in(Status.ENQUEUED, queue="mail")
+    run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
     page = shown(admin_client)
     assert {reason.cause for _queue, reason in page["needs_you"]} == {"paused", "no_worker"}
     assert page["parked"].number == 1
@@ -79,7 +81,7 @@ def test_failures_of_the_last_hour_are_grouped_by_workflow_and_type_of_error(adm
     for _ in range(2):
         failed(ValueError("one"), name="a")
     last = failed(KeyError("two"), name="a")
-    failed(ValueError("long ago"), name="a", completed_at=Now() - timedelta(hours=2))
+    failed(ValueError("long ago"), name="a", ago=timedelta(hours=2))
     groups = {(group.name, group.error): group for group in shown(admin_client)["failures"]}
     assert {key: group.count.number for key, group in groups.items()} == {
         ("a", "ValueError"): 2,
@@ -92,7 +94,7 @@ def test_failures_of_the_last_hour_are_grouped_by_workflow_and_type_of_error(adm
 def test_what_holds_up_several_queues_is_reported_once(admin_client):
     for name, hours in (("mail", 2), ("billing", 5)):
         QueueFactory(name=name)
-        WorkflowFactory(status=Status.ENQUEUED, queue=name, updated_at=Now() - timedelta(hours=hours))
+        altered(run_in(Status.ENQUEUED, queue=name), updated_at=Now() - timedelta(hours=hours))
     ((line, reason),) = shown(admin_client)["needs_you"]
     assert (reason.text, line.waiting.number, line.oldest) == ("No worker is alive.", 2, "5 h")
     assert admin_client.get(line.waiting.url).context["cl"].result_count == 2
@@ -101,7 +103,7 @@ def test_what_holds_up_several_queues_is_reported_once(admin_client):
 def test_a_queue_that_nobody_has_made_is_reported_with_the_runs_that_wait_there(admin_client):
     QueueFactory(name="mail")
     for queue in ("mail", "mial", "mial"):
-        WorkflowFactory(status=Status.ENQUEUED, queue=queue)
+        run_in(Status.ENQUEUED, queue=queue)
     (missing, reason), *_others = shown(admin_client)["needs_you"]
     assert (reason.cause, missing.waiting.number) == ("no_queue", 2)
     assert "There is no queue &#x27;mial&#x27;." in admin_client.get(FRONT).content.decode()
@@ -110,7 +112,7 @@ def test_a_queue_that_nobody_has_made_is_reported_with_the_runs_that_wait_there(
 @pytest.mark.parametrize(("span", "count"), [("hour", 1), ("day", 2), ("week", 3), ("", 1), ("year", 1)])
 def test_the_time_of_the_failures_can_be_chosen(admin_client, span, count):
     for age in (timedelta(), timedelta(hours=2), timedelta(days=3), timedelta(days=30)):
-        failed(ValueError("no"), completed_at=Now() - age)
+        failed(ValueError("no"), ago=age)
     (group,) = shown(admin_client, f"{FRONT}?failures={span}")["failures"]
     assert group.count.number == count
     assert admin_client.get(group.count.url).context["cl"].result_count == count

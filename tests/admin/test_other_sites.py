@@ -16,14 +16,15 @@ from django.utils import translation
 from django_durable import Status
 from django_durable.models import Queue
 from tests.admin import unfold_pages
-from tests.factories import QueueFactory, WorkflowFactory
+from tests.admin.runs import run_in
+from tests.factories import QueueFactory
 
 
 @pytest.mark.django_db
 @pytest.mark.urls("tests.admin.two_sites")
 def test_pages_of_another_admin_site_never_link_to_the_default_site(admin_client):
     QueueFactory(name="mail", paused_at=Now())
-    run = WorkflowFactory(status=Status.ENQUEUED, queue="mail")
+    run = run_in(Status.ENQUEUED, queue="mail")
     question = "workflowstatus/ask/cancel/?queue=mail"
     for page in ("", "workflowstatus/", f"workflowstatus/{run.pk}/change/", question):
         response = admin_client.get(f"/ops/durable/{page}")
@@ -34,7 +35,7 @@ def test_pages_of_another_admin_site_never_link_to_the_default_site(admin_client
 @pytest.mark.django_db
 def test_a_reader_of_german_gets_german(admin_client, settings):
     settings.MIDDLEWARE = [*settings.MIDDLEWARE, "django.middleware.locale.LocaleMiddleware"]
-    run = WorkflowFactory(status=Status.ENQUEUED)
+    run = run_in(Status.ENQUEUED)
     address = reverse("admin:durable_workflowstatus_change", args=[run.pk])
     with translation.override("en"):  # the middleware leaves its language to the thread
         html = admin_client.get(address, headers={"accept-language": "de"}).content.decode()
@@ -47,7 +48,7 @@ def test_each_page_opens_under_django_unfold(db):
     pytest.importorskip("unfold", reason="needs the package django-unfold")
     Queue.objects.get_or_create(name="default")
     User.objects.create_superuser("admin")
-    WorkflowFactory(id="run", status=Status.ENQUEUED)
+    run_in(Status.ENQUEUED, id="run")
     command = [sys.executable, "-m", "tests.admin.unfold_pages", connection.settings_dict["NAME"]]
     told = subprocess.run(command, capture_output=True, text=True, check=True, timeout=60)
     assert told.stdout.splitlines() == [f"200 True True {page}" for page in unfold_pages.PAGES]

@@ -19,7 +19,8 @@ from django.urls import reverse
 from django_durable import Status, control
 from django_durable.models import Limit, Queue, RateStart
 from django_durable.queues.limits import limit_bucket
-from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
+from tests.admin.runs import run_in
+from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.sent import texts
 
 pytestmark = pytest.mark.django_db
@@ -188,13 +189,13 @@ class TestDeletingAQueue:
 
     def test_an_unused_queue_can_be_deleted(self, admin_client):
         queue = QueueFactory.create()
-        WorkflowFactory(status=Status.SUCCESS, queue=queue.name)
+        run_in(Status.SUCCESS, queue=queue.name)
         assert self.delete(admin_client, queue)
 
     @pytest.mark.parametrize("status", [Status.DELAYED, Status.ENQUEUED, Status.PENDING, Status.WAITING])
     def test_a_queue_with_runs_that_have_not_ended_cannot_be_deleted(self, admin_client, status):
         queue = QueueFactory.create()
-        WorkflowFactory(status=status, queue=queue.name)
+        run_in(status, queue=queue.name)
         assert not self.delete(admin_client, queue)
 
     def test_the_default_one_and_a_declared_one_stay(self, admin_client):
@@ -218,8 +219,8 @@ class TestLimits:
         LimitFactory(key="full", max_running=2)
         LimitFactory(key="rate", max_running=None, max_starts=3, window=timedelta(minutes=1))
         for key in ("full", "full", "rate"):
-            WorkflowFactory(status=Status.PENDING, limit_key=key)
-        WorkflowFactory(status=Status.SUCCESS, limit_key="rate")
+            run_in(Status.PENDING, limit_key=key)
+        run_in(Status.SUCCESS, limit_key="rate")
         for age in (1, 30, 90):
             RateStart.objects.create(bucket=limit_bucket("rate"), started_at=Now() - timedelta(seconds=age))
         html = admin_client.get(LIMITS).content.decode()
@@ -258,7 +259,7 @@ def test_executors_are_alive_or_lost_by_the_databases_clock_and_cannot_be_edited
 
 def test_the_run_count_of_a_worker_links_to_its_runs(admin_client):
     for worker in (ExecutorFactory.create(), ExecutorFactory.create()):
-        run = WorkflowFactory.create(status=Status.PENDING, executor_id=worker.pk)
+        run = run_in(Status.PENDING, worker=worker)
         model_admin = admin_client.get("/admin/durable/executor/").context["cl"].model_admin
         row = model_admin.get_queryset(None).get(pk=worker.pk)
         (address, count) = re.findall(r'href="(.*)">(\d+)<', model_admin.running(row))[0]
@@ -286,8 +287,8 @@ class TestWhatTheHeadWaitsFor:
     def test_the_page_says_why_the_first_in_line_does_not_run(self, admin_client):
         queue = QueueFactory.create(concurrency=1)
         ExecutorFactory.create()
-        WorkflowFactory(queue=queue.name, status=Status.PENDING)
-        head = WorkflowFactory.create(status=Status.ENQUEUED, queue=queue.name)
+        run_in(Status.PENDING, queue=queue.name)
+        head = run_in(Status.ENQUEUED, queue=queue.name)
         (reason,) = admin_client.get(page(queue)).context["durable"]["reasons"]
         assert reason.text.startswith(f"1 of 1 run for queue '{queue.name}'. Since ")
         assert control.why_waiting(head.pk)[0].text in reason.text
@@ -295,7 +296,7 @@ class TestWhatTheHeadWaitsFor:
     def test_the_page_of_a_queue_locks_and_writes_nothing(self, admin_client):
         queue = QueueFactory.create(concurrency=5)
         LimitFactory(key="k", max_running=1)
-        WorkflowFactory(status=Status.ENQUEUED, queue=queue.name, limit_key="k")
+        run_in(Status.ENQUEUED, queue=queue.name, limit_key="k")
         with CaptureQueriesContext(connection) as asked:
             admin_client.get(page(queue))
         sent = [text.upper() for text in texts(asked.captured_queries)]
@@ -309,8 +310,7 @@ class TestRunsLeftWithoutAWorker:
         return re.findall(r"(\d+) runs? of version (\S+) keep", client.get(page(queue)).content.decode())
 
     def waiting(self, queue, version):
-        waiting = {"status": Status.WAITING, "queue": queue.name, "claim_seq": 1, "app_version": version}
-        WorkflowFactory.create(**waiting)
+        run_in(Status.WAITING, queue=queue.name, app_version=version)
 
     def test_runs_of_a_version_that_no_live_worker_of_the_queue_has_are_reported(self, admin_client):
         queue = QueueFactory.create(concurrency=2)

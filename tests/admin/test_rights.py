@@ -10,7 +10,8 @@ from django.urls import reverse
 from django_durable import Status, schedules, workflow
 from django_durable.admin.command_definitions import COMMANDS
 from django_durable.models import Executor, Limit, Queue, Schedule, WorkflowStatus
-from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
+from tests.admin.runs import run_in
+from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -51,7 +52,7 @@ def test_each_command_is_in_the_table():
 @pytest.mark.parametrize("user", USERS)
 @pytest.mark.parametrize("name", COMMANDED)
 def test_a_command_needs_its_right_and_a_post(client, user, name):
-    run = WorkflowFactory(status=COMMANDED[name])
+    run = run_in(COMMANDED[name])
     before = list(WorkflowStatus.objects.values())
     log_in(client, user, COMMANDS[name].permission)
     one = reverse("admin:durable_workflowstatus_do", args=[run.pk, name])
@@ -81,7 +82,7 @@ def test_a_pause_needs_its_right_and_a_post(client, user):
 @pytest.mark.parametrize("user", USERS)
 @pytest.mark.parametrize(("page", "permission"), [("send", "send_message"), ("again", "fork_workflow")])
 def test_messages_and_new_runs_need_their_right(client, user, page, permission):
-    run = WorkflowFactory(status=Status.WAITING)
+    run = run_in(Status.WAITING)
     log_in(client, user, permission)
     address = reverse(f"admin:durable_workflowstatus_{page}", args=[run.pk])
     response = client.post(address, {"topic": "", "message": "1", "arguments": '{"args": [1]}'})

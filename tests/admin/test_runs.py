@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from datetime import UTC, datetime, timedelta
 from urllib.parse import quote
 
@@ -14,13 +13,15 @@ from django.db.models.functions import Now
 from django.urls import reverse
 from django.utils import timezone
 
-from django_durable import Status
+from django_durable import Status, enqueue_by_name, set_event, step, workflow, write_stream
 from django_durable.admin import large_lists, steps
-from django_durable.models import Schedule, StepOutput, WorkflowStatus
+from django_durable.models import Schedule, WorkflowStatus
+from django_durable.payloads.recorded_exceptions import describe
 from django_durable.runs import duplicates
 from django_durable.statuses import LABELS, sources
+from django_durable.testing import drain
+from tests.admin.runs import altered, call_step, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
-from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
 
@@ -29,10 +30,6 @@ LIST = "/admin/durable/workflowstatus/"
 
 def page(run):
     return reverse("admin:durable_workflowstatus_change", args=[run.pk])
-
-
-def run_in(status=Status.SUCCESS, **columns):
-    return WorkflowFactory.create(status=status, **columns)
 
 
 @pytest.fixture
@@ -65,15 +62,14 @@ class TestTheList:
             assert f">{label}</span>" in html
 
     def test_the_newest_come_first(self, admin_client):
-        old = run_in(id="old")
-        WorkflowStatus.objects.filter(pk=old.pk).update(created_at=old.created_at - timedelta(days=1))
+        run_in(id="old")
         run_in(id="new")
         rows = admin_client.get(LIST).context["cl"].result_list
         assert [row.pk for row in rows] == ["new", "old"]
 
     def test_the_list_loads_no_payloads(self, admin_client, django_assert_max_num_queries):
         for _ in range(30):
-            run_in(input='"x"', raised=ValueError("no"))
+            run_in(Status.ERROR, "x")
         with django_assert_max_num_queries(8):  # session, user, queues, count, page and what the frame asks
             response = admin_client.get(LIST)
         row = response.context["cl"].result_list[0]
@@ -120,7 +116,7 @@ class TestTheList:
         "lookup", ["input__contains=secret", "error__startswith=a", "output__regex=.", "id__gt=a"]
     )
     def test_a_lookup_on_a_payload_in_the_url_is_refused(self, admin_client, lookup):
-        run_in(input='"secret"')
+        run_in(Status.SUCCESS, "secret")
         assert admin_client.get(f"{LIST}?{lookup}").status_code == 400
 
     def test_the_list_stops_counting_at_its_row_limit_and_says_so(self, admin_client, monkeypatch):
@@ -135,41 +131,47 @@ class TestTheList:
 
     def test_a_run_without_code_here_says_so(self, admin_client):
         for name, is_told in (("gone.app", True), ("testapp.echo", False)):
-            html = admin_client.get(page(run_in(name=name))).content.decode()
+            html = admin_client.get(page(enqueue_by_name(name).record)).content.decode()
             assert ("no code here" in html) == is_told
 
     def test_a_duration_is_never_negative(self, admin_client):
-        run_in(started_at=Now() + timedelta(hours=1), created_at=Now() + timedelta(hours=1))
+        altered(run_in(), started_at=Now() + timedelta(hours=1), created_at=Now() + timedelta(hours=1))
         assert "took 0 ms<" in admin_client.get(LIST).content.decode()
 
 
 class TestThePageOfARun:
     def test_the_page_shows_the_input_the_output_and_each_step(self, admin_client):
-        run = run_in(input='{"args": ["ä"], "kwargs": {}}', output='"parcel"')
-        StepFactory(workflow=run, step=1, name="pay", output='"receipt"')
-        StepFactory(workflow=run, step=2, name="ship", output=None, raised=ValueError("no van"))
+        def work():
+            call_step("pay", "receipt")
+            call_step("ship", raised=ValueError("no van"))
+            return "parcel"
+
+        run = run_in(Status.SUCCESS, "ä", does=work)
         html = admin_client.get(page(run)).content.decode()
         for text in ("ä", "parcel", "receipt", "pay", "ship", "ValueError", "no van"):
             assert text in html
 
     def test_times_are_shown_with_milliseconds_in_the_current_time_zone(self, admin_client):
-        run = run_in(started_at=datetime(2026, 7, 1, 22, 0, 5, 4_000, tzinfo=UTC))
+        run = altered(run_in(), started_at=datetime(2026, 7, 1, 22, 0, 5, 4_000, tzinfo=UTC))
         with timezone.override("Asia/Tokyo"):
             html = admin_client.get(page(run)).content.decode()
         assert ">July 2, 2026, 07:00:05.004<" in html
 
     def test_a_user_without_the_payload_permission_sees_no_payloads(self, staff):
-        run = run_in(input='"secret in"', output='"secret out"', raised=ValueError("secret error"))
-        StepFactory(workflow=run, step=1, output='"secret step"')
-        StepFactory(workflow=run, step=2, output=None, raised=ValueError("secret step error"))
+        def work():
+            call_step("ship", raised=ValueError("secret step error"))
+            return call_step("pay", "secret out")
+
+        run = run_in(Status.SUCCESS, "secret in", does=work)
+        failed = run_in(Status.ERROR, raised=ValueError("secret error"))
         client = staff("view_workflowstatus")
-        for url in (page(run), LIST):
+        for url in (page(run), page(failed), LIST):
             html = client.get(url).content.decode()
             assert "secret" not in html
         assert "may not see payloads" in client.get(page(run)).content.decode()
 
     def test_a_user_with_the_payload_permission_sees_payloads(self, staff):
-        run = run_in(output='"secret out"')
+        run = run_in(does=lambda: "secret out")
         assert "secret out" in staff("view_workflowstatus", "view_payload").get(page(run)).content.decode()
 
     def test_a_run_cannot_be_edited_added_or_deleted(self, admin_client):
@@ -192,16 +194,14 @@ class TestThePageOfARun:
         assert "exist" in str(next(iter(response.context["messages"])))
 
     def test_a_run_of_an_executor_and_a_parent_that_are_gone_is_shown(self, admin_client):
-        run = run_in(Status.PENDING, parent_id="gone")
+        run = altered(run_in(Status.PENDING), parent_id="gone")
         html = admin_client.get(page(run)).content.decode()
         assert str(WorkflowStatus.objects.get().executor_id) in html
         assert ">gone<" in html
 
     def test_a_long_history_is_split_into_pages(self, admin_client, monkeypatch):
         monkeypatch.setattr(steps, "STEPS_PER_PAGE", 3)
-        run = run_in()
-        for number in range(1, 6):
-            StepFactory(workflow=run, step=number, name=f"step-{number}")
+        run = run_in(does=lambda: [call_step(f"step-{number}") for number in range(1, 6)])
         html = admin_client.get(page(run)).content.decode()
         assert "step-3" in html
         assert "step-4" not in html
@@ -223,7 +223,7 @@ DAMAGED = [
     {"error": "not a JSON"},
     {"error": ""},
     {"error": '{"type": 1}'},
-    {"raised": ValueError("x" * 10**6)},
+    {"error": describe(ValueError("x" * 10**6))},
     {"input": '"' + "x" * 10_000_000 + '"'},
     {"error": "y" * 20_000_000},
     {"attributes": {"a": 1}},
@@ -234,9 +234,9 @@ DAMAGED = [
 
 @pytest.mark.parametrize("columns", DAMAGED, ids=lambda columns: repr(columns)[:40])
 def test_a_row_of_any_content_is_shown_on_every_page_and_none_grows_large(admin_client, columns):
-    run = run_in(Status.ERROR, **columns)
-    StepFactory(workflow=run, step=1, output=columns.get("input", "1"))
-    StepFactory(workflow=run, step=2, output=None, error=columns.get("error", "{}"))
+    run = altered(run_in(Status.ERROR, does=three_steps), **columns)
+    run.steps.filter(step=1).update(output=columns.get("input", "1"))
+    run.steps.filter(step=2).update(output=None, error=columns.get("error", "{}"))
     history = reverse("admin:durable_workflowstatus_history", args=[run.pk])
     for url in (LIST, f"{LIST}?status=ERROR", f"{LIST}?q={run.pk}", page(run), history):
         response = admin_client.get(url)
@@ -253,8 +253,8 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
     QueueFactory(name=EVIL)
     parent = run_in(id="parent")
     for status in (Status.ERROR, Status.DELAYED, Status.PENDING):
-        run = run_in(
-            status,
+        run = WorkflowFactory.create(  # written by hand, to fill every column at once
+            status=status,
             id=EVIL + status,
             name=EVIL,
             queue=EVIL,
@@ -285,11 +285,12 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
 
 
 def test_no_event_stream_or_approval_is_markup(admin_client):
-    run = run_in(Status.WAITING, wait_topic=f"message approval {EVIL}")
-    calls = [{"id": EVIL, "tool": EVIL, "arguments": {EVIL: EVIL}}]
-    for key, value in ((EVIL, EVIL), ("approval", calls)):
-        run.events.create(key=key, value=json.dumps(value), updated_at=Now())
-    run.stream_entries.create(key=EVIL, position=1, step=1, value=json.dumps(EVIL), written_at=Now())
+    def publish():
+        set_event(EVIL, EVIL)
+        set_event("approval", [{"id": EVIL, "tool": EVIL, "arguments": {EVIL: EVIL}}])
+        write_stream(EVIL, EVIL)
+
+    run = run_in(Status.WAITING, does=publish, topic=f"approval {EVIL}")
     shown = admin_client.get(page(run)).context["durable"]
     assert (len(shown["published"]), len(shown["approvals"])) == (3, 1)
     for url in (page(run), f"{LIST}?status=approval", "/admin/durable/"):
@@ -374,11 +375,20 @@ class TestVerbs:
         admin_client.post(LIST, {"action": "delete_selected", "_selected_action": [run.pk], "post": "yes"})
         assert WorkflowStatus.objects.exists()
 
-    def test_a_resumed_run_runs_again(self, admin_client):
-        run = run_in(Status.ERROR, name=echo.name, input='{"args": [1], "kwargs": {}}')
-        StepFactory(workflow=run, step=1, output=None, error="{}")
-        act(admin_client, "retry", run)
-        assert not StepOutput.objects.exists()
+    def test_a_retried_run_calls_its_failed_step_again(self, admin_client):
+        errors = [ValueError("no van")]
+
+        @step
+        def ship():
+            if errors:
+                raise errors.pop()
+            return "shipped"
+
+        run = workflow(name="shop.deliver")(lambda: ship()).enqueue()
+        drain()
+        act(admin_client, "retry", run.record)
+        drain()
+        assert run.result() == "shipped"
 
 
 @pytest.mark.parametrize("permissions", [(), ("view_queue",)])

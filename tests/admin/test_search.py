@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from tests.factories import QueueFactory, WorkflowFactory
+from django_durable import Status
+from tests.admin.runs import run_in
+from tests.factories import QueueFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -14,10 +16,10 @@ LIST = "/admin/durable/workflowstatus/"
 @pytest.fixture
 def _runs():
     QueueFactory(name="mail")
-    WorkflowFactory(id="0199aa-1", queue="mail", deduplication_id="order-1")
-    WorkflowFactory(id="0199ab-2", partition_key="acme", attributes={"order": 4711, "customer": {"id": "7"}})
-    WorkflowFactory(id="0199ab-3", limit_key="acme", attributes={"order": "4712"})
-    WorkflowFactory(id="a=b", limit_key="stripe")
+    run_in(Status.ENQUEUED, id="0199aa-1", queue="mail", deduplication_id="order-1")
+    run_in(id="0199ab-2", partition_key="acme", attributes={"order": 4711, "customer": {"id": "7"}})
+    run_in(id="0199ab-3", limit_key="acme", attributes={"order": "4712"})
+    run_in(id="a=b", limit_key="stripe")
 
 
 @pytest.mark.usefixtures("_runs")

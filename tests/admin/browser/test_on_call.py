@@ -13,11 +13,13 @@ from django_durable import Status
 from django_durable.admin import run_page
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
-from tests.factories import ExecutorFactory, QueueFactory, StepFactory, WorkflowFactory
+from tests.admin.runs import altered, call_step, run_in, three_steps
+from tests.factories import ExecutorFactory, QueueFactory
+from tests.testapp.workflows import echo
 
 
 def failed(error="no answer", kind=ConnectionError, **columns):
-    return WorkflowFactory(status=Status.ERROR, raised=kind(error), **columns)
+    return run_in(Status.ERROR, raised=kind(error), **columns)
 
 
 def count(status):
@@ -36,7 +38,7 @@ def run_all():
 
 
 def test_1_an_operator_sees_the_newest_failures(hands):
-    failed("long ago", completed_at=Now() - timedelta(minutes=50))
+    altered(failed("long ago"), completed_at=Now() - timedelta(minutes=50))
     failed("just now")
     hands.open().click("link", "2", within="#durable-queues")
     rows = hands.page.locator("#result_list tbody tr")
@@ -46,15 +48,15 @@ def test_1_an_operator_sees_the_newest_failures(hands):
 
 def test_2_an_operator_sees_how_long_runs_wait_in_a_queue(hands):
     QueueFactory(name="mail")
-    WorkflowFactory(status=Status.ENQUEUED, queue="mail", updated_at=Now() - timedelta(hours=2))
+    altered(run_in(Status.ENQUEUED, queue="mail"), updated_at=Now() - timedelta(hours=2))
     hands.open().sees("2 h")
     assert hands.clicks <= 1
 
 
 def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
     QueueFactory(name="mail", concurrency=1)
-    WorkflowFactory(status=Status.PENDING, queue="mail", id="holder")
-    WorkflowFactory(status=Status.ENQUEUED, queue="mail", id="queued")
+    run_in(Status.PENDING, queue="mail", id="holder")
+    run_in(Status.ENQUEUED, queue="mail", id="queued")
     hands.open().search("queued")
     hands.sees("1 of 1 run for queue 'mail'.")
     hands.click("link", "queued")
@@ -65,14 +67,14 @@ def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
 
 def test_4_an_operator_sees_that_no_worker_serves_a_queue(hands):
     QueueFactory(name="unserved")
-    WorkflowFactory(status=Status.ENQUEUED, queue="unserved")
+    run_in(Status.ENQUEUED, queue="unserved")
     hands.open().sees("No worker serves queue 'unserved'.")
     assert hands.clicks <= 1
 
 
 def test_5_an_operator_finds_the_run_of_an_order(hands):
-    WorkflowFactory(id="of-4711", attributes={"order": 4711})
-    WorkflowFactory(id="of-4712", attributes={"order": 4712})
+    run_in(id="of-4711", attributes={"order": 4711})
+    run_in(id="of-4712", attributes={"order": 4712})
     hands.open().search("order=4711")
     assert hands.page.locator("#result_list tbody tr").count() == 1
     hands.sees("of-4711")
@@ -80,8 +82,8 @@ def test_5_an_operator_finds_the_run_of_an_order(hands):
 
 
 def test_6_an_operator_finds_a_run_by_the_beginning_of_its_id(hands):
-    WorkflowFactory(id="0199aabb-1")
-    WorkflowFactory(id="0199ccdd-2")
+    run_in(id="0199aabb-1")
+    run_in(id="0199ccdd-2")
     hands.open().search("0199aa")
     hands.sees("0199aabb-1")
     assert hands.page.locator("#result_list tbody tr").count() == 1
@@ -111,7 +113,7 @@ def test_8_an_operator_retries_only_the_runs_with_one_error(hands):
 def test_9_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
     monkeypatch.setattr(run_page, "REFRESH", 1)
     QueueFactory(name="mail", paused_at=Now())
-    WorkflowFactory.create_batch(150, status=Status.ENQUEUED, queue="mail")
+    echo.using(queue="mail").enqueue_many([((), {})] * 150)
     hands.open().click("link", "150", within="#durable-queues")
     hands.click("link", "Cancel…")
     hands.click("button", "Cancel: 150 runs")
@@ -124,14 +126,14 @@ def test_9_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
 
 def test_10_an_operator_sees_that_the_worker_of_a_running_run_is_silent(hands):
     worker = ExecutorFactory(hostname="lost", lost=True, heartbeat_at=Now() - timedelta(minutes=2))
-    WorkflowFactory(status=Status.PENDING, executor_id=worker.pk)
+    run_in(Status.PENDING, worker=worker)
     hands.open().click("link", "1", within="#durable-queues td[data-label=Running]")
     hands.sees("is silent.")
     assert hands.clicks <= 4
 
 
 def test_11_an_operator_cancels_a_running_run(hands):
-    run = WorkflowFactory(status=Status.PENDING)
+    run = run_in(Status.PENDING)
     hands.open().click("link", "1", within="#durable-queues td[data-label=Running]")
     hands.click("button", f"Cancel {run.pk}")
     hands.sees("1 run cancelled.")
@@ -140,7 +142,7 @@ def test_11_an_operator_cancels_a_running_run(hands):
 
 
 def test_12_an_operator_runs_a_workflow_again_with_corrected_arguments(hands):
-    failed(name="shop.pay", input='{"args": [1], "kwargs": {}}')
+    failed(name="shop.pay")
     hands.open().click("link", "ago", within="#durable-failures")
     hands.click("link", "Run again…")
     hands.page.get_by_role("textbox", name="Arguments").fill('{"args": [2]}')
@@ -151,9 +153,8 @@ def test_12_an_operator_runs_a_workflow_again_with_corrected_arguments(hands):
 
 
 def test_13_an_operator_forks_many_runs_from_an_earlier_step(hands):
-    for run in (failed(), failed()):
-        for number in (1, 2, 3):
-            StepFactory(workflow=run, step=number)
+    failed(does=three_steps)
+    failed(does=three_steps)
     hands.open().click("link", "2", within="#durable-queues")
     hands.click("link", "Fork…")
     hands.page.get_by_label("From step number").fill("2")
@@ -178,7 +179,7 @@ def test_14_an_operator_retries_runs_one_by_one_without_leaving_the_list(hands):
 
 
 def test_15_an_operator_sees_who_cancelled_a_run(hands):
-    run = WorkflowFactory(status=Status.ENQUEUED, id="dropped")
+    run = run_in(Status.ENQUEUED, id="dropped")
     hands.open().search(run.pk)
     hands.click("button", "Cancel dropped")
     hands.clicks = 0
@@ -190,8 +191,7 @@ def test_15_an_operator_sees_who_cancelled_a_run(hands):
 
 @pytest.mark.parametrize("width", [390, 1440])
 def test_no_page_is_wider_than_the_screen(hands, width):
-    run = failed("x" * 500, name="shop." + "long_name" * 9)
-    StepFactory(workflow=run, step=1, output='"' + "x" * 1500 + '"')
+    run = failed("x" * 500, name="shop." + "long_name" * 9, does=lambda: call_step("pay", "x" * 1500))
     hands.page.set_viewport_size({"width": width, "height": 900})
     of_run = (f"{run.pk}/change/", f"{run.pk}/again/", "ask/retry/?status=ERROR")
     pages = ("queue/default/change/", "limit/add/", "schedule/add/", "executor/")
