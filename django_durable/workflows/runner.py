@@ -38,6 +38,7 @@ from django_durable.workflows.execute_once import aexecute_once, execute_once
 from django_durable.workflows.history import HistoryCache, read_topics
 from django_durable.workflows.missing_code import Deferrals
 from django_durable.workflows.steps import call_step
+from django_durable.workflows.task_outcomes import afinish_task, finish_task, finishes_task
 
 DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed without an outcome
 DELAY_AFTER_REFUSAL = 5.0  # and one whose change of status a signal receiver refused
@@ -80,6 +81,8 @@ class Runner:
         finally:
             self.executions.discard(execution)
             execution.span.seconds = time.monotonic() - began
+        if finishes_task(execution, outcome):
+            return finish_task(execution, outcome, self.recorder, self.using)
         return self._end(execution, outcome)
 
     async def aexecute(self, execution: Execution) -> Outcome:
@@ -96,6 +99,8 @@ class Runner:
         finally:
             self.executions.discard(execution)
             execution.span.seconds = time.monotonic() - began
+        if finishes_task(execution, outcome):
+            return await afinish_task(execution, outcome, self.recorder, self.using)
         return self._end(execution, outcome)
 
     def defer_crashed(self, execution: Execution, error: BaseException) -> None:
