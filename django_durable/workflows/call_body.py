@@ -19,6 +19,7 @@ from django_durable.claimed_run import Run
 from django_durable.exceptions import ControlFlow, DeadlinePassed, Suspended
 from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.request_context import restored
+from django_durable.workflows.arguments import Arguments
 from django_durable.workflows.async_tasks import tasks_as_branches
 from django_durable.workflows.context import WorkflowContext, running_workflow
 from django_durable.workflows.skipped_calls import refuse_to_end
@@ -33,21 +34,16 @@ def due_of(run: Run) -> float | None:
     return time.monotonic() + (run.deadline_us - run.started_us) / 1_000_000
 
 
-def call_body(
-    context: WorkflowContext,
-    declaration: WorkflowDeclaration,
-    args: tuple[Any, ...],
-    kwargs: dict[str, Any],
-) -> Any:
+def call_body(context: WorkflowContext, declaration: WorkflowDeclaration, arguments: Arguments) -> Any:
     """Call the body and return its result. If the run was lost, raise that even if the body caught it.
 
     The last checkpoint may not be committed yet when the body returns or falls asleep; after an error it is.
     """
     if declaration.is_async:
-        return async_to_sync(acall_body)(context, declaration, args, kwargs)
+        return async_to_sync(acall_body)(context, declaration, arguments)
     try:
         with running_workflow(context), restored(context.run.headers, context.run.id):
-            value = _call_blocking(context.run, declaration, args, kwargs)
+            value = _call_blocking(context.run, declaration, *arguments.decode())
     except BaseException as error:
         if not (isinstance(error, Suspended) and error.wait.is_sleep):
             context.await_checkpoints()
@@ -61,16 +57,11 @@ def call_body(
     return value
 
 
-async def acall_body(
-    context: WorkflowContext,
-    declaration: WorkflowDeclaration,
-    args: tuple[Any, ...],
-    kwargs: dict[str, Any],
-) -> Any:
+async def acall_body(context: WorkflowContext, declaration: WorkflowDeclaration, arguments: Arguments) -> Any:
     """Call an async body on the running loop, as `call_body` calls a sync one."""
     try:
         with running_workflow(context), restored(context.run.headers, context.run.id):
-            value = await _call_async(context, declaration, args, kwargs)
+            value = await _call_async(context, declaration, *await arguments.adecode())
     except BaseException as error:
         meant = _meant(context, error)
         if meant is error:

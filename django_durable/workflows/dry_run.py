@@ -29,6 +29,7 @@ from django_durable.payloads.redaction import redacted_failure, redacts
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt, StoredCheckpoint
 from django_durable.statuses import Status
+from django_durable.workflows.arguments import Arguments
 from django_durable.workflows.call_body import call_body
 from django_durable.workflows.calls_that_write import depth
 from django_durable.workflows.context import WorkflowContext
@@ -171,7 +172,6 @@ def replay(workflow_id: str, using: str) -> Replay:
     if row is None:
         raise WorkflowNotFound(workflow_id)
     declaration = workflows.get(row.name)
-    args, kwargs = serializer.decode_call(row.input, row.serialization)
     history = read_history(workflow_id, using)
     with writing_nothing(using) as refusals:
         context = ReplayContext(
@@ -183,18 +183,19 @@ def replay(workflow_id: str, using: str) -> Replay:
             atomic_depth=depth(using),
             is_async=declaration.is_async,
         )
-        end = _end(context, declaration, args, kwargs)
+        arguments = Arguments(context.run)
+        end = _end(context, declaration, arguments)
+    if arguments.error is not None:
+        raise arguments.error
     divergence = _written(refusals, context) or _divergence(row, context, end)
     stopped_at = "" if context.stopped_at is None else str(context.stopped_at)
     count = sum(number > 0 for number in history)
     return Replay(workflow_id, row.name, count, min(context.calls, count), divergence, stopped_at)
 
 
-def _end(
-    context: ReplayContext, declaration: WorkflowDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
-) -> End:
+def _end(context: ReplayContext, declaration: WorkflowDeclaration, arguments: Arguments) -> End:
     try:
-        value = call_body(context, declaration, args, kwargs)
+        value = call_body(context, declaration, arguments)
         return End(serializer.encode(value, "the result", context.run.serialization))
     except BaseException as error:
         return End(error=error)

@@ -1,8 +1,7 @@
-"""Decodes a run's arguments, calls its body once, and turns the value or error into an outcome."""
+"""Calls a run's body once, and turns the value or error into an outcome."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from functools import partial
 from typing import Any
 
@@ -23,11 +22,11 @@ from django_durable.exceptions import (
     UnknownSerialization,
 )
 from django_durable.payloads import serializer
-from django_durable.payloads.model_references import looked_up_at_once
-from django_durable.registry import Call, WorkflowDeclaration
+from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.parents_waiting_forever import warn_of_starvation
 from django_durable.runs.suspend_and_wake import SuspendResult, suspend
 from django_durable.workflows.active_executions import Execution
+from django_durable.workflows.arguments import Arguments
 from django_durable.workflows.blocking_calls import in_thread
 from django_durable.workflows.call_body import acall_body, call_body
 from django_durable.workflows.context import WorkflowContext
@@ -39,14 +38,14 @@ def execute_once(
     context: WorkflowContext, declaration: WorkflowDeclaration, execution: Execution
 ) -> Outcome | None:
     """Call the body once. Returns None to call it again, after an outage or a wait that is already over."""
-    given = _arguments(context, declaration, serializer.decode_call)
-    if not isinstance(given, tuple):
-        return given
+    arguments = Arguments(context.run, declaration.check_call)
     execution.enter_body(context)
     try:
-        value = call_body(context, declaration, *given)
+        value = call_body(context, declaration, arguments)
     except BaseException as error:
         execution.leave_body()
+        if error is arguments.error:
+            return _reject_arguments(context, error)
         return _conclude(context, declaration, error=error)
     execution.leave_body()
     return _conclude(context, declaration, value)
@@ -55,52 +54,32 @@ def execute_once(
 async def aexecute_once(
     context: WorkflowContext, declaration: WorkflowDeclaration, execution: Execution
 ) -> Outcome | None:
-    run = context.run
-    if serializer.is_plain_text(run.input, run.serialization):
-        given = _arguments(context, declaration, serializer.decode_call)
-    else:
-        given = await in_thread(partial(_arguments, context, declaration, _decode_and_fetch))
-    if not isinstance(given, tuple):
-        return given
+    arguments = Arguments(context.run, declaration.check_call)
     value, error = None, None
     execution.enter_body(context)
     try:
-        value = await acall_body(context, declaration, *given)
+        value = await acall_body(context, declaration, arguments)
     except BaseException as raised:
         error = raised
     execution.leave_body()
     try:
-        if error is None and serializer.is_plain(value, run.serialization):
+        if error is None and serializer.is_plain(value, context.run.serialization):
             return _conclude(context, declaration, value)
+        if error is not None and error is arguments.error:
+            return await in_thread(partial(_reject_arguments, context, error))
         return await in_thread(partial(_conclude, context, declaration, value, error))
     finally:
         del error  # its traceback holds this frame
 
 
-def _arguments(
-    context: WorkflowContext, declaration: WorkflowDeclaration, decode: Callable[[str, str], Call]
-) -> Call | Outcome | None:
-    """Decode the run's arguments, for each call anew, as the body may mutate them.
-
-    Returns `Failed` if they are invalid, or None after an outage.
-    """
-    run = context.run
-    try:
-        given = decode(run.input, run.serialization)
-        declaration.check_call(*given)
-    except UnknownSerialization:
-        raise
-    except BaseException as unreadable:
-        if not is_outage(unreadable, context.using):
-            return Failed(serializer.encode_error(unreadable), unreadable)
-        await_database(context.using)  # loading a model instance among them failed
-        return None
-    return given
-
-
-def _decode_and_fetch(text: str, tag: str) -> Call:
-    with looked_up_at_once():
-        return serializer.decode_call(text, tag)
+def _reject_arguments(context: WorkflowContext, error: BaseException) -> Outcome | None:
+    """Fail the run without a retry. Returns None if an outage kept a model instance from being loaded."""
+    if isinstance(error, UnknownSerialization):
+        raise error
+    if not is_outage(error, context.using):
+        return Failed(serializer.encode_error(error), error)
+    await_database(context.using)
+    return None
 
 
 def _conclude(

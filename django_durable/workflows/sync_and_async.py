@@ -15,6 +15,7 @@ from asgiref.sync import async_to_sync, markcoroutinefunction, sync_to_async
 from django.core.exceptions import SynchronousOnlyOperation
 
 from django_durable.claimed_run import Wait
+from django_durable.database import tenants
 from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePassed, Superseded, Suspended
 from django_durable.workflows.async_tasks import AsyncCall, give_up, give_up_again, refuse_to_record
 from django_durable.workflows.blocking_calls import committed, on_thread
@@ -145,6 +146,7 @@ def _wait(context: WorkflowContext | None, turn: Any) -> Any:
         case Wait():
             raise Suspended(turn)
         case AwaitAttempt(body):
+            body = tenants.bind_awaitable(body)
             if context is None or context.await_on_loop is None:
                 return async_to_sync(_awaited)(body)
             return context.await_on_loop(context, body)
