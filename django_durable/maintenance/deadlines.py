@@ -10,6 +10,7 @@ from django_durable.exceptions import WorkflowCancelled
 from django_durable.models.transition_signal import announce, skipping_refused_runs
 from django_durable.payloads import recorded_exceptions
 from django_durable.runs.suspend_and_wake import wake_waiters
+from django_durable.runs.task_runs import send_finished
 
 BATCH = 500
 
@@ -44,4 +45,6 @@ def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> t
         announce(verb, cancelled, using)
         return cancelled
 
-    return skipping_refused_runs(cancel, using)
+    cancelled = skipping_refused_runs(cancel, using)
+    send_finished(cancelled, using)
+    return cancelled
