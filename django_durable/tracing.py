@@ -12,7 +12,7 @@ from contextvars import ContextVar
 from typing import Any
 
 from opentelemetry import trace
-from opentelemetry.context import attach, detach
+from opentelemetry.context import Context, attach, detach
 from opentelemetry.propagate import extract, inject
 from opentelemetry.trace import Span, SpanKind, StatusCode
 
@@ -21,7 +21,7 @@ from django_durable.payloads.recorded_exceptions import describe, summary
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.signals import workflow_enqueued
 from django_durable.workflows.context import enclosing_workflow
-from django_durable.workflows.step_context import StepContext, around_steps
+from django_durable.workflows.step_context import StepContext, around_steps, step_here
 
 SYSTEM = "messaging.system"  # OpenTelemetry's attribute names for message queues
 OPERATION_TYPE = "messaging.operation.type"
@@ -51,6 +51,11 @@ class TraceContext:
     @contextmanager
     def restored(self, value: dict[str, str]) -> Iterator[None]:
         """Open the span of one execution; a run that is suspended has several."""
+        if step_here.get() is not None:
+            # The process of an isolated step needs the baggage, but the worker has the run's span.
+            with _attached(trace.set_span_in_context(trace.get_current_span(), extract(value))):
+                yield
+            return
         context = enclosing_workflow()
         if context is None or context.is_dry_run:
             yield
@@ -63,12 +68,8 @@ class TraceContext:
             "durable.workflow": run.name,
             "durable.attempt": run.attempt + 1,
         }
-        token = attach(extract(value))  # the parent span and the baggage
-        try:
-            with self._span(f"run {run.name}", SpanKind.CONSUMER, facts):
-                yield
-        finally:
-            detach(token)
+        with _attached(extract(value)), self._span(f"run {run.name}", SpanKind.CONSUMER, facts):
+            yield
 
     def _step(self, step: StepContext) -> AbstractContextManager[None]:
         facts: dict[str, Any] = {"durable.step": step.name, "durable.attempt": step.attempt}
@@ -86,6 +87,16 @@ class TraceContext:
             except BaseException as error:
                 _note(span, error)
                 raise
+
+
+@contextmanager
+def _attached(context: Context) -> Iterator[None]:
+    """Make the span and the baggage of this context the current ones."""
+    token = attach(context)
+    try:
+        yield
+    finally:
+        detach(token)
 
 
 def _enqueued(ids: list[str], name: str, queue: str, **_: Any) -> None:
