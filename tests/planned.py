@@ -62,6 +62,7 @@ CHECKPOINTS = {
     "attempts": [1] * len(IDS),
     "seconds": [0.1] * len(IDS),
     "keys": [None] * len(IDS),
+    "fingerprints": [None] * len(IDS),
 }
 ENQUEUED: dict[str, Any] = {
     **dict.fromkeys(("deduplication_id", "app_version", "partition_key", "limit_key")),
@@ -139,14 +140,17 @@ LINE = {
     "update_debounce_begun": Wanted({"id": IDS[0], "max_wait": timedelta(1)}, 50),
     "update_debounced": Wanted(
         {
+            **ENQUEUED,
             "period": timedelta(1),
             "input": "{}",
-            "serialization": "json",
-            "queue": QUEUE,
             "deduplication_ids": ["d", "e"],
-            "name": "w",
         },
         50,
+    ),
+    "update_revoked_claims": Wanted(
+        {"ids": IDS, "tokens": TOKENS, "steps": [99] * 20, "servers": [None] * 20, "ages": [1.0] * 20},
+        900,
+        sorts=True,
     ),
     "update_start_time": Wanted(
         {"ids": IDS, "delay": timedelta(1), "run_at": None, "sources": sources("postpone")}, 900, sorts=True

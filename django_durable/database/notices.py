@@ -105,7 +105,3 @@ def _runs_commit_hooks(connection: Any) -> bool:
     """Whether atomic() will commit the open transaction, and not the caller or a TestCase."""
     blocks = connection.atomic_blocks
     return bool(blocks) and connection.commit_on_exit and not blocks[0]._from_testcase
-
-
-def is_notice_due() -> bool:
-    return settings().notify and _throttle.permits >= 1
