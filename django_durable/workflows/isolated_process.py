@@ -8,13 +8,14 @@ import socket
 import sys
 import time
 from collections.abc import Callable
+from contextlib import ExitStack
 from importlib import import_module
 from typing import Any, NamedTuple, NoReturn
 
 from django.db import connections
 
 from django_durable.claimed_run import Run
-from django_durable.database import routing
+from django_durable.database import routing, tenants
 from django_durable.workflows import telemetry
 from django_durable.workflows.context import WorkflowContext, running_workflow
 from django_durable.workflows.isolated_logs import forward_logs
@@ -36,6 +37,7 @@ class IsolatedCall(NamedTuple):
     run: Run | None
     using: str
     databases: dict[str, str]
+    tenants: tenants.Tenants
     log_levels: dict[str, int]
     trace: dict[str, str]
 
@@ -122,11 +124,14 @@ def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
     run, using = work.run, work.using
     due = None if work.timeout is None else time.monotonic() + work.timeout  # it may have waited for its turn
     step_here.set(work.step._replace(due=due))
-    if run is None:
-        telemetry.continue_trace(work.trace)
-        return function(*work.args, **work.kwargs)
-    context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)
-    with routing.DatabaseScope(using), running_workflow(context), restored(run.headers, run.id):
+    with ExitStack() as stack:
+        if run is not None:
+            context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)
+            stack.enter_context(routing.DatabaseScope(using))
+            stack.enter_context(running_workflow(context))
+            stack.enter_context(restored(run.headers, run.id))
+        # The caller's tenant and span may differ from those with which the run began.
+        tenants.activate(work.tenants)
         telemetry.continue_trace(work.trace)
         return function(*work.args, **work.kwargs)
 

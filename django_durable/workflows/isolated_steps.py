@@ -18,6 +18,7 @@ from contextvars import copy_context
 from typing import Any
 from weakref import WeakKeyDictionary
 
+from django_durable.database import tenants
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.registry import StepDeclaration
 from django_durable.workflows import fork_server, isolated_logs, telemetry
@@ -120,6 +121,7 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
         None if context is None else context.run,
         "default" if context is None else context.using,
         {alias: connections[alias].settings_dict["NAME"] for alias in connections},  # tests change NAME
+        tenants.get_active(),
         isolated_logs.get_levels(),
         telemetry.capture_trace(),
     )
