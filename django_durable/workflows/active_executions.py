@@ -7,11 +7,12 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any
 
-from django_durable.claimed_run import Fence, NoLongerOwned, Outcome, Run
+from django_durable.claimed_run import Failed, Fence, NoLongerOwned, Outcome, Run
 from django_durable.exceptions import Superseded
 from django_durable.instrumentation import Span, report
 from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.runs.witnesses import track
+from django_durable.workflows import telemetry
 from django_durable.workflows.call_body import due_of
 from django_durable.workflows.context import WorkflowContext
 
@@ -38,9 +39,11 @@ class Execution:
         self._context: WorkflowContext | None = None
         self._task: asyncio.Task[Any] | None = None
         self._is_cancelled = False
+        self._sentry_scope: Any = None
 
     def enter_body(self, context: WorkflowContext) -> None:
         """Let `stop` reach the body that is called next, until `leave_body`."""
+        self._sentry_scope = telemetry.get_sentry_scope()
         self._context = context
         self._task = asyncio.current_task() if context.is_async else None
         if self.is_stopped:
@@ -68,7 +71,10 @@ class Execution:
         try:
             self._on_written(self, held)
         finally:
-            if self.span.error is None:
+            if self.span.error is None and isinstance(self.outcome, Failed):
+                with telemetry.use_sentry_scope(self._sentry_scope):
+                    report(self.span)
+            elif self.span.error is None:
                 report(self.span)
 
     def crashed(self, error: BaseException, seconds: float) -> None:
