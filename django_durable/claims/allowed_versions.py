@@ -1,4 +1,4 @@
-"""Identifies a worker in its claims, and decides which application versions it may run."""
+"""Identifies a worker in its claims, and decides which runs it may start."""
 
 from __future__ import annotations
 
@@ -22,12 +22,13 @@ class WorkerIdentity:
     """The executor id and application version under which a worker claims runs.
 
     A worker without a version claims any run. Any other claims runs of its own version, and also unversioned
-    runs if its version is the newest.
+    runs if its version is the newest. Queued runs of the `skipped` workflows are left to other workers.
     """
 
     executor: UUID
     version: str | None = None
     is_newest: bool = True
+    skipped: tuple[str, ...] = ()
 
     @classmethod
     def of(cls, executor: UUID, using: str) -> WorkerIdentity:
@@ -42,7 +43,7 @@ class WorkerIdentity:
     @property
     def ready(self) -> dict[str, Any]:
         """The SQL parameters that select the runs which this worker may start."""
-        return {"version": self.version, "newest": self.is_newest}
+        return {"version": self.version, "newest": self.is_newest, "skipped": list(self.skipped) or None}
 
     def may_start(self, app_version: str | None) -> bool:
         """Return whether this worker may start a run of this version, as SQL decides with `ready`."""

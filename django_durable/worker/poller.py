@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable
+from dataclasses import replace
 from typing import NamedTuple
 from uuid import UUID
 
@@ -174,15 +175,13 @@ class Poller:
             state.follow(served[name], is_listening=is_listening)
 
     def _claimer_of(self, executor: UUID) -> Claimer:
-        """Return the claimer. Its identity changes after a lost lease, and with a newer release."""
-        now, claimer = time.monotonic(), self._claimer
-        if claimer is None:
-            claimer = self._claimer = Claimer(executor, self.served_queues.using)
-        elif claimer.identity.executor != executor or now > self._version_holds_until:
-            claimer.identity = WorkerIdentity.of(executor, self.served_queues.using)
-        else:
-            return claimer
-        self._version_holds_until = math.inf if claimer.identity.version is None else now + VERSION_HOLDS
+        """Return the claimer, with an identity that follows the lease, the release and unknown workflows."""
+        now, using = time.monotonic(), self.served_queues.using
+        claimer = self._claimer = self._claimer or Claimer(executor, using)
+        identity, skipped = claimer.identity, self.slots.runner.deferrals.skipped_names(now)
+        if identity.executor != executor or identity.skipped != skipped or now > self._version_holds_until:
+            claimer.identity = replace(WorkerIdentity.of(executor, using), skipped=skipped)
+            self._version_holds_until = math.inf if claimer.identity.version is None else now + VERSION_HOLDS
         return claimer
 
     def _claim_at_notice(self, claimer: Claimer) -> bool:

@@ -83,5 +83,5 @@ class ReportUnservedQueues(Job):
         return MINUTE * random.uniform(0.9, 1.1)
 
     def _with_work(self, queues: list[str]) -> set[str]:
-        params = {"queues": queues, "version": None, "newest": True}
+        params = {"queues": queues, "version": None, "newest": True, "skipped": None}
         return {row[0] for row in statements.fetch("select_queues_with_work", params, self.using)}

@@ -55,7 +55,7 @@ class Runner:
         self.recorder = recorder
         self.using = using
         self._await_on_loop = await_on_loop
-        self._deferrals = Deferrals()
+        self.deferrals = Deferrals()
         self._histories = HistoryCache(using)
         self.executions = Executions()
 
@@ -183,7 +183,7 @@ class Runner:
     def _put_off(self, run: Run, reason: BaseException) -> Outcome:
         if isinstance(reason, Refused):  # a signal receiver rejected a suspend or a retry
             return _tried_later(run, reason)
-        return self._deferrals.leave_to_others(run, reason)
+        return self.deferrals.leave_to_others(run, reason)
 
 
 def _parked(run: Run) -> Outcome | None:

@@ -238,7 +238,9 @@ def unlimited_claim(chosen: list[str]) -> Iterator[psycopg.Connection[Any]]:
     peer = psycopg.connect(connection.connection.info.dsn, cursor_factory=psycopg.ClientCursor)
     mine = {"ids": chosen, "queue": QUEUE, "executor": uuid4(), "token": uuid4()}
     try:
-        peer.execute(sql.load("update_claimed_planned"), {**mine, "version": None, "newest": True})
+        peer.execute(
+            sql.load("update_claimed_planned"), {**mine, "version": None, "newest": True, "skipped": None}
+        )
         yield peer
     finally:
         peer.close()

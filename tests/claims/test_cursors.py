@@ -99,7 +99,10 @@ class History:
         peer = self._peer()
         if chosen:
             params = {"ids": chosen, "queue": self.queue.name, "executor": uuid4(), "token": uuid4()}
-            peer.execute(sql.load("update_claimed_planned"), {**params, "version": None, "newest": True})
+            peer.execute(
+                sql.load("update_claimed_planned"),
+                {**params, "version": None, "newest": True, "skipped": None},
+            )
         self.peers.append((peer, chosen))
 
     def end_a_peer(self) -> None:

@@ -15,7 +15,7 @@ from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready
 
 USING = "default"
-ANYBODY = {"version": None, "newest": True}
+ANYBODY = {"version": None, "newest": True, "skipped": None}
 ENDINGS: dict[str, Outcome] = {
     "complete": Completed("1"),
     "fail": Failed("{}"),

@@ -6,7 +6,7 @@
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    claimed_run_columns of the claimed runs
 WITH locked AS MATERIALIZED (
-    SELECT w.ctid, w.status, w.queue, w.expires_at, w.app_version
+    SELECT w.ctid, w.id, w.status, w.queue, w.expires_at, w.app_version
     FROM durable_workflow_status AS w
     WHERE w.id = ANY(%(ids)s::text[])
     FOR NO KEY UPDATE SKIP LOCKED
