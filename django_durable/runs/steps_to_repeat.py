@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import math
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -52,29 +52,33 @@ class SeenFailures:
 
     def origin_of(self, error: BaseException, calls: int) -> FailureOrigin | None:
         """Find the steps that caused `error`, else the failures after the last success, else None."""
-        led = self._behind(error, set()) or self._trailing(calls)
+        led = self._behind(error) or self._trailing(calls)
         if not led:
             return None
         steps = sorted({step for met in led for step in met.steps})
         return FailureOrigin(tuple(steps), min(met.then for met in led))
 
-    def _behind(self, error: BaseException | None, seen: set[int]) -> list[SeenFailure]:
-        """Find the nearest recorded failures among an error's group members, causes and contexts."""
-        waiting = [error]
+    def _behind(self, error: BaseException) -> list[SeenFailure]:
+        """Find the nearest recorded failures among an error's group members, causes and contexts.
+
+        Every member of a group is searched. A cause is searched only if the members led to no failure, and a
+        context only if the cause did not either. Groups can be nested too deeply for recursion.
+        """
+        found: list[SeenFailure] = []
+        seen: set[int] = set()
+        # Each error comes with the number of failures above which it is skipped.
+        waiting: list[tuple[BaseException | None, float]] = [(error, math.inf)]
         while waiting:
-            each = waiting.pop()
-            if each is None or id(each) in seen:
+            each, enough = waiting.pop()
+            if each is None or id(each) in seen or len(found) > enough:
                 continue
             seen.add(id(each))
             if id(each) in self._met:
-                return [self._met[id(each)]]
-            if found := self._behind_any(_members(each), seen):
-                return found
-            waiting += (each.__context__, each.__cause__)
-        return []
-
-    def _behind_any(self, errors: Iterable[BaseException], seen: set[int]) -> list[SeenFailure]:
-        return [met for error in errors for met in self._behind(error, seen)]
+                found.append(self._met[id(each)])
+            else:
+                waiting += [(each.__context__, len(found)), (each.__cause__, len(found))]
+                waiting += [(member, math.inf) for member in reversed(_members(each))]
+        return found
 
     def _trailing(self, calls: int) -> list[SeenFailure]:
         found: list[SeenFailure] = []
