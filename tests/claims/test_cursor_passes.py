@@ -7,7 +7,7 @@ from types import SimpleNamespace
 from uuid import uuid4
 
 import pytest
-from django.db import DatabaseError, connection
+from django.db import connection
 from django.test import override_settings
 from django.test.utils import CaptureQueriesContext
 
@@ -91,15 +91,15 @@ def test_a_server_restart_behind_a_pooler_causes_a_full_pass(poll):
     assert poll.passes == 2
 
 
-def test_the_poll_after_a_failed_pass_takes_a_new_snapshot(poll, monkeypatch):
+def test_a_failed_pass_falls_back_to_the_front_and_the_next_one_takes_a_new_snapshot(poll, monkeypatch):
     with monkeypatch.context() as broken:
         in_sql("select_waiting_priorities", "w.rank > walk.rank", "1 / (w.rank - w.rank) > 0")(broken)
         echo.enqueue()
-        with pytest.raises(DatabaseError, match="division by zero"):
-            poll()
-    connection.close()  # to another server, where the numbers of transactions may be lower
-    with CaptureQueriesContext(connection) as sent:
         assert len(poll()) == 1
+    connection.close()  # to another server, where the numbers of transactions may be lower
+    echo.enqueue()
+    with CaptureQueriesContext(connection) as sent:
+        assert len(poll(when_to_use_cursors.BACKOFF_IF_REJECTED + 1)) == 1
     assert any(sql.load("select_snapshot").strip() in text for text in texts(sent.captured_queries))
 
 
