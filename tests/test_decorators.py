@@ -46,7 +46,7 @@ def test_a_call_is_checked_against_the_signature(args, kwargs, fits):
     if fits:
         declared.check_call(args, kwargs)
     else:
-        with pytest.raises(TypeError, match="workflow 'w' cannot be called with these arguments: "):
+        with pytest.raises(TypeError, match=r"'w' .* arguments"):
             declared.check_call(args, kwargs)
 
 

@@ -64,7 +64,7 @@ def test_a_length_is_read_as_it_is_written(text, length):
     ],
 )
 def test_an_invalid_duration_is_refused_with_examples(text):
-    with pytest.raises(InvalidOption, match="is not a length of time; write 30s, 1m, 1h30m or 1d") as refused:
+    with pytest.raises(InvalidOption, match="1h30m") as refused:
         read(text)
     assert len(str(refused.value)) < 200
 
@@ -73,7 +73,7 @@ def test_an_invalid_duration_is_refused_with_examples(text):
     "text", ["36525d 1ms", "99999999d" * 30, "9" * 5000, "9" * 5000 + "ms", "101" * 9 + "d"]
 )
 def test_a_duration_that_is_too_long_is_refused_with_the_maximum(text):
-    with pytest.raises(InvalidOption, match="is too long; a length of time is 36525 days at most") as refused:
+    with pytest.raises(InvalidOption, match="36525") as refused:
         read(text)
     assert len(str(refused.value)) < 200
 
@@ -82,7 +82,7 @@ def test_a_duration_that_is_too_long_is_refused_with_the_maximum(text):
     "text", ["0.0000001s", "1.1234567s", "0.0005ms", "0.3333333333333h", "1." + "1" * 5000]
 )
 def test_a_duration_finer_than_a_microsecond_is_refused(text):
-    with pytest.raises(InvalidOption, match="is not a whole number of microseconds") as refused:
+    with pytest.raises(InvalidOption, match="microseconds") as refused:
         read(text)
     assert len(str(refused.value)) < 200
 

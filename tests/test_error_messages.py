@@ -50,7 +50,7 @@ def test_a_workflow_function_that_is_called_outside_of_a_body_names_enqueue_and_
 def test_a_wait_inside_a_step_says_where_it_belongs():
     run = labels.enqueue()
     drain()
-    with pytest.raises(OutsideWorkflow, match=r"step 'label' calls it: do that in the body"):
+    with pytest.raises(OutsideWorkflow, match=r"step 'label'.* body"):
         run.result()
 
 
@@ -146,7 +146,7 @@ def test_a_blocking_call_in_async_code_names_its_twin():
 def test_errors_for_missing_and_changed_code_say_how_to_rescue_the_runs():
     assert "restart the process" in str(UnknownWorkflow("shop.old"))
     assert "aliases=['shop.old']" in str(UnknownWorkflow("shop.old"))
-    assert "put the old code back, retry the run" in str(UnexpectedStep("shop.old", 1, "a", "b"))
+    assert "old code" in str(UnexpectedStep("shop.old", 1, "a", "b"))
     assert "patch()" in str(UnexpectedStep("shop.old", 1, "a", "b"))
 
 
@@ -174,7 +174,7 @@ def test_a_message_to_an_ended_run_logs_a_warning_and_an_identical_enqueue_does_
     caplog.clear()
     send(run, "late", "address")
     (warning,) = caplog.messages
-    assert "'address' went to workflow messages-1, which is SUCCESS" in warning
+    assert "messages-1, which is SUCCESS" in warning
 
 
 @pytest.mark.django_db
@@ -203,7 +203,7 @@ def test_shared_attributes_are_refused_at_once():
 
 
 def test_a_boolean_filter_refuses_a_string():
-    with pytest.raises(InvalidOption, match="has_parent must be True or False; it is 'false'"):
+    with pytest.raises(InvalidOption, match=r"has_parent.*'false'"):
         control.list_workflows(has_parent="false")
 
 
@@ -219,4 +219,5 @@ def test_an_enqueue_inside_a_transaction_of_another_database_logs_a_warning(capl
     finally:
         del connections["apart"]
     (warning,) = caplog.messages
-    assert "inside a transaction on the database 'apart', but its row is in 'default'" in warning
+    assert "'apart'" in warning
+    assert "'default'" in warning

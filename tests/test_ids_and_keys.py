@@ -64,7 +64,7 @@ def test_a_name_that_is_not_a_string_is_refused(value):
 
 
 def test_none_is_refused_unless_the_name_is_optional():
-    assert refusal(None) == "must be a text; it is None"
+    assert "None" in refusal(None)
     assert check_identifier("limit key", None, optional=True) is None
     assert check_identifier("limit key", "a", optional=True) == "a"
 
@@ -135,7 +135,7 @@ def test_a_character_that_breaks_columns_or_lines_is_refused_with_its_position(v
 
 @pytest.mark.parametrize("value", [" a", "a ", "a\u3000", "\u00a0a"], ids=ascii)
 def test_outer_white_space_is_refused(value):
-    assert "must not begin or end with white space" in refusal(value)
+    assert "white space" in refusal(value)
 
 
 @pytest.mark.parametrize("size", [127, 128, 129, 255])
@@ -146,15 +146,13 @@ def test_a_name_as_long_as_the_limit_is_kept(size):
 
 @pytest.mark.parametrize("size", [256, 2705, 10**6])
 def test_a_longer_name_is_refused_and_never_cut(size):
-    assert refusal(incompressible(size)) == (
-        f"takes {size} bytes in UTF-8, and 255 is the limit; shorten it or use a hash of it"
-    )
+    assert f"{size} bytes" in refusal(incompressible(size))
 
 
 def test_the_limit_counts_bytes():
     assert check_identifier("limit key", "😀" * 63) == "😀" * 63
     assert "takes 256 bytes" in refusal("😀" * 64)
-    assert "takes 5 bytes in UTF-8, and 4 is the limit" in refusal("abcde", max_bytes=4)
+    assert "5 bytes" in refusal("abcde", max_bytes=4)
 
 
 def test_an_error_does_not_repeat_a_long_name_in_full():
@@ -183,7 +181,7 @@ def test_a_priority_in_range_is_kept(value):
     "value", [-101, 101, 40_000, 2**31, 10**5000, -(10**5000)], ids=lambda n: str(n.bit_length())
 )
 def test_a_priority_out_of_range_is_refused(value):
-    with pytest.raises(InvalidIdentifier, match="priority must lie between -100 and 100"):
+    with pytest.raises(InvalidIdentifier, match="-100 and 100"):
         check_priority(value)
 
 

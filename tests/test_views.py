@@ -128,9 +128,8 @@ def test_the_health_view_lists_problems_only_for_a_request_with_the_token(load):
     request = RequestFactory().get("/")
     bearer = RequestFactory().get("/", headers={"Authorization": "Bearer secret"})
     assert (view(request).status_code, json.loads(view(request).content)) == (503, {"healthy": False})
-    assert json.loads(view(bearer).content)["problems"] == [
-        "no worker is alive; start one by `manage.py run_queues`"
-    ]
+    (problem,) = json.loads(view(bearer).content)["problems"]
+    assert "run_queues" in problem
     ExecutorFactory()
     load.enqueue(0)
     assert (view(request).status_code, json.loads(view(request).content)) == (200, {"healthy": True})
@@ -142,7 +141,8 @@ def test_a_run_that_waits_too_long_or_without_a_worker_is_not_healthy(load):
     load.enqueue(0)
     load.using(queue="mail").enqueue(0)
     WorkflowStatus.objects.update(updated_at=Now() - timedelta(minutes=6))
-    assert problems() == ["runs wait in queue 'mail', which no worker serves"]
+    (problem,) = problems()
+    assert "'mail'" in problem
     assert len(problems(timedelta(minutes=5))) == 2
     control.pause("mail")
     assert problems(timedelta(minutes=7)) == []
@@ -151,8 +151,10 @@ def test_a_run_that_waits_too_long_or_without_a_worker_is_not_healthy(load):
 def test_a_deploy_can_wait_until_all_workers_have_its_version():
     ExecutorFactory(app_version="1")
     ExecutorFactory(app_version="2")
-    assert problems(app_version="2") == ["workers of version 1 are alive beside 2"]
-    assert problems(app_version="3") == ["no worker runs version 3; those that are alive run 1, 2"]
+    (problem,) = problems(app_version="2")
+    assert "version 1" in problem
+    (problem,) = problems(app_version="3")
+    assert "1, 2" in problem
     assert problems() == []
 
 

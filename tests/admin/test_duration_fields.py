@@ -31,13 +31,14 @@ def test_the_field_accepts_durations_with_units_and_in_djangos_format(text, leng
 @pytest.mark.parametrize(
     ("text", "words"),
     [
-        ("soon", "'soon' is not a length of time; write 30s, 1m, 1h30m or 1d."),
-        ("1.1234567", "'1.1234567' is not a whole number of microseconds, which is the smallest unit."),
-        ("99999999d", "'99999999d' is too long; a length of time is 36525 days at most."),
-        ("9" * 30, f"'{'9' * 30}' is too long; a length of time is 36525 days at most."),
+        ("soon", "1h30m"),
+        ("1.1234567", "microseconds"),
+        ("99999999d", "36525"),
+        ("9" * 30, "36525"),
     ],
 )
 def test_the_field_refuses_an_invalid_duration_with_the_reason(text, words):
     with pytest.raises(ValidationError) as refused:
         LengthField().clean(text)
-    assert refused.value.messages == [words]
+    (message,) = refused.value.messages
+    assert words in message

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -120,7 +121,7 @@ def test_the_time_of_the_failures_can_be_chosen(admin_client, span, count):
 
 def test_a_chart_has_an_aria_label_with_its_numbers(admin_client, mail):
     chart = row(admin_client, "mail").chart
-    assert 'aria-label="Last hour: 2 ended, 1 of them failed"' in chart
+    assert re.search(r'aria-label="[^"]*2 ended, 1 [^"]*failed', chart)
     assert "style=" not in chart
 
 

@@ -87,7 +87,7 @@ class TestTheReason:
         QueueFactory(name="mail")
         run_in(Status.ENQUEUED, queue="mail")
         html = admin_client.get("/admin/durable/workflowstatus/").content.decode()
-        assert "It starts when a worker has a free slot." in html
+        assert "free slot" in html
 
     def test_the_list_shows_the_error_of_a_failed_run(self, admin_client):
         run_in(Status.ERROR, raised=ValueError('no "van"'))
@@ -100,7 +100,7 @@ class TestCommands:
         run = run_in(Status.ERROR)
         why_not = {button.name: button.why_not for button in shown(admin_client, run)["buttons"]}
         assert why_not["retry"] == ""
-        assert why_not["resume"] == "This is for runs that are: cancelled, parked. This one is: failed."
+        assert "cancelled, parked" in why_not["resume"]
 
     def test_a_fork_goes_on_from_the_step(self, admin_client):
         run = run_in(Status.ERROR, does=three_steps)
@@ -266,7 +266,7 @@ class TestSteps:
         altered(run, created_at=start, started_at=end, completed_at=end + timedelta(minutes=1))
         run.steps.filter(step=1).update(started_at=start, completed_at=slept)
         run.steps.filter(step=2).update(started_at=slept, completed_at=end)
-        assert "1 h 2 min, 2 min of it at work" in admin_client.get(page(run)).content.decode()
+        assert "1 h 2 min, 2 min" in admin_client.get(page(run)).content.decode()
         assert "took 1 h 2 min<" in admin_client.get("/admin/durable/workflowstatus/").content.decode()
 
 

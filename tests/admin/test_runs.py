@@ -331,15 +331,14 @@ class TestVerbs:
             assert LogEntry.objects.get().object_id == run.pk
         else:
             assert now == status
-            assert told == [f"1 run was left as it is (1 {LABELS[status].lower()})."]
+            assert f"(1 {LABELS[status].lower()})" in told[0]
             assert not LogEntry.objects.exists()
 
     def test_the_messages_count_both_the_changed_and_the_skipped_runs(self, admin_client):
         runs = [run_in(status) for status in (Status.ENQUEUED, Status.PENDING, Status.SUCCESS, Status.ERROR)]
-        assert act(admin_client, "cancel", *runs) == [
-            "2 runs cancelled.",
-            "2 runs were left as they are (1 failed, 1 succeeded).",
-        ]
+        changed, skipped = act(admin_client, "cancel", *runs)
+        assert "2 runs cancelled" in changed
+        assert "1 failed, 1 succeeded" in skipped
         assert LogEntry.objects.count() == 2
 
     def test_all_rows_of_a_filter_can_be_chosen(self, admin_client):

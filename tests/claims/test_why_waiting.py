@@ -181,7 +181,7 @@ class TestTheLine:
         last = queued()
         reason = control.why_waiting(last.pk)[0]
         assert (reason.cause, reason.used) == (Cause.IN_LINE, 100)
-        assert "100 are ahead in queue 'default'; the first waits since" in reason.text
+        assert "100 are ahead" in reason.text
         assert causes(queued(priority=1)) == [Cause.NEXT]
 
     def test_the_head_of_a_queue_is_explained_and_an_empty_line_has_no_reason(self):

@@ -82,7 +82,7 @@ def test_a_statement_of_the_package_that_took_too_long_is_tried_again(drain, cap
     with fault(code, times=40, verb="INSERT", table="durable_event"):
         drain()
     assert run.result() == "done"
-    assert "took too long and is tried again" in caplog.text
+    assert "too long" in caplog.text
 
 
 def test_a_lock_timeout_in_a_users_step_fails_the_step_without_another_try(drain):

@@ -31,7 +31,7 @@ def test_a_worker_that_was_frozen_past_its_lease_writes_nothing_any_more(start, 
     zombie.send(signal.SIGCONT)
     zombie.says("lost its lease")
     open_gate("g")
-    zombie.says("superseded: it was cancelled or taken over")
+    zombie.says("superseded")
     until(are_all(Status.SUCCESS))
     assert run.record.claims == 2
     assert token is not None

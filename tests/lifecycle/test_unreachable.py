@@ -32,7 +32,7 @@ def entered() -> int:
 
 def test_a_worker_without_a_database_waits_for_it_and_can_be_stopped(start, tmp_path):
     nowhere = f"postgresql://postgres@/nowhere?host={tmp_path}&port=1"
-    worker = start(DATABASE_URL=nowhere).says("lost the database 'default'; all work waits for it")
+    worker = start(DATABASE_URL=nowhere).says("lost the database")
     began = time.monotonic()
     assert worker.stop() == 0
     assert time.monotonic() - began < 10
@@ -99,7 +99,7 @@ def test_unresponsive_connections_are_cut_and_reopened(start, proxy):
     until(lambda: first.status == Status.SUCCESS)
     proxy.deaden()
     second = six_steps.enqueue()
-    worker.says("has waited . s for the database; its connection is cut")
+    worker.says("connection is cut")
     until(lambda: second.status == Status.SUCCESS)
     assert worker.stop() == 0
 

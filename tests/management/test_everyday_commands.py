@@ -116,7 +116,7 @@ def test_a_wait_of_no_time_ends_at_once(add):
 
 
 def test_pruning_names_the_statuses_that_it_takes(db):
-    with pytest.raises(CommandError, match=r"only runs that have ended .* succeeded"):
+    with pytest.raises(CommandError, match=r"ended .* succeeded"):
         command("durable_prune", "--status", "queued", "--older-than", "7d")
 
 

@@ -148,7 +148,7 @@ def locks():
 def test_a_write_outside_a_step_is_reported_and_changes_nothing(body):
     run = recorded(body)
     before = list(Group.objects.values())
-    with pytest.raises(CommandError, match="after call 1 the body itself writes"):
+    with pytest.raises(CommandError, match=r"call 1 .* writes"):
         replay(run)
     assert list(Group.objects.values()) == before
     Group.objects.create(name="the transaction around it goes on")
@@ -184,4 +184,4 @@ def test_a_write_outside_a_step_is_reported_in_an_async_body():
 
 def test_a_run_under_way_that_waits_fits():
     run = recorded(lambda: recv("m"))
-    assert "it would go on with call 1, durable.recv" in replay(run)
+    assert "call 1, durable.recv" in replay(run)

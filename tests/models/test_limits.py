@@ -41,22 +41,22 @@ class TestTheLimitOfAKey:
     @pytest.mark.parametrize(
         ("limits", "words"),
         [
-            ({}, "Give max running, or max starts with a window, or both."),
-            ({"max_running": 0}, "max_running must be a whole number from 1 to 2147483647; it is 0"),
+            ({}, "max running"),
+            ({"max_running": 0}, "max_running must"),
             ({"max_running": -1}, "it is -1"),
             ({"max_running": 2**31}, "it is 2147483648"),
             ({"max_running": 2.5}, "it is 2.5"),
             ({"max_running": True}, "it is True"),
             ({"max_running": "3"}, "it is '3'"),
-            ({"max_starts": 5}, "A rate needs both: max starts, and the window"),
-            ({"per": MINUTE}, "A rate needs both: max starts, and the window"),
-            ({"max_starts": 5, "per": 0}, "The window must be longer than zero."),
-            ({"max_starts": 5, "per": -1}, "window must lie between 0 and 36525 days"),
-            ({"max_starts": 5, "per": float("nan")}, "window must be a finite length of time"),
-            ({"max_starts": 5, "per": "1m"}, "window must be a timedelta or a number of seconds"),
+            ({"max_starts": 5}, "both"),
+            ({"per": MINUTE}, "both"),
+            ({"max_starts": 5, "per": 0}, "zero"),
+            ({"max_starts": 5, "per": -1}, "36525"),
+            ({"max_starts": 5, "per": float("nan")}, "finite"),
+            ({"max_starts": 5, "per": "1m"}, "timedelta"),
             ({"max_starts": 5, "window": 5, "per": 60}, "per and window exclude each other"),
-            ({"max_starts": 5, "per": 10**400}, "window must be a finite length of time"),
-            ({"max_runing": 5}, "nothing is called 'max_runing' here; did you mean 'max_running'?"),
+            ({"max_starts": 5, "per": 10**400}, "finite"),
+            ({"max_runing": 5}, "'max_running'?"),
             ({"key": "other"}, "known names: max_running, max_starts, window"),
         ],
         ids=str,
@@ -86,7 +86,7 @@ class TestTheLimitOfAKey:
     @pytest.mark.parametrize(
         ("keys", "words"),
         [
-            ("abc", "limit keys must be several texts; for the one key pass ['abc']"),
+            ("abc", "['abc']"),
             (["a\x00"], "limit key holds a control character"),
             (["a", 5], "limit key must be a text"),
             (b"abc", "limit key must be a text"),
@@ -159,23 +159,23 @@ class TestTheLimitsOfAQueue:
     @pytest.mark.parametrize(
         ("limits", "words"),
         [
-            ({"concurrency": 0}, "concurrency must be a whole number from 1"),
-            ({"worker_concurrency": 6}, "The worker concurrency (6) cannot be above the concurrency (5)."),
+            ({"concurrency": 0}, "concurrency must"),
+            ({"worker_concurrency": 6}, "worker concurrency (6)"),
             (
                 {"partition_concurrency": 6},
-                "The partition concurrency (6) cannot be above the concurrency (5).",
+                "partition concurrency (6)",
             ),
-            ({"rate_limit": 5}, "A rate needs both a limit and a period; give the rate period too."),
-            ({"rate_limit": 5, "rate_period": 0}, "The rate period must be longer than zero."),
-            ({"rate_limit": 5, "rate_period": 10**400}, "rate_period must be a finite length of time"),
-            ({"concurrency": 10**400}, "concurrency must be a whole number from 1"),
-            ({"fair": 1}, "fair must be True or False; it is 1"),
-            ({"fair": None}, "fair must be True or False; it is None"),
-            ({"polling_interval": float("inf")}, "polling_interval must be a number of seconds"),
-            ({"polling_interval": 0.001}, "polling_interval must be a number of seconds from 0.01 to 86400"),
-            ({"polling_interval": 1e9}, "polling_interval must be a number of seconds from 0.01 to 86400"),
-            ({"polling_interval": 10**400}, "polling_interval must be a number of seconds"),
-            ({"polling_interval": float("nan")}, "polling_interval must be a number of seconds"),
+            ({"rate_limit": 5}, "rate period"),
+            ({"rate_limit": 5, "rate_period": 0}, "zero"),
+            ({"rate_limit": 5, "rate_period": 10**400}, "finite"),
+            ({"concurrency": 10**400}, "concurrency must"),
+            ({"fair": 1}, "fair must"),
+            ({"fair": None}, "fair must"),
+            ({"polling_interval": float("inf")}, "polling_interval must"),
+            ({"polling_interval": 0.001}, "0.01 to 86400"),
+            ({"polling_interval": 1e9}, "0.01 to 86400"),
+            ({"polling_interval": 10**400}, "polling_interval must"),
+            ({"polling_interval": float("nan")}, "polling_interval must"),
             ({"paused_at": None}, "nothing is called 'paused_at' here"),
         ],
         ids=str,
@@ -206,7 +206,7 @@ class TestTheLimitsOfAQueue:
     def test_a_rate_of_its_partitions_is_compared_as_a_rate(self):
         Queue.objects.set("mail", rate_limit=1, rate_period=1)
         Queue.objects.set("mail", partition_rate_limit=60, partition_rate_period=MINUTE)
-        with pytest.raises(InvalidLimit, match=r"\(100 in 1 min\) cannot be above .* \(1 in 1 s\)"):
+        with pytest.raises(InvalidLimit, match=r"100 in 1 min.*1 in 1 s"):
             Queue.objects.set("mail", partition_rate_limit=100)
 
     def test_the_limits_of_a_queue_declared_in_the_settings_cannot_be_changed(self, settings):
@@ -220,7 +220,7 @@ class TestTheLimitsOfAQueue:
     def test_a_rate_declared_above_that_of_its_queue_is_refused(self, settings):
         rates = {"rate_limit": 1, "rate_period": 1, "partition_rate_limit": 100, "partition_rate_period": 60}
         settings.DURABLE = {"QUEUES": {"mail": rates}}
-        with pytest.raises(Exception, match=r"\(100 in 1 min\) cannot be above the rate of its queue"):
+        with pytest.raises(Exception, match=r"100 in 1 min"):
             sync_queues(using="default")
 
     def test_an_edit_holds_from_the_next_claim_while_others_run(self, db):

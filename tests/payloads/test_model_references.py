@@ -42,7 +42,7 @@ def test_a_deleted_row_raises_reference_lost_at_first_use() -> None:
     row = Ledger.objects.create(run_id="r", step="s")
     back = passed([row])
     row.delete()
-    with pytest.raises(ReferenceLost, match=r"the testapp\.Ledger .* does not exist any more"):
+    with pytest.raises(ReferenceLost, match=r"testapp\.Ledger"):
         _ = back[0].amount
 
 

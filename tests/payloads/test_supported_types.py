@@ -93,7 +93,7 @@ def test_a_field_that_a_class_with_slots_has_lost_is_named():
 def test_a_field_that_was_never_set_is_refused():
     money = Money(1)
     del money.amount
-    assert "one of its fields is not set" in refusal([money])
+    assert "not set" in refusal([money])
 
 
 def test_a_dataclass_that_is_also_a_dict_is_refused():

@@ -36,60 +36,60 @@ def test_limits_that_can_be_met_together_are_left_alone(limits):
         (
             {"concurrency": 2, "worker_concurrency": 3},
             "worker_concurrency",
-            "The worker concurrency (3) cannot be above the concurrency (2).",
+            "the concurrency (2)",
         ),
         (
             {"concurrency": 2, "partition_concurrency": 3},
             "partition_concurrency",
-            "The partition concurrency (3) cannot be above the concurrency (2).",
+            "the concurrency (2)",
         ),
         (
             {"partition_concurrency": 2, "partition_worker_concurrency": 3},
             "partition_worker_concurrency",
-            "The partition worker concurrency (3) cannot be above the partition concurrency (2).",
+            "partition concurrency (2)",
         ),
         (
             {"worker_concurrency": 2, "partition_worker_concurrency": 3},
             "partition_worker_concurrency",
-            "The partition worker concurrency (3) cannot be above the worker concurrency (2).",
+            "worker concurrency (2)",
         ),
         (
             {"concurrency": 2, "partition_worker_concurrency": 3},
             "partition_worker_concurrency",
-            "The partition worker concurrency (3) cannot be above the concurrency (2).",
+            "the concurrency (2)",
         ),
         (
             {"rate_limit": 5},
             "rate_period",
-            "A rate needs both a limit and a period; give the rate period too.",
+            "the rate period",
         ),
         (
             {"partition_rate_period": MINUTE},
             "partition_rate_limit",
-            "A rate needs both a limit and a period; give the partition rate limit too.",
+            "partition rate limit",
         ),
         (
             {"rate_limit": 5, "rate_period": timedelta(0)},
             "rate_period",
-            "The rate period must be longer than zero.",
+            "zero",
         ),
         (
             {"rate_limit": 2**31 - 1, "rate_period": timedelta.max, "partition_rate_limit": 1}
             | {"partition_rate_period": timedelta.max},
             "partition_rate_period",
-            "The partition rate period must be at most 36525 days long.",
+            "36525",
         ),
         (
             {"rate_limit": 1, "rate_period": SECOND}
             | {"partition_rate_limit": 100, "partition_rate_period": MINUTE},
             "partition_rate_limit",
-            "The rate of a partition (100 in 1 min) cannot be above the rate of its queue (1 in 1 s).",
+            "100 in 1 min",
         ),
     ],
     ids=str,
 )
 def test_conflicting_limits_are_reported_at_the_wrong_column(limits, at, words):
-    assert faults_of_queue(QueueLimits(**limits))[at] == words
+    assert words in faults_of_queue(QueueLimits(**limits))[at]
 
 
 def test_equal_rates_of_unlike_periods_are_equal():

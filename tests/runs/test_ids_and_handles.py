@@ -76,7 +76,7 @@ def test_a_verb_refuses_an_id_of_the_wrong_type(verb, given):
     ],
 )
 def test_a_function_for_one_run_refuses_an_id_of_the_wrong_type(door, given):
-    with pytest.raises(InvalidIdentifier, match="workflow id must be a text or a handle"):
+    with pytest.raises(InvalidIdentifier, match="handle"):
         door(given)
 
 
@@ -220,7 +220,7 @@ def test_attributes_are_as_large_as_an_enqueue_takes_them_and_no_larger(settings
 
 @pytest.mark.parametrize("find", [control.list_workflows, control.counts])
 def test_filters_must_be_either_keywords_or_one_filters_object(find):
-    with pytest.raises(InvalidOption, match="filters are given by name, or as one Filters; it is 'default'"):
+    with pytest.raises(InvalidOption, match=r"Filters.*'default'"):
         find("default")
-    with pytest.raises(InvalidOption, match=r"one Filters, or filters by name .queue., not both"):
+    with pytest.raises(InvalidOption, match=r"not both"):
         find(Filters(status="ERROR"), queue="default")

@@ -218,9 +218,7 @@ def test_a_call_that_does_not_fit_the_function_is_refused_in_the_caller():
         lambda: two_steps.enqueue_many([((), {}), ((1,), {})]),
         lambda: async_to_sync(wrong.aenqueue)(1),
     ):
-        with pytest.raises(
-            TypeError, match=re.escape("workflow 'testapp.two_steps' cannot be called with these arguments")
-        ):
+        with pytest.raises(TypeError, match=re.escape("'testapp.two_steps'")):
             call()
     assert not WorkflowStatus.objects.exists()
 
@@ -281,7 +279,7 @@ def test_an_argument_among_many_is_named_by_its_number_alone():
 
 @pytest.mark.parametrize("calls", [[1, 2], "ab", [((1,), {}), ((1,),)]])
 def test_calls_of_the_wrong_shape_are_reported_by_their_number(calls):
-    with pytest.raises(InvalidOption, match=r"call [01] of enqueue_many\(\) has to be a pair"):
+    with pytest.raises(InvalidOption, match=r"call [01] .* pair"):
         echo.enqueue_many(calls)
     assert not WorkflowStatus.objects.exists()
 

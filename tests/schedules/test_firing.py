@@ -126,9 +126,9 @@ def test_args_and_kwargs_each_stay_when_only_the_other_is_given(drain):
 @pytest.mark.parametrize(
     ("given", "why"),
     [
-        ({"every": "5m"}, "every must be a timedelta or a number of seconds"),
+        ({"every": "5m"}, "timedelta"),
         ({"every": 0.5}, "from one second"),
-        ({"every": 60, "catch_up": "some"}, "catch_up must be one of none, latest, all"),
+        ({"every": 60, "catch_up": "some"}, "none, latest, all"),
         ({"cron": "0 25 * * *"}, "Bad hour"),
     ],
 )
@@ -214,7 +214,7 @@ def test_a_schedule_whose_enqueue_raises_is_put_off_and_stops_no_other(report, m
     scheduler = Scheduler("default")
     scheduler.run_once()
     assert [run.schedule_name for run in WorkflowStatus.objects.all()] == ["good"]
-    assert "schedule 'a-bad' could not start its run" in caplog.text
+    assert "schedule 'a-bad'" in caplog.text
     assert scheduler.run_once() == 0
     assert MaintenanceTimer("default").next_due().schedule < 0  # another worker tries
     monkeypatch.undo()

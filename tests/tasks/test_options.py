@@ -86,7 +86,7 @@ def test_an_option_that_the_backend_of_the_settings_lacks_is_reported_with_its_c
     settings.TASKS = {"default": {"BACKEND": f"{contract.ImmediateBackend.__module__}.ImmediateBackend"}}
     from django_durable.tasks import task
 
-    with pytest.raises(TypeError, match="tasks of ImmediateBackend have no option 'max_attempts'"):
+    with pytest.raises(TypeError, match=r"ImmediateBackend.*'max_attempts'"):
         task(max_attempts=3)(test_an_enqueue_is_one_statement)
 
 

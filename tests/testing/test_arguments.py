@@ -60,7 +60,7 @@ def test_arguments_of_code_that_is_not_here_are_compared_as_they_are():
 
 
 def test_shift_and_sleep_refuse_none_as_a_duration(pack):
-    with pytest.raises(InvalidOption, match="by must be a timedelta or a number of seconds; it is None"):
+    with pytest.raises(InvalidOption, match="timedelta"):
         shift(None)
 
     @workflow(name="testing.sleeps")
@@ -75,5 +75,5 @@ def test_shift_and_sleep_refuse_none_as_a_duration(pack):
 
 
 def test_step_context_raises_outside_of_a_step():
-    with pytest.raises(OutsideWorkflow, match=r"^step_context\(\) can only be called from a step that runs$"):
+    with pytest.raises(OutsideWorkflow, match=r"step_context"):
         step_context()

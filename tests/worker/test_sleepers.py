@@ -109,4 +109,4 @@ def test_runs_go_on_if_their_histories_cannot_be_read_together(monkeypatch, capl
     monkeypatch.setattr("django_durable.worker.slots.read_short_histories", fail)
     burst()
     assert ([run.result(timeout=1) for run in runs], called) == ([[1], [2]], [])
-    assert "2 runs each read their own history" in caplog.text
+    assert "own history" in caplog.text

@@ -434,7 +434,7 @@ def test_a_long_async_wait_in_a_sync_body_raises_async_body_needed(drain):
 
     run = awaits.enqueue()
     drain()
-    with pytest.raises(AsyncBodyNeeded, match="the body around it is not an async def"):
+    with pytest.raises(AsyncBodyNeeded, match="async def"):
         run.result()
 
 

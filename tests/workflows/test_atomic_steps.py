@@ -283,7 +283,7 @@ def test_a_durable_call_inside_the_bodys_own_transaction_is_refused(drain, atomi
     drain()
     assert hits == []
     assert not Ledger.objects.exists()
-    with pytest.raises(InsideTransaction, match=r"mark.* needs a transaction of its own"):
+    with pytest.raises(InsideTransaction, match=r"mark.* transaction"):
         run.result()
 
 

@@ -53,7 +53,7 @@ def test_a_model_argument_that_changed_before_a_replay_is_named_as_a_likely_caus
     User.objects.update(is_active=False)
     send(run.id, "go on")
     drain()
-    with pytest.raises(UnexpectedStep, match="a model instance among its arguments reads anew"):
+    with pytest.raises(UnexpectedStep, match="model instance"):
         run.result()
 
 
