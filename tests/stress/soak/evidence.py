@@ -13,6 +13,7 @@ from django.db import InterfaceError, OperationalError, connection
 
 from django_durable import control
 from django_durable.models import Executor, Message, StepOutput, WorkflowStatus
+from tests.stress.soak.managed import PREFIX
 from tests.stress.soak.plan import Run
 from tests.testapp.models import Ledger
 
@@ -130,7 +131,8 @@ def log_changes() -> None:
 def collect(planned: dict[str, Run], calls: Path, watch: LeaseWatch) -> Evidence:
     found = Evidence(planned, unleased=watch.seconds)
     # Read in bulk: handles take a query for each value, which is minutes on a busy machine.
-    for id, status, output in WorkflowStatus.objects.values_list("id", "status", "output"):
+    runs = WorkflowStatus.objects.exclude(name__startswith=PREFIX)  # the operator checks those
+    for id, status, output in runs.values_list("id", "status", "output"):
         found.outcomes[id] = status, _error(id) if status == "ERROR" else json.loads(output or "null")
     steps = StepOutput.objects.filter(name__in=STEP_NAMES, step__gt=0, output__isnull=False)
     for output, at in steps.order_by("completed_at").values_list("output", "completed_at"):
@@ -141,7 +143,8 @@ def collect(planned: dict[str, Run], calls: Path, watch: LeaseWatch) -> Evidence
         found.changes = [Change(*row) for row in cursor.fetchall()]
     for value, pid, since, before, at in map(str.split, calls.read_text().splitlines()):
         found.calls.append(Call(value, int(pid), float(since), before, float(at)))
-    found.ledger = [f"{label}={number}" for label, number in Ledger.objects.values_list("step", "amount")]
+    rows = Ledger.objects.exclude(run_id__startswith=PREFIX).values_list("step", "amount")
+    found.ledger = [f"{label}={number}" for label, number in rows]
     found.messages = list(Message.objects.values_list("workflow_id", "consumed_step"))
     return found
 

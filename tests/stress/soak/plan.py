@@ -17,6 +17,7 @@ QUEUES: dict[str, dict[str, Any]] = {
     "partitioned": {"partition_concurrency": 3, "partition_worker_concurrency": 2, "fair": True},
     "rated": {"rate_limit": 8, "rate_period": 2, "partition_rate_limit": 4, "partition_rate_period": 2},
     "children": {},  # without limits, or parents could block their children
+    "managed": {"concurrency": 6},  # for the runs that get commands
 }
 KEYS: dict[str, dict[str, Any]] = {"scarce": {"max_running": 5}, "metered": {"max_starts": 5, "per": 2}}
 

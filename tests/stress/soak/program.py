@@ -78,17 +78,20 @@ def set_up(server: SoakServer, folder: Path) -> None:
 
 def soak(server: SoakServer, folder: Path, minutes: float, seed: int) -> list[Verdict]:
     from tests.stress.soak.checks import CHECKS, Verdict
+    from tests.stress.soak.commands import Operator
     from tests.stress.soak.evidence import LeaseWatch, collect
     from tests.stress.soak.limit_checks import limits
     from tests.stress.soak.load import Load
 
     load, watch = Load(list(plan.bursts(minutes * 60, seed))), LeaseWatch()
+    operator = Operator(minutes * 60, seed)
     with closing(Fleet(folder, size=3)) as fleet:
         # A frozen worker can hold locks that keep recovery waiting, so that time does not count.
         chaos = Chaos(server, fleet, seed, lambda: None if fleet.frozen else watch.look())
         load.start()
+        operator.start()
         chaos.run(minutes * 60)
-        seconds = drain(chaos, load)
+        seconds = drain(chaos, load, operator)
         fleet.size = 0
         while fleet.awake or fleet.frozen or fleet.stopping:
             chaos.wait(0.25)
@@ -98,16 +101,16 @@ def soak(server: SoakServer, folder: Path, minutes: float, seed: int) -> list[Ve
         print(f"{skipped:,} planned runs were not enqueued, because the work did not keep up.\n")
     found = collect(load.planned(), folder / "calls.log", watch)
     exits = Verdict("workers exit when told to, and only then", f"{fleet.started} workers", fleet.faults)
-    return [*(check(found) for check in CHECKS), *limits(found), exits]
+    return [*(check(found) for check in CHECKS), *limits(found), *operator.verdicts(), exits]
 
 
-def drain(chaos: Chaos, load: threading.Thread) -> float:
+def drain(chaos: Chaos, *sources: threading.Thread) -> float:
     """Wait until all runs have ended, or none ends any more; returns how long that took."""
     connection.close()  # the last disruption may have broken it
     started = moved = time.monotonic()
     before = None
     while time.monotonic() < min(moved + STALLED, started + LONGEST_DRAIN):
-        is_loading, active = load.is_alive(), left()
+        is_loading, active = any(source.is_alive() for source in sources), left()
         if not (is_loading or active):
             break
         if active != before:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from tests.settings import *  # noqa: F403 (settings are read by name)
 from tests.stress.soak import bodies as bodies  # declared by being imported
+from tests.stress.soak import managed as managed
 from tests.stress.soak import plan
 
 DATABASES["default"]["CONN_MAX_AGE"] = 60  # noqa: F405 (as any project in production has it)
