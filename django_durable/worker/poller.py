@@ -23,7 +23,6 @@ from django_durable.worker.polls_after_notices import FOLLOW_UP, SOON, PollTimer
 from django_durable.worker.served_queues import ServedQueues
 from django_durable.worker.slots import Slots
 from django_durable.worker.thread_events import Wakeup
-from django_durable.worker.unanswered_claims import UnansweredClaims
 
 LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
 VERSION_HOLDS = 10.0  # seconds between checks whether this release is the newest
@@ -47,6 +46,7 @@ class Poller:
         *,
         wake: Callable[[], None],
         on_claimed: Callable[[list[Run]], None] = lambda runs: None,
+        on_lost_answer: Callable[[], None] = lambda: None,
         may_begin: Callable[[], bool] = lambda: True,
     ) -> None:
         self.served_queues = served_queues
@@ -54,9 +54,9 @@ class Poller:
         self.heartbeat = heartbeat
         self.wake = wake
         self.on_claimed = on_claimed
+        self.on_lost_answer = on_lost_answer
         self.may_begin = may_begin
         self.timer = PollTimer()
-        self.unanswered = UnansweredClaims(served_queues.using)
         self.last_full_poll = FullPoll(0, True)
         self._wanted_full_poll = 0
         self._queues: dict[str, QueueState] = {}  # in the order of their turns
@@ -108,10 +108,15 @@ class Poller:
         """Claim no more."""
         self._is_closed = True
 
+    @property
+    def executor(self) -> UUID | None:
+        """The id to claim under, or None if this worker must not claim now."""
+        return None if self._is_closed else self.heartbeat.executor
+
     def tick(self) -> float:
         """Poll what is due, and claim. Returns the seconds until the next tick."""
-        executor = self.heartbeat.executor
-        if self._is_closed or executor is None:
+        executor = self.executor
+        if executor is None:
             return math.inf
         if not self.may_begin():
             return SOON
@@ -121,7 +126,6 @@ class Poller:
         wanted = self._wanted_full_poll
         is_full_poll = wanted > self.last_full_poll.number and self.served_queues.is_read
         self._follow_served_queues()
-        self._dispatch(self.unanswered.find(executor, self.slots.owned))
         claimer = self._claimer_of(executor)
         found = self._claim_at_notice(claimer) or self._claim_each(self._poll(is_full_poll, claimer), claimer)
         if is_full_poll:
@@ -130,8 +134,8 @@ class Poller:
 
     def unlimited_claim(self, ahead: int) -> UnlimitedClaim | None:
         """Return a claim for the free slots and `ahead` more, if a queue has a backlog and no limits."""
-        executor = self.heartbeat.executor
-        if self._is_closed or executor is None or not self.may_begin():
+        executor = self.executor
+        if executor is None or not self.may_begin():
             return None
         backlogged = self._backlogged
         if not backlogged or backlogged[0].overdue <= time.monotonic():
@@ -142,7 +146,7 @@ class Poller:
 
     def took(self, runs: list[Run], claim: UnlimitedClaim) -> None:
         """Dispatch what a plain claim took."""
-        self._dispatch(runs, claim.slots)
+        self.dispatch(runs, claim.slots)
         count = len(runs) if claim.only_woken else claim.slots  # queued runs may follow the last woken one
         self._was_claimed(self._queues[claim.queue], ClaimResult(runs), count)
 
@@ -253,11 +257,11 @@ class Poller:
             result = claimer.claim(state.queue.name, count)
         except Exception as error:
             if code_of(error) is None or is_connection_lost(error):
-                self.unanswered.note_lost_answer()  # the server did not say that the claim is undone
+                self.on_lost_answer()  # the server did not say that the claim is undone
             if succeeds_later(error):
                 raise
             return state.failed(error)
-        self._dispatch(result.runs)
+        self.dispatch(result.runs)
         if result.peer_at_work and not result.runs:
             state.met_a_peer()
             return True
@@ -278,7 +282,8 @@ class Poller:
             queues[state.queue.name] = queues.pop(state.queue.name)
             self._queues = queues
 
-    def _dispatch(self, runs: list[Run], ahead: int = 0) -> None:
+    def dispatch(self, runs: list[Run], ahead: int = 0) -> None:
+        """Start claimed runs, of which `ahead` may wait for a slot."""
         if runs:
             self.slots.start(runs, ahead)  # first: if the next line raises, the runs must not be left behind
             self.on_claimed(runs)
@@ -294,4 +299,4 @@ class Poller:
     def _until_planned_poll(self) -> float:
         now = time.monotonic()
         due = min((state.due for state in self._queues.values() if not state.has_backlog), default=math.inf)
-        return max(0.0, min(due, self.unanswered.due, self.timer.next_at(now)) - now)
+        return max(0.0, min(due, self.timer.next_at(now)) - now)

@@ -15,6 +15,7 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
+from functools import partial
 from uuid import UUID
 
 from django.db import Error, connections, transaction
@@ -25,9 +26,14 @@ from django_durable.conf import settings
 from django_durable.database import routing
 from django_durable.database.outages import through_outages
 from django_durable.exceptions import InsideWorkflow, InvalidOption
+from django_durable.maintenance.crashed_workers import BATCH, requeue_runs_of
 from django_durable.maintenance.deadlines import cancel_overdue
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
-from django_durable.models.transition_signal import announce_claims, has_claim_receivers
+from django_durable.models.transition_signal import (
+    announce_claims,
+    has_claim_receivers,
+    skipping_refused_runs,
+)
 from django_durable.options import Options
 from django_durable.registry import Call
 from django_durable.runs import enqueue
@@ -88,7 +94,7 @@ class LocalExecutor:
         self.pid = os.getpid()
         self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="durable-start")
         self._lock = threading.Lock()
-        self._running = 0
+        self._running: list[str] = []
         self._lease = self._new_lease()
         self._idle = threading.Event()
 
@@ -98,13 +104,13 @@ class LocalExecutor:
     def _run(self, workflow_id: str) -> None:
         using = self.using
         try:
-            executor = self._enter()
+            executor = self._enter(workflow_id)
             try:
                 for run in through_outages(lambda: _claim(workflow_id, executor, using), using):
                     with _deadline_kept(run, using):
                         _execute(run, using)
             finally:
-                self._leave()
+                self._leave(workflow_id)
         except BaseException as error:  # nothing reads the future's exception
             extra = {"event": "start_error", "workflow_id": workflow_id}
             logger.critical(
@@ -118,7 +124,7 @@ class LocalExecutor:
         row = Registration(using=self.using, lease=own.lease, app_version=own.app_version, is_worker=False)
         return Lease(row, logger)
 
-    def _enter(self) -> UUID:
+    def _enter(self, workflow_id: str) -> UUID:
         with self._lock:
             if not self._running:
                 self._lease = self._new_lease()
@@ -130,12 +136,12 @@ class LocalExecutor:
                 threading.Thread(
                     target=self._keep, args=[self._idle], daemon=True, name="durable-lease"
                 ).start()
-            self._running += 1
+            self._running.append(workflow_id)
             return executor
 
-    def _leave(self) -> None:
+    def _leave(self, workflow_id: str) -> None:
         with self._lock:
-            self._running -= 1
+            self._running.remove(workflow_id)
             if not self._running:
                 self._idle.set()
                 self._lease.end()
@@ -153,7 +159,12 @@ class LocalExecutor:
     def _renew(self) -> None:
         with self._lock:
             if self._running:
-                self._lease.renew_or_register()
+                executor = self._lease.renew_or_register()
+                skipping_refused_runs(partial(self._requeue_strays, executor), self.using)
+
+    def _requeue_strays(self, executor: UUID, refused: list[str]) -> None:
+        """Give workers the runs that a failover has left to this executor, and that no thread executes."""
+        requeue_runs_of(executor, BATCH, self.using, refused=[*refused, *self._running])
 
 
 _processes: list[LocalExecutor] = []

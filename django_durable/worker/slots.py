@@ -45,6 +45,7 @@ class Slots:
         most: float = math.inf,
         on_slot_free: Callable[[], None] = lambda: None,
         on_end: Callable[[Run, Outcome | None], None] = lambda run, outcome: None,
+        on_superseded: Callable[[], None] = lambda: None,
     ) -> None:
         self.sync_slots = sync_slots
         self.async_slots = async_slots
@@ -54,6 +55,7 @@ class Slots:
         self.releaser = releaser
         self.on_slot_free = on_slot_free
         self.on_end = on_end
+        self.on_superseded = on_superseded
         self._defaults = default_context(using)
         self.event_loop = EventLoop(using)
         self.runner = Runner(recorder, using, self.event_loop.await_step)
@@ -220,6 +222,8 @@ class Slots:
         if not held and execution in self._owned:
             self.releaser.free_place(execution.run)
         self._end(execution, word_for(execution.outcome, held), execution.outcome)
+        if not held:
+            self.on_superseded()
 
     def _end(self, execution: Execution, what_became: str, outcome: Outcome | None = None) -> None:
         run = self._owned.pop(execution, None)

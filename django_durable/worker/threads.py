@@ -42,6 +42,7 @@ from django_durable.worker.slots import Slots
 from django_durable.worker.stop_lost_runs import StopLostRuns
 from django_durable.worker.stuck_work import ReportHeldSlots, ReportUnservedQueues
 from django_durable.worker.thread_events import Wakeup
+from django_durable.worker.unanswered_claims import AdoptStrayRuns
 from django_durable.worker.write_and_claim import WriteAndClaim
 
 WAIT_FOR_MAINTENANCE = 5.0  # seconds until claims begin without it
@@ -72,7 +73,11 @@ class WorkerThreads:
             self.heartbeat,
             wake=self._wake_poller,
             on_claimed=self._claimed,
+            on_lost_answer=lambda: self.stray_runs.search_soon(),
             may_begin=self._may_begin,
+        )
+        self.stray_runs: AdoptStrayRuns = AdoptStrayRuns(
+            self.poller, self.using, settings.lease, wake=lambda: self._wake("poller", self.stray_runs)
         )
         self.write_and_claim: WriteAndClaim = WriteAndClaim(
             self.writer, self.poller, self.slots, wake=lambda: self._wake("poller", self.write_and_claim)
@@ -130,6 +135,7 @@ class WorkerThreads:
             most=math.inf if self.options.max_tasks is None else self.options.max_tasks,
             on_slot_free=lambda: self.poller.slot_freed(),
             on_end=self._run_ended,
+            on_superseded=lambda: self.stray_runs.search_soon(),
         )
 
     def _heartbeat(self) -> Heartbeat:
@@ -178,6 +184,7 @@ class WorkerThreads:
                 self.served_queues,
                 self.capacity_notices,
                 self.releaser,
+                self.stray_runs,
                 longest_pause=1.0,
             ),
         ]

@@ -73,7 +73,7 @@ class WriteAndClaim(Job):
         try:
             runs = self.writer.write(claim)
         except BaseException:
-            self.poller.unanswered.note_lost_answer()
+            self.poller.on_lost_answer()
             raise
         self._goes_apart = False
         if runs:

@@ -5,24 +5,18 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from types import SimpleNamespace
 
 import pytest
 from django.db import connection
 from django.test import override_settings
 
 from django_durable import Status
-from django_durable.claims.claim_runs import Claimer
 from django_durable.conf import settings
 from django_durable.models import Queue
-from django_durable.worker import unanswered_claims
 from django_durable.worker.command_line import WorkerOptions
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.threads import WorkerThreads
-from django_durable.worker.unanswered_claims import UnansweredClaims
-from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LEASE = 1.0
@@ -92,49 +86,3 @@ def test_runs_of_a_claim_whose_answer_was_lost_go_on(limits):
     finally:
         with connection.cursor() as cursor:
             cursor.execute(LET_COMMITS_GO)
-
-
-class TestUnansweredClaims:
-    @pytest.fixture
-    def claimer(self) -> Claimer:
-        return Claimer(ExecutorFactory.create().id, "default")
-
-    @pytest.fixture
-    def strays(self, monkeypatch) -> UnansweredClaims:
-        monkeypatch.setattr(unanswered_claims, "SOON", 0.0)
-        found = UnansweredClaims("default")
-        found.note_lost_answer()
-        return found
-
-    def test_the_search_skips_known_runs_and_runs_of_other_workers(self, claimer, strays):
-        echo.enqueue(1)
-        known = claimer.claim("default", 5).runs
-        lost = echo.enqueue(2)
-        claimer.claim("default", 5)
-        echo.enqueue(3)
-        claim_ready(5)
-        (stray,) = strays.find(claimer.identity.executor, known)
-        assert stray.id == lost.id
-
-    def test_the_search_skips_runs_that_have_ended(self, claimer, strays):
-        run = echo.enqueue(1)
-        claimer.claim("default", 5)
-        run.cancel()
-        assert strays.find(claimer.identity.executor, []) == []
-
-    def test_no_query_is_sent_while_every_claim_is_answered(self, claimer, django_assert_num_queries):
-        echo.enqueue(1)
-        claimer.claim("default", 5)
-        with django_assert_num_queries(0):
-            assert UnansweredClaims("default").find(claimer.identity.executor, []) == []
-
-    def test_the_search_repeats_at_growing_intervals_of_up_to_a_minute(self, claimer, monkeypatch):
-        clock = SimpleNamespace(now=0.0)
-        monkeypatch.setattr(unanswered_claims, "time", SimpleNamespace(monotonic=lambda: clock.now))
-        strays, pauses = UnansweredClaims("default"), []
-        strays.note_lost_answer()
-        for _ in range(9):
-            pauses.append(strays.due - clock.now)
-            clock.now = strays.due
-            strays.find(claimer.identity.executor, [])
-        assert pauses == [1, 2, 4, 8, 16, 32, 60, 60, 60]

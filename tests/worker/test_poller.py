@@ -28,7 +28,7 @@ from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
 LONGEST = 30
-POLLING = ("worker.unanswered_claims", "worker.poller", "worker.poll_intervals", "worker.write_and_claim")
+POLLING = ("worker.poller", "worker.poll_intervals", "worker.write_and_claim")
 
 
 @pytest.fixture(autouse=True)
