@@ -20,6 +20,7 @@ import time
 from collections import OrderedDict
 from collections.abc import Iterable
 from typing import NamedTuple
+from weakref import WeakValueDictionary
 
 from django_durable.claimed_run import Fence
 
@@ -73,6 +74,12 @@ class Witnesses:
         self._confirmed_at.move_to_end(witness)
 
 
+_tracked: WeakValueDictionary[Fence, Witnesses] = WeakValueDictionary()
+
+
 def track(fence: Fence) -> Witnesses:
-    """Return an empty set of witnesses, so that no write is checked yet."""
-    return Witnesses()
+    """Return the witnesses of an execution. They are kept for as long as anything refers to them."""
+    witnesses = _tracked.get(fence)
+    if witnesses is None:
+        witnesses = _tracked[fence] = Witnesses()
+    return witnesses

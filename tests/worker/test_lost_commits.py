@@ -1,0 +1,170 @@
+"""A failover loses a run's latest commits, while the worker lives on and keeps its connections.
+
+The tests undo commits by hand. tests/stack/test_failover.py promotes a real replica.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+
+import pytest
+from django.db import connection
+
+from django_durable import (
+    Status,
+    continue_as_new,
+    control,
+    recv,
+    send,
+    set_event,
+    sleep,
+    step,
+    workflow,
+    workflow_id,
+    write_stream,
+)
+from django_durable.models import Queue, StepOutput, WorkflowStatus
+from django_durable.worker import unanswered_claims
+from django_durable.worker.in_web_server import BackgroundWorker
+from tests.lifecycle.workers import until
+from tests.testapp.models import Ledger
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture(autouse=True)
+def worker(transactional_db, settings, monkeypatch):
+    settings.DURABLE = {**getattr(settings, "DURABLE", {}), "LEASE": 3, "SUSPEND_AFTER": 0.01}
+    monkeypatch.setattr(unanswered_claims, "SOON", 0.02)
+    worker = BackgroundWorker(slots=2, poll_interval=0.05)
+    worker.start()
+    yield
+    worker.stop()
+
+
+@step(atomic=True)
+def book(entry):
+    Ledger.objects.create(run_id=workflow_id(), step=entry)
+
+
+def entries():
+    return list(Ledger.objects.order_by("pk").values_list("step", flat=True))
+
+
+def lose_records(run_id):
+    StepOutput.objects.filter(workflow_id=run_id).delete()
+    Ledger.objects.all().delete()
+
+
+@step
+def plain():
+    pass
+
+
+@step
+def publish():
+    write_stream("log", 1)
+
+
+def fail():
+    raise ValueError
+
+
+NEXT_WRITES = {
+    "plain step": plain,
+    "atomic step": lambda: book("second"),
+    "child": lambda: echo.enqueue(1),
+    "message": lambda: send(workflow_id(), "hello"),
+    "event": lambda: set_event("state", 1),
+    "stream in a step": publish,
+    "sleep": lambda: sleep(3600),
+    "wait": recv,
+    "continue_as_new": lambda: continue_as_new(is_new=True),
+    "success": lambda: None,
+    "failure": fail,
+}
+
+
+@pytest.mark.parametrize("write", NEXT_WRITES.values(), ids=NEXT_WRITES)
+def test_nothing_is_written_on_top_of_a_lost_step(write):
+    calls = []
+
+    @workflow(name="test.transfer")
+    def transfer(is_new=False):
+        if is_new:
+            return
+        book("first")
+        calls.append(1)
+        if len(calls) == 1:
+            lose_records(workflow_id())
+        write()
+
+    run = transfer.enqueue()
+    until(lambda: run.status in (Status.SUCCESS, Status.ERROR, Status.WAITING))
+    assert len(calls) == 2
+    assert entries() in (["first"], ["first", "second"])
+    assert WorkflowStatus.objects.filter(parent_id=run.id).count() <= 1
+
+
+def test_an_async_body_repeats_the_lost_steps_of_its_branches():
+    first_is_lost, begun = threading.Event(), []
+
+    @step
+    def lose():
+        if not first_is_lost.is_set():
+            lose_records(workflow_id())
+            first_is_lost.set()
+
+    @workflow(name="test.branches")
+    async def branches():
+        begun.append(1)
+        await asyncio.gather(book.acall("first"), plain.acall())
+        await lose.acall()
+        await book.acall("second")
+
+    run = branches.enqueue()
+    run.result(timeout=30)
+    assert entries() == ["first", "second"]
+    assert len(begun) == 2
+
+
+def test_a_run_whose_outcome_was_lost_runs_again_while_others_of_its_claim_are_running():
+    may_end, claims = threading.Event(), {}
+
+    @workflow(name="test.pair")
+    def pair(waits):
+        row = WorkflowStatus.objects.filter(pk=workflow_id())
+        claims[waits] = row.values("status", "claim_token", "claim_seq", "executor_id", "completed_at").get()
+        return may_end.wait(30) if waits else None
+
+    short, long = pair.enqueue_many([((False,), {}), ((True,), {})])
+    short.result(timeout=30)
+    WorkflowStatus.objects.filter(pk=short.id).update(**claims[False])
+    until(lambda: short.status == Status.SUCCESS)
+    may_end.set()
+    assert long.result(timeout=30)
+
+
+def test_a_cancelled_run_gives_up_its_slot_in_a_limit_again_if_that_commit_was_lost():
+    Queue.objects.set("default", concurrency=1)
+    rows = []
+
+    @workflow(name="test.cancelled")
+    def cancelled():
+        canceller = threading.Thread(target=cancel, args=[workflow_id()])
+        canceller.start()
+        canceller.join()
+
+    def cancel(run_id):
+        control.cancel(run_id)
+        rows.extend(WorkflowStatus.objects.values("claim_seq", "cancelled_claim", "executor_id"))
+        connection.close()
+
+    run = cancelled.enqueue()
+    row = WorkflowStatus.objects.filter(pk=run.id)
+    until(lambda: rows and row.get().executor_id is None)
+    row.update(**rows[0])
+    assert echo.enqueue(1).result(timeout=30) == 1
+    until(lambda: row.get().executor_id is None)
