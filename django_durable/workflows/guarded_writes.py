@@ -41,7 +41,7 @@ def fenced(do: Callable[[int], Any]) -> Any:
     context = enclosing_workflow()
     assert context is not None
     number = step_number() or context.numbering.last
-    return guarded(lambda: do(number))
+    return _while_owned(context, lambda: do(number), own_row_first=True)
 
 
 def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
@@ -52,18 +52,18 @@ def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
     context = enclosing_workflow()
     if context is None or current() is not None:
         return act()
-    return through_conflicts(
-        lambda: _while_owned(context, act, own_row_first=own_row_first), context.using, waits_for_locks=True
-    )
+    return _while_owned(context, act, own_row_first=own_row_first)
 
 
 def _while_owned(context: WorkflowContext, act: Callable[[], R], *, own_row_first: bool) -> R:
-    with read_committed(context.using), transaction.atomic(using=context.using):
-        if own_row_first:
-            server = lock_own_run(context.fence, context.using)
-            value = act()
-        else:
-            value = act()
-            server = lock_own_run(context.fence, context.using)
-    context.witnesses.confirm_write(server)
+    def transact() -> tuple[R, int]:
+        with read_committed(context.using), transaction.atomic(using=context.using):
+            if own_row_first:
+                server = lock_own_run(context.fence, context.using)
+                return act(), server
+            return act(), lock_own_run(context.fence, context.using)
+
+    value, server = through_conflicts(transact, context.using, waits_for_locks=True)
+    if current() is None:  # No record depends on the progress that a body reports.
+        context.witnesses.confirm_write(server)
     return value

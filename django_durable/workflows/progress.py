@@ -17,13 +17,13 @@ INTERVAL = 1.0  # minimum seconds between writes of a fraction, and between poll
 
 
 def progress(done: float | str) -> Operation:
-    """Publish the progress as an event. Does nothing outside a run."""
+    """Publish the progress as an event. Does nothing outside a run, or in a dry run."""
     return at_once(lambda: _report(done))
 
 
 def _report(done: float | str) -> None:
     context = enclosing_workflow()
-    if context is None:
+    if context is None or context.is_dry_run:
         return
     now = time.monotonic()
     if isinstance(done, str) or done >= 1 or now - context.reported_at >= INTERVAL:
@@ -34,7 +34,7 @@ def _report(done: float | str) -> None:
 def is_cancelled() -> bool:
     """Whether the run should stop. A worker polls for its runs; elsewhere, sync code polls here."""
     context = enclosing_workflow()
-    if context is None:
+    if context is None or context.is_dry_run:
         return False
     if context.recorder.blocks and not is_on_loop():
         _ask(context)

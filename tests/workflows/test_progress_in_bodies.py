@@ -1,0 +1,43 @@
+"""progress() and cancelled() when the body calls them, not a step."""
+
+from __future__ import annotations
+
+import pytest
+
+from django_durable import cancelled, control, progress, step, workflow, workflow_id
+from django_durable.testing import drain
+from django_durable.workflows.context import running_workflow
+
+pytestmark = pytest.mark.django_db
+
+
+@step
+def pack():
+    pass
+
+
+def test_a_cancelled_run_keeps_its_progress():
+    @workflow(name="test.export")
+    def export():
+        run_id = workflow_id()
+        progress("before")
+        with running_workflow(None):  # as if another process did it
+            control.cancel(run_id)
+        progress("after")
+
+    run = export.enqueue()
+    drain()
+    assert control.events(run.id) == {"progress": "before"}
+
+
+def test_a_body_that_reports_progress_and_checks_for_a_cancel_can_be_replayed():
+    @workflow(name="test.order")
+    def order():
+        pack()
+        progress("half way")
+        if not cancelled():
+            pack()
+
+    run = order.enqueue()
+    drain()
+    assert control.replay(run.id).fits
