@@ -200,7 +200,8 @@ def _megabytes(text: str) -> int:
 
 def _writable(text: str) -> Path:
     path = Path(text)
-    if path.is_dir() or not os.access(path if path.exists() else path.parent, os.W_OK):
+    is_writable = os.access(path if path.exists() else path.parent, os.W_OK)
+    if path.is_dir() or not path.parent.is_dir() or not is_writable:
         raise argparse.ArgumentTypeError(f"no file can be written at {quoted(text)}")
     return path
 

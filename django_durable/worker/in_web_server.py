@@ -10,6 +10,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from typing import Any
 
+from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
 from django_durable.worker.command_line import parse_keywords
@@ -32,6 +33,8 @@ class BackgroundWorker:
     """Runs `run_queues` on a thread, with keyword options such as `slots=2`. Does not survive a fork."""
 
     def __init__(self, *, database: str | None = None, **options: Any) -> None:
+        if database and database not in connections:
+            raise ImproperlyConfigured(f"There is no database {database!r} in DATABASES.")
         switches = {name: options.pop(name) for name in SWITCHES if name in options}
         keywords = {"database": database, "shutdown_timeout": SHUTDOWN_TIMEOUT, **options}
         self.options = replace(parse_keywords(keywords), **switches)
