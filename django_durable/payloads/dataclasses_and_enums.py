@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import dataclasses
 from enum import Enum, Flag
+from inspect import getattr_static
+from types import GetSetDescriptorType, MemberDescriptorType
 from typing import Any, NamedTuple
 
 from django_durable.payloads.imports import find_loaded, find_stored
@@ -57,6 +59,20 @@ def native_base(cls: type) -> type:
     return cls
 
 
+def set_attribute(instance: Any, name: str, value: Any) -> None:
+    """Store an attribute in its slot or in `__dict__`, bypassing `__setattr__` and properties.
+
+    A callable value is left out if it would replace a method.
+    """
+    inherited = getattr_static(type(instance), name, None)
+    if type(inherited) in (MemberDescriptorType, GetSetDescriptorType) and not name.endswith("__"):
+        inherited.__set__(instance, value)  # type: ignore[union-attr]
+    elif not (callable(value) and hasattr(type(inherited), "__get__")):
+        if not type(instance).__dictoffset__:
+            raise AttributeError(f"{type_name(type(instance))} has no attribute {name!r}")
+        object.__getattribute__(instance, "__dict__")[name] = value
+
+
 GENERIC_ALIAS = "__orig_class__"  # set by `Box[int](…)`; not stored, as it adds nothing to the fields
 
 
@@ -87,11 +103,11 @@ def dump_enum(member: Enum) -> list[Any]:
 
 
 def load_enum(data: list[Any]) -> Enum:
-    path, key = data
-    kind = _found(path)
+    kind, key = _class_and(data)
     if not issubclass(kind, Enum):
         raise LookupError(f"{type_name(kind)} is no longer an enum")
-    return kind(key) if issubclass(kind, Flag) else kind.__members__[key]
+    member: Enum = kind(key) if issubclass(kind, Flag) and type(key) is int else kind.__members__[key]
+    return member
 
 
 def dump_dataclass(instance: Any) -> Record:
@@ -109,13 +125,16 @@ def dump_dataclass(instance: Any) -> Record:
 
 def load_dataclass(data: list[Any]) -> Any:
     """Rebuild a dataclass instance without `__init__`; a field added since takes its default."""
-    path, values = data
-    kind = _found(path)
+    kind, values = _class_and(data)
     if not is_dataclass(kind):
         raise LookupError(f"{type_name(kind)} is no longer a dataclass")
     instance: Any = object.__new__(kind)
+    declared = kind.__dataclass_fields__
     for name, value in (_defaults(kind, values) | values).items():
-        object.__setattr__(instance, name, value)
+        if name in declared:
+            object.__setattr__(instance, name, value)  # a field may be a descriptor
+        else:
+            set_attribute(instance, name, value)
     return instance
 
 
@@ -128,8 +147,7 @@ def dump_namedtuple(instance: Any) -> Record:
 
 
 def load_namedtuple(data: list[Any]) -> Any:
-    path, values = data
-    kind: Any = _found(path)
+    kind, values = _class_and(data)
     if not is_namedtuple(kind):
         raise LookupError(f"{type_name(kind)} is no longer a named tuple")
     values = kind._field_defaults | values
@@ -146,13 +164,17 @@ def _importable(kind: type) -> str:
     return path_of(kind)
 
 
-def _found(path: str) -> type:
+def _class_and(data: list[Any]) -> tuple[Any, Any]:
+    """Split stored data into the class that it names, and the key of a member or the values of fields."""
+    path, content = data
+    if type(path) is not str or type(content) not in (str, int, dict):
+        raise TypeError("expected the path of a class, and a member or fields")
     kind = find_class(path, importing=True)
     if kind is None:
         raise LookupError(
             f"there is no class {path!r}; if it was moved, keep it importable under its old name"
         )
-    return kind
+    return kind, content
 
 
 def _further_attributes(instance: Any, fields: dict[str, Any]) -> dict[str, Any]:

@@ -15,24 +15,24 @@ from django_durable.payloads.dataclasses_and_enums import (
 )
 
 # "obj" is the object on which an AttributeError occurred.
-NOT_STATE = {"__notes__", "__durable_traceback__", "__dict__", "__weakref__", "obj"}
+NOT_STATE = {"__notes__", "__durable_traceback__", "__durable_message__", "__dict__", "__weakref__", "obj"}
 # Maps a module that creates its exception classes lazily to a function that makes it create them.
 MAKERS_OF_CLASSES: dict[str, Callable[[], None]] = {}
 
 
 def bases_of(kind: type) -> Iterator[str]:
-    """Yield the paths of fallbacks for a class: its importable bases, up to the first built-in one."""
+    """Yield the paths of fallbacks for a class: the importable exceptions that it extends."""
     for base in kind.__mro__[1:]:
-        if is_importable(base):
+        if issubclass(base, BaseException) and is_importable(base):
             yield path_of(base)
-        if base.__module__ == "builtins":
+        if base is Exception:
             return
 
 
 def class_of(data: dict[str, Any], *, in_body: bool) -> type[BaseException] | None:
     """Return the class of a recorded error, or None if it cannot be restored here.
 
-    In a workflow body, a missing class is replaced by one of the same name that extends a recorded base.
+    In a workflow body, a missing class is replaced by one of the same name that extends the recorded bases.
     """
     found = _found(data["type"], importing=in_body)
     if found is not None:
@@ -47,7 +47,7 @@ def class_of(data: dict[str, Any], *, in_body: bool) -> type[BaseException] | No
     if len(alike) == 1:
         return alike[0]
     names = {"__module__": module, "__qualname__": name}
-    return type(name.rpartition(".")[2], alike or (bases[0],), names)
+    return type(name.rpartition(".")[2], alike or tuple(bases), names)
 
 
 def _found(path: str, *, importing: bool) -> type[BaseException] | None:

@@ -2,6 +2,7 @@
 
 Each object is written once, so shared and circular references survive. Objects that no other process could
 rebuild are omitted and listed by name. Credentials, such as those in request headers, are masked.
+`held_objects` decides which classes a record may instantiate.
 """
 
 from __future__ import annotations
@@ -11,14 +12,16 @@ from collections.abc import Callable, Iterable
 from itertools import islice
 from typing import Any, NamedTuple
 
+from django_durable.payloads import held_objects
 from django_durable.payloads.dataclasses_and_enums import (
-    HEAP_TYPE,
     find_class,
     is_importable,
     path_of,
+    set_attribute,
     type_name,
 )
 from django_durable.payloads.exception_classes import attributes_of, made
+from django_durable.payloads.held_objects import Parts, StandIn
 from django_durable.payloads.json_fast_path import ENCODER, from_json, to_json
 from django_durable.payloads.mask_credentials import masked, may_name_a_header
 from django_durable.text import excerpt, quoted
@@ -47,8 +50,9 @@ REGISTERED: dict[str, Registered] = {}
 def register_exception(kind: type | str, dump: Callable[[Any], Any], load: Callable[[Any], Any]) -> None:
     """Record errors of this class and its subclasses as `dump(error)`, and rebuild them with `load`.
 
-    Use it for classes written in C or Rust that keep values where Python cannot set them. You can also
-    register the class of an object that an error holds. To avoid importing a class, pass its path:
+    Use it for classes written in C or Rust that keep values where Python cannot set them, and for objects
+    that an error holds, which otherwise come back with their attributes but without their methods. `load`
+    gets stored data, so it must not trust it. To avoid importing a class, pass its path:
     "package.module:Class".
     """
     REGISTERED[kind if isinstance(kind, str) else path_of(kind)] = Registered(dump, load)
@@ -89,9 +93,10 @@ class ObjectWriter:
             return {kind.__name__: self._parts(value, depth)}
         if kind is dict:
             return {"dict": self._pairs(value.items(), depth)}
-        for path in map(path_of, kind.__mro__ if REGISTERED else ()):
-            if path in REGISTERED:
-                return {"registered": path, "of": self.write(REGISTERED[path].dump(value), depth + 1)}
+        if issubclass(kind, StandIn):
+            return self._taken_apart(value, value.__parts__, depth)
+        if path := _registered_as(kind):
+            return {"registered": path, "of": self.write(REGISTERED[path].dump(value), depth + 1)}
         return self._object(value, depth) if depth else self._error(value, depth)
 
     def _error(self, error: BaseException, depth: int) -> Data:
@@ -164,15 +169,22 @@ class ObjectWriter:
         state, items, pairs = (*rest, None, None, None)[:3]
         if make is not kind and (getattr(make, "__name__", "") != "__newobj__" or args[0] is not kind):
             raise Unwritable("a function makes it")
-        written = self._begun(value, depth) | {"call": make is kind}
-        written["new"] = self._parts(args if make is kind else args[1:], depth)
-        written["state"] = self._part(state, depth)
-        written["items"] = self._parts(items or (), depth)
-        written["pairs"] = self._pairs(pairs or (), depth)
+        new = args if make is kind else args[1:]
+        return self._taken_apart(
+            value, Parts(path_of(kind), make is kind, new, state, items or [], pairs or []), depth
+        )
+
+    def _taken_apart(self, value: Any, parts: Parts, depth: int) -> Data:
+        written = self._begun(value, depth) | {"call": parts.call}
+        written["new"] = self._parts(parts.new, depth)
+        written["state"] = self._part(parts.state, depth)
+        written["items"] = self._parts(parts.items, depth)
+        written["pairs"] = self._pairs(parts.pairs, depth)
         return written
 
     def _begun(self, value: object, depth: int) -> Data:
-        if depth and (not is_importable(type(value)) or hasattr(value, "__next__")):
+        is_known = isinstance(value, StandIn) or is_importable(type(value))
+        if depth and (not is_known or hasattr(value, "__next__")):
             raise Unwritable("another process could not rebuild it")
         self._numbers[id(value)] = len(self._objects)
         self._objects.append(value)
@@ -185,9 +197,16 @@ class ObjectReader:
     def __init__(self) -> None:
         self._objects: list[Any] = []
 
+    @property
+    def has_stand_ins(self) -> bool:
+        return any(isinstance(each, StandIn) for each in self._objects)
+
     def error(self, written: Data, make: Callable[[], Any]) -> Any:
         """Rebuild the outermost error; `make` creates the empty instance and so chooses its class."""
-        return self._filled(make(), written) if "class" in written else self.read(written)
+        error = self._filled(make(), written) if "class" in written else self.read(written)
+        if not issubclass(type(error), BaseException):
+            raise TypeError(f"the record holds a {type_name(type(error))}, not an error")
+        return error
 
     def read(self, written: Any) -> Any:
         """Rebuild a value; raise LookupError, TypeError or any error of a class that has changed."""
@@ -212,9 +231,10 @@ class ObjectReader:
 
     def _filled(self, error: Any, written: Data) -> Any:
         self._objects.append(error)
-        error.args = tuple(self._all(written["args"])) or error.args
+        if args := tuple(self._all(written["args"])):
+            vars(BaseException)["args"].__set__(error, args)
         for name, part in written["state"].items():
-            object.__setattr__(error, name, self.read(part))
+            set_attribute(error, name, self.read(part))
         return error
 
     def _all(self, parts: list[Any]) -> list[Any]:
@@ -222,18 +242,20 @@ class ObjectReader:
 
     def _made(self, path: str, written: Data) -> Any:
         if "args" in written:
-            return self._filled(made(_known(path)), written)
+            return self._filled(made(_error_class(path)), written)
         number = len(self._objects)
         self._objects.append(None)
-        kind, args = _known(path), self._all(written["new"])
-        value: Any = _called(kind, args) if written["call"] else _new(kind, args)
+        parts, kind = Parts(path, bool(written["call"]), self._all(written["new"])), find_class(path)
+        value = held_objects.create(parts, is_registered=kind is not None and bool(_registered_as(kind)))
         self._objects[number] = value
-        _set_state(value, self.read(written["state"]))
-        for part in written["items"]:
-            value.append(self.read(part))
-        for key, part in written["pairs"]:
-            value[self.read(key)] = self.read(part)
+        parts.state, parts.items = self.read(written["state"]), self._all(written["items"])
+        parts.pairs = [(self.read(key), self.read(part)) for key, part in written["pairs"]]
+        held_objects.fill(value, parts)
         return value
+
+
+def _registered_as(kind: type) -> str | None:
+    return next((path for path in map(path_of, kind.__mro__) if path in REGISTERED), None)
 
 
 def _text(value: Any) -> Data:
@@ -247,31 +269,8 @@ def _is_storable(value: Any) -> bool:
         return False
 
 
-def _known(path: str) -> type:
+def _error_class(path: str) -> type:
     kind = find_class(path)
-    if kind is None:
-        raise LookupError(f"no class {path!r} is loaded")
+    if kind is None or not issubclass(kind, BaseException):
+        raise LookupError(f"no exception class {path!r} is loaded")
     return kind
-
-
-def _new(kind: Any, args: list[Any]) -> Any:
-    if not kind.__flags__ & HEAP_TYPE:
-        raise TypeError(f"{kind} is a built-in type that defines its own pickling")
-    return kind.__new__(kind, *args)
-
-
-def _called(kind: Any, args: list[Any]) -> Any:
-    """Create an object by calling its class, but only if the class defines how it is copied."""
-    own = (vars(base) for base in kind.__mro__[:-1])
-    if hasattr(kind, "__next__") or not any("__reduce__" in each or "__reduce_ex__" in each for each in own):
-        raise TypeError(f"{kind} cannot be rebuilt by calling it")
-    return kind(*args)
-
-
-def _set_state(value: Any, state: Any) -> None:
-    if state is not None and hasattr(value, "__setstate__"):
-        value.__setstate__(state)
-        return
-    attributes, slots = state if isinstance(state, tuple) else (state, None)
-    for name, part in {**(attributes or {}), **(slots or {})}.items():
-        object.__setattr__(value, name, part)

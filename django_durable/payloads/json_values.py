@@ -216,6 +216,9 @@ def from_object(written: dict[str, Any]) -> Any:
     codec = BY_TAG.get(tag) if isinstance(tag, str) else None
     if codec is None:
         raise PayloadUnreadable(f"no type is registered under the tag {tag!r}; is its app in INSTALLED_APPS?")
+    if codec.stored_as and type(written[DATA]) not in codec.stored_as:
+        expected, found = codec.stored_as[0].__name__, type_name(type(written[DATA]))
+        raise PayloadUnreadable(f"data under the tag {tag!r}: expected a {expected}, got {found}")
     try:
         return codec.load(written[DATA])
     except PayloadUnreadable:

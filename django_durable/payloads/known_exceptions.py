@@ -53,7 +53,11 @@ def _write_type_checker(checker: Any) -> str:
 
 
 def _read_type_checker(name: str) -> Any:
-    return getattr(import_module("jsonschema._types"), name)
+    module = import_module("jsonschema._types")
+    checker = vars(module)[name]
+    if type(checker) is not module.TypeChecker:
+        raise TypeError(f"{name!r} is not a type checker")
+    return checker
 
 
 def _write_response(error: Any) -> tuple[Any, ...]:

@@ -19,7 +19,7 @@ from django.utils.functional import Promise, SimpleLazyObject, empty
 from django.utils.safestring import SafeString, mark_safe
 
 from django_durable.exceptions import ReferenceLost
-from django_durable.payloads.supported_types import register_codec
+from django_durable.payloads.supported_types import Codec, add_codec
 
 LookUp = Callable[[], object]
 
@@ -76,10 +76,12 @@ class Reference(Lazy):
 
 def register() -> None:
     """Register the codecs for model instances, and for lazy and safe strings; safe to call again."""
-    register_codec("model", models.Model, _dump_instance, _load_reference)
-    register_codec("model.lazy", SimpleLazyObject, _dump_lazy, _load_reference)
-    register_codec("text.safe", SafeString, str.__str__, mark_safe)
-    register_codec("text.lazy", Promise, str, str)  # in the language that is active when it is stored
+    add_codec(Codec("model", models.Model, _dump_instance, _load_reference, (list,)))
+    add_codec(Codec("model.lazy", SimpleLazyObject, _dump_lazy, _load_reference, (list,)))
+    add_codec(Codec("text.safe", SafeString, str.__str__, mark_safe, (str,)))
+    add_codec(
+        Codec("text.lazy", Promise, str, str, (str,))
+    )  # in the language that is active when it is stored
 
 
 def _dump_instance(instance: models.Model) -> list[Any]:
@@ -100,7 +102,10 @@ def _dump_lazy(value: Lazy) -> list[Any]:
 
 
 def _load_reference(stored: list[Any]) -> Reference:
-    reference = Reference(*stored)
+    label, key, using = stored
+    if type(label) is not str or type(using) is not str:
+        raise TypeError("expected a model label, a primary key and a database alias")
+    reference = Reference(label, key, using)
     register_fetch(reference.look_up)
     return reference
 

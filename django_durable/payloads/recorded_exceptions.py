@@ -9,8 +9,10 @@ from __future__ import annotations
 
 import json
 import traceback
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextvars import ContextVar
+from inspect import getattr_static
+from types import FunctionType
 from typing import Any, NamedTuple
 
 from django.core.exceptions import ValidationError
@@ -18,11 +20,17 @@ from django.core.exceptions import ValidationError
 from django_durable.exceptions import ControlFlow, StepFailed, StepRetriesExhausted
 from django_durable.exceptions.traceback_notes import TracebackNote, leave_out_package
 from django_durable.payloads import known_exceptions  # noqa: F401 - it registers them
-from django_durable.payloads.dataclasses_and_enums import path_of, shown, type_name
+from django_durable.payloads.dataclasses_and_enums import (
+    native_base,
+    path_of,
+    set_attribute,
+    shown,
+    type_name,
+)
 from django_durable.payloads.exception_classes import bases_of, class_of, made
 from django_durable.payloads.exception_state import Data, ObjectReader, ObjectWriter
 from django_durable.payloads.json_fast_path import ENCODER, from_json, storable
-from django_durable.payloads.supported_types import register_codec
+from django_durable.payloads.supported_types import Codec, add_codec
 from django_durable.text import excerpt, legible
 
 # Sizes in characters; a longer text loses its middle.
@@ -39,6 +47,7 @@ LISTED_TEXT_DIVISOR = 8
 DEEPEST_LIST = 2
 INSIDE_OTHER_ERROR = -1  # there, a nested error is stored as an object, not as a record of its own
 RECORDED_TRACEBACK = "__durable_traceback__"
+RECORDED_MESSAGE = "__durable_message__"  # set if str() of a restored error may differ from the original's
 
 
 _listing: ContextVar[int] = ContextVar("django_durable_listing_errors", default=0)
@@ -127,7 +136,7 @@ class _Description:
         return {
             "type": path_of(type(error)),  # must be the first key: SQL statements expect it there
             **own,
-            "message": self.text(text_of(error), MESSAGE),
+            "message": self.text(vars(error).get(RECORDED_MESSAGE) or text_of(error), MESSAGE),
             "notes": [self.text(note, MESSAGE) for note in _notes(error)],
             "suppress": error.__suppress_context__,
             "cause": self._relative(error.__cause__, depth),
@@ -166,14 +175,14 @@ def _revived(data: Data, *, in_body: bool) -> BaseException:
     error = _of_its_class(data, in_body=in_body) or StepFailed(*_summed(data))
     for name, attribute in (("cause", "__cause__"), ("context", "__context__")):
         if data.get(name):
-            setattr(error, attribute, _revived(data[name], in_body=in_body))
-    error.__suppress_context__ = bool(data.get("suppress"))
+            vars(BaseException)[attribute].__set__(error, _revived(data[name], in_body=in_body))
+    vars(BaseException)["__suppress_context__"].__set__(error, bool(data.get("suppress")))
     lost = data.get("lost")
     lost_notes = [f"not stored with this error: {', '.join(lost)}"] if lost else []
     if notes := [*data.get("notes", []), *lost_notes]:
-        error.__notes__ = notes
+        set_attribute(error, "__notes__", [f"{note}" for note in notes])
     if data.get("traceback"):
-        vars(error)[RECORDED_TRACEBACK] = data["traceback"]
+        set_attribute(error, RECORDED_TRACEBACK, f"{data['traceback']}")
     return error
 
 
@@ -185,7 +194,11 @@ def _of_its_class(data: Data, *, in_body: bool) -> Any:
             return None
         group = (data["group"], members) if members else ()
         if "whole" in data:
-            return ObjectReader().error(data["whole"], lambda: made(kind, group))
+            reader = ObjectReader()
+            error = reader.error(data["whole"], lambda: made(kind, group))
+            if reader.has_stand_ins:
+                set_attribute(error, RECORDED_MESSAGE, f"{data['message']}")
+            return error
         return _from_first_format(kind, data, group) if "args" in data or members else None
     except Exception:  # the class has changed since; its record is still readable
         return None
@@ -193,17 +206,36 @@ def _of_its_class(data: Data, *, in_body: bool) -> Any:
 
 def _from_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
     """Rebuild an error in the first release's format, with arguments and attributes as separate texts."""
-    args = group or tuple(from_json(data["args"]))
-    builtin = next(base for base in kind.__mro__ if base.__module__ == "builtins")
-    error = kind(*args) if data.get("called") else made(kind, args)
-    builtin.__init__(error, *args)  # which sets errno and the like
-    if not isinstance(error, kind):
-        raise TypeError(f"{kind} made a {type(error)}")
+    args = group or from_json(data["args"])
+    if type(args) not in (list, tuple):
+        raise TypeError("the arguments of an error must be a list")
+    error = made(kind, tuple(args))
+    native: Any = native_base(kind)
+    native.__init__(error, *args)  # which sets errno and the like
+    if data.get("called"):
+        _imitate_constructor(error, args, f"{data['message']}")
     for name, text in data["state"].items():
-        object.__setattr__(error, name, from_json(text))
+        set_attribute(error, name, from_json(text))
     if isinstance(error, ValidationError):
         _join(error)
     return error
+
+
+def _imitate_constructor(error: Any, args: Sequence[Any], message: str) -> None:
+    """Fill an error that was recorded as the arguments of its constructor, which a record may not call.
+
+    Constructors usually keep each argument under the name of its parameter, and pass a message to the base.
+    """
+    if isinstance(error, json.JSONDecodeError) and [*map(type, args)] == [str, str, int]:
+        json.JSONDecodeError.__init__(error, *args)
+        return
+    constructor = getattr_static(type(error), "__init__")
+    if isinstance(constructor, FunctionType):
+        code = constructor.__code__
+        for name, value in zip(code.co_varnames[1 : code.co_argcount], args, strict=False):
+            set_attribute(error, name, value)
+        if code.co_argcount > 1:
+            vars(BaseException)["args"].__set__(error, (message,))
 
 
 def _join(error: Any) -> None:
@@ -278,4 +310,4 @@ def _as_value(error: BaseException) -> str:
     return describe(error)
 
 
-register_codec("error", BaseException, _as_value, restore)
+add_codec(Codec("error", BaseException, _as_value, restore, (str,)))

@@ -71,6 +71,8 @@ def _dump_fixed_zone(zone: timezone) -> dict[str, str | int]:
 
 
 def _load(kind: type[Moment], data: dict[str, str | int]) -> Moment:
+    if not all(type(part) in (str, int) for part in data.values()):
+        raise TypeError("expected only strings and integers")
     written = kind.fromisoformat(str(data["iso"]))
     zone: tzinfo | None = written.tzinfo
     if "zone" in data:
@@ -86,6 +88,8 @@ class Codec(NamedTuple):
     type: type
     dump: Callable[[Any], Any]
     load: Callable[[Any], Any]
+    # The exact types that `load` accepts, if it would call methods of any other object. Empty means all.
+    stored_as: tuple[type, ...] = ()
 
 
 def register_codec(tag: str, type: type, dump: Callable[[Any], Any], load: Callable[[Any], Any]) -> None:
@@ -94,15 +98,19 @@ def register_codec(tag: str, type: type, dump: Callable[[Any], Any], load: Calla
     `dump` returns data that the package can already store, and must not use the database. It may raise a
     ValueError or TypeError that says what to pass instead. `load` gets the same data back.
     """
-    codec = Codec(tag, type, dump, load)
+    add_codec(Codec(tag, type, dump, load))
+
+
+def add_codec(codec: Codec) -> None:
+    tag, kind = codec.tag, codec.type
     known = BY_TAG.get(tag)
     if known is not None and known != codec:
         raise InvalidOption(f"the tag {tag!r} already stands for {known.type.__qualname__}; choose another")
-    if type in FAMILIES and FAMILIES[type].tag != tag:
-        raise InvalidOption(f"{type.__qualname__} is already stored as {FAMILIES[type].tag!r}")
-    if type in EXACT:
-        raise InvalidOption(f"{type.__qualname__} is stored by the package itself")
-    BY_TAG[tag] = FAMILIES[type] = codec
+    if kind in FAMILIES and FAMILIES[kind].tag != tag:
+        raise InvalidOption(f"{kind.__qualname__} is already stored as {FAMILIES[kind].tag!r}")
+    if kind in EXACT:
+        raise InvalidOption(f"{kind.__qualname__} is stored by the package itself")
+    BY_TAG[tag] = FAMILIES[kind] = codec
 
 
 def codec_for(kind: type) -> Codec | None:
@@ -136,6 +144,12 @@ def _load_bytearray(data: str) -> bytearray:
     return bytearray(_load_bytes(data))
 
 
+def _load_pairs(data: list[Any]) -> dict[Any, Any]:
+    if not all(type(pair) is list for pair in data):
+        raise TypeError("expected a list of pairs")
+    return dict(data)
+
+
 def _dump_non_finite(value: float) -> str:
     return "-nan" if math.isnan(value) and math.copysign(1, value) < 0 else repr(value)
 
@@ -146,42 +160,37 @@ def _load_hexadecimal(data: str) -> int:
 
 # The output of these codecs needs no further codec.
 LEAVES = (
-    Codec("datetime", datetime, dump_moment, load_datetime),
-    Codec("date", date, date.isoformat, date.fromisoformat),
-    Codec("time", time, dump_moment, load_time),
-    Codec("timedelta", timedelta, dump_timedelta, load_timedelta),
-    Codec("decimal", Decimal, str, Decimal),  # NaN, sNaN and infinities included, as with float
-    Codec("uuid", UUID, str, UUID),
-    Codec("bytes", bytes, _dump_bytes, _load_bytes),
-    Codec("bytearray", bytearray, _dump_bytes, _load_bytearray),
+    Codec("datetime", datetime, dump_moment, load_datetime, (str, dict)),
+    Codec("date", date, date.isoformat, date.fromisoformat, (str,)),
+    Codec("time", time, dump_moment, load_time, (str, dict)),
+    Codec("timedelta", timedelta, dump_timedelta, load_timedelta, (list,)),
+    Codec("decimal", Decimal, str, Decimal, (str,)),  # NaN, sNaN and infinities included, as with float
+    Codec("uuid", UUID, str, UUID, (str,)),
+    Codec("bytes", bytes, _dump_bytes, _load_bytes, (str,)),
+    Codec("bytearray", bytearray, _dump_bytes, _load_bytearray, (str,)),
 )
 COLLECTIONS = (
-    Codec("tuple", tuple, list, tuple),
-    Codec("set", set, list, set),
-    Codec("frozenset", frozenset, list, frozenset),
+    Codec("tuple", tuple, list, tuple, (list,)),
+    Codec("set", set, list, set, (list,)),
+    Codec("frozenset", frozenset, list, frozenset, (list,)),
 )
 # Codecs for values of JSON's own types that JSON would change or refuse.
-BIG_INT = Codec("int", int, hex, _load_hexadecimal)
-NON_FINITE = Codec("float", float, _dump_non_finite, float)
-SPLIT_TEXT = Codec("str", str, list, "".join)
-PAIRS = Codec("dict", dict, list, dict)
-ENUM = Codec("enum", Enum, dataclasses_and_enums.dump_enum, dataclasses_and_enums.load_enum)
+BIG_INT = Codec("int", int, hex, _load_hexadecimal, (str,))
+NON_FINITE = Codec("float", float, _dump_non_finite, float, (str,))
+SPLIT_TEXT = Codec("str", str, list, "".join, (list,))
+PAIRS = Codec("dict", dict, list, _load_pairs, (list,))
+ENUM = Codec("enum", Enum, dataclasses_and_enums.dump_enum, dataclasses_and_enums.load_enum, (list,))
 DATACLASS = Codec(
-    "dataclass", object, dataclasses_and_enums.dump_dataclass, dataclasses_and_enums.load_dataclass
+    "dataclass", object, dataclasses_and_enums.dump_dataclass, dataclasses_and_enums.load_dataclass, (list,)
 )
 NAMEDTUPLE = Codec(
-    "namedtuple", tuple, dataclasses_and_enums.dump_namedtuple, dataclasses_and_enums.load_namedtuple
+    "namedtuple", tuple, dataclasses_and_enums.dump_namedtuple, dataclasses_and_enums.load_namedtuple, (list,)
 )
 
 # freezegun substitutes these classes in tests; they are read back as the real types.
 STAND_INS = {"freezegun.api:FakeDatetime": datetime, "freezegun.api:FakeDate": date}
 EXACT: dict[type, Codec] = {codec.type: codec for codec in (*LEAVES, *COLLECTIONS)}
 FAMILIES: dict[type, Codec] = {}
-BY_TAG: dict[str, Codec] = {
-    codec.tag: codec
-    for codec in (
-        *EXACT.values(),
-        *(BIG_INT, NON_FINITE, SPLIT_TEXT, PAIRS),
-        *(ENUM, DATACLASS, NAMEDTUPLE),
-    )
-}
+# The tags of types that need no class of the project.
+PLAIN_TAGS = {codec.tag: codec for codec in (*EXACT.values(), BIG_INT, NON_FINITE, SPLIT_TEXT, PAIRS)}
+BY_TAG: dict[str, Codec] = PLAIN_TAGS | {codec.tag: codec for codec in (ENUM, DATACLASS, NAMEDTUPLE)}

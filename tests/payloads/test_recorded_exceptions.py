@@ -200,7 +200,7 @@ def test_a_path_that_is_no_exception_class_is_never_called(path):
 
 def test_a_class_that_has_changed_since_gives_a_step_failure(monkeypatch):
     text = describe(broken.OneSlot(7))
-    monkeypatch.setattr(broken.OneSlot, "code", property(lambda error: 7))
+    monkeypatch.setattr(broken, "OneSlot", broken.Group)
     assert summary(text).type == "tests.payloads.broken.OneSlot"
     assert type(restore(text)) is StepFailed
 

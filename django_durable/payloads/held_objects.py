@@ -1,0 +1,166 @@
+"""Rebuilds the objects that a recorded error holds, without running code that the record chooses.
+
+A record describes an object as the copy module takes it apart. Whoever writes a record can name any class, so
+only plain containers, dataclasses, named tuples and the classes listed here get their own type back. Every
+other object becomes a StandIn, which has the object's data and none of its methods.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, OrderedDict, deque
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, field, fields
+from datetime import timezone
+from fractions import Fraction
+from functools import lru_cache
+from importlib import import_module
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
+from pathlib import Path, PurePosixPath, PureWindowsPath
+from types import SimpleNamespace
+from typing import Any
+
+from django_durable.payloads.dataclasses_and_enums import (
+    find_class,
+    is_dataclass,
+    is_namedtuple,
+    native_base,
+    set_attribute,
+)
+from django_durable.payloads.supported_types import EXACT
+
+BUILT_IN = (dict, list, str, bytes, int, float, tuple, set, frozenset)
+PLAIN = {*BUILT_IN, *EXACT, type(None)}
+# Containers and values of the standard library. Their constructors only store plain arguments.
+CONSTRUCTORS: dict[type, Callable[..., Any]] = {
+    **{kind: kind for kind in (set, frozenset, range, slice, deque, Counter, OrderedDict, SimpleNamespace)},
+    **{kind: kind for kind in (type(Path()), PurePosixPath, PureWindowsPath, timezone)},
+    **{kind: kind for kind in (IPv4Address, IPv4Network, IPv6Address, IPv6Network)},
+    Fraction: lambda numerator, denominator: Fraction(numerator, denominator),  # "1e999999999" takes hours
+}
+# Classes that only hold data and whose methods `except` blocks use, as in `error.response.json()`. They are
+# created empty, and filled by their own `__setstate__` if they have one.
+DATA_CLASSES = {
+    "email._policybase:Compat32",
+    "email.message:Message",
+    "http.client:HTTPMessage",
+    "http.cookiejar:Cookie",
+    "http.cookiejar:DefaultCookiePolicy",
+    "requests.cookies:RequestsCookieJar",
+    "requests.models:PreparedRequest",
+    "requests.models:Request",
+    "requests.models:Response",
+    "requests.structures:CaseInsensitiveDict",
+    *(
+        f"{httpx}:{name}"
+        for httpx in ("httpx", "httpx2")
+        for name in ("Headers", "Request", "Response", "URL")
+    ),
+    "jsonschema._utils:Unset",
+    "rest_framework.exceptions:ErrorDetail",
+    "urllib3._collections:HTTPHeaderDict",
+    "yaml.error:Mark",
+    "yarl:URL",
+}
+
+
+@dataclass
+class Parts:
+    """An object taken apart: the arguments of its class (`call`) or of `__new__`, and what fills it."""
+
+    path: str
+    call: bool
+    new: list[Any]
+    state: Any = None
+    items: list[Any] = field(default_factory=list)
+    pairs: list[tuple[Any, Any]] = field(default_factory=list)
+
+
+class StandIn:
+    """Replaces an object whose class a record may not instantiate. It has the same class name and attributes.
+
+    If the object was a kind of dict, list, string or number, so is its stand-in.
+    """
+
+    __parts__: Parts  # to record it again as it was
+
+    def __getattr__(self, name: str) -> Any:
+        if isinstance(self, dict) and name in self:  # many API clients offer their keys as attributes
+            return self[name]
+        raise AttributeError(
+            f"this {type(self).__name__} was restored from a recorded error and has no {name!r}, only stored "
+            "attributes; to get the real class back, register it with register_exception()"
+        )
+
+    def __repr__(self) -> str:
+        if isinstance(self, BUILT_IN):
+            return super().__repr__()
+        return f"<{type(self).__name__} of a recorded error>"
+
+
+def create(parts: Parts, *, is_registered: bool) -> Any:
+    """Create the object before its state is read, because the state may refer back to it."""
+    kind: Any = _find(parts.path)
+    if kind in CONSTRUCTORS:
+        return CONSTRUCTORS[kind](*_plain(parts.new))
+    if kind is not None and not parts.call and is_namedtuple(kind):
+        return tuple.__new__(kind, parts.new)
+    is_passive = kind is not None and not parts.call and (is_registered or is_dataclass(kind))
+    if is_passive and native_base(kind) is object:
+        return object.__new__(kind)
+    base: Any = next((each for each in BUILT_IN if kind is not None and issubclass(kind, each)), object)
+    stored_as = list if base in (set, frozenset) else base
+    content = [argument for argument in parts.new[:1] if type(argument) is stored_as]
+    if kind is not None and parts.path in DATA_CLASSES:
+        return base.__new__(kind, *content)
+    return _stand_in_class(parts.path, base)(*content)
+
+
+def fill(value: Any, parts: Parts) -> None:
+    """Give a newly created object its attributes and members."""
+    if parts.path in DATA_CLASSES and not isinstance(value, StandIn) and hasattr(value, "__setstate__"):
+        value.__setstate__(parts.state)
+        return
+    for name, part in _attributes(value, parts.state).items():
+        set_attribute(value, name, part)
+    if isinstance(value, StandIn) or type(value) in CONSTRUCTORS:
+        if isinstance(value, list | deque):
+            value += parts.items
+        if isinstance(value, dict):
+            for key, part in parts.pairs:
+                value[key] = part
+    if isinstance(value, StandIn):
+        value.__parts__ = parts
+
+
+def _find(path: str) -> type | None:
+    if path in DATA_CLASSES:
+        with suppress(ImportError):  # without the library, the object becomes a stand-in
+            import_module(path.partition(":")[0])
+    return find_class(path)
+
+
+def _plain(arguments: list[Any]) -> list[Any]:
+    if not PLAIN.issuperset(map(type, arguments)):
+        raise TypeError("a container can only be made of plain values")
+    return arguments
+
+
+@lru_cache(maxsize=256)
+def _stand_in_class(path: str, base: type) -> type:
+    module, _, qualname = path.partition(":")
+    names = {"__module__": module, "__qualname__": qualname}
+    return type(qualname.rpartition(".")[2], (StandIn, base), names)
+
+
+def _attributes(value: Any, state: Any) -> dict[str, Any]:
+    """Find the attributes in the forms of state that Python, dataclasses and pydantic use."""
+    found: dict[Any, Any] = {}
+    if type(state) is list and is_dataclass(type(value)):  # a frozen dataclass with slots
+        found = dict(zip((each.name for each in fields(value)), state, strict=True))
+    else:
+        for part in state if type(state) is tuple else (state,):  # a tuple holds attributes and slots
+            found |= part if type(part) in (dict, OrderedDict) else {}
+    if type(found.get("__dict__")) is dict:
+        found |= found.pop("__dict__")
+    return {name: part for name, part in found.items() if type(name) is str}
