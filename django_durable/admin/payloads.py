@@ -1,17 +1,22 @@
-"""Shows arguments, results and errors as text of limited length, without decoding them into objects."""
+"""Shows payloads as text of limited length and checks edited ones, without decoding them into objects."""
 
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from django.core.exceptions import ValidationError
 from django.db.models import F
 from django.db.models.functions import Left, Length
+from django.utils.translation import gettext as _
 
 from django_durable.payloads import recorded_exceptions
+from django_durable.payloads.json_values import DATA, MARK
 from django_durable.payloads.recorded_exceptions import Failure
 from django_durable.payloads.redaction import redacted, redacted_failure, redacts
-from django_durable.text import excerpt, legible
+from django_durable.payloads.supported_types import PLAIN_TAGS
+from django_durable.text import excerpt, legible, quoted
 
 PAYLOAD_CHARACTERS = 20_000  # characters of a payload on a page
 LONGEST_INDENTED = 60_000
@@ -71,6 +76,44 @@ class Payload(NamedTuple):
             legible(excerpt(message, PAYLOAD_CHARACTERS)),
             legible(excerpt(traceback, LONGEST_TRACEBACK)),
         )
+
+
+def check_edited(edited: Any, stored: Any) -> None:
+    """Raise ValidationError if JSON from a form brings in a type that the stored JSON does not have.
+
+    The right to edit arguments is not the right to load any class or row, or to mark text as safe HTML.
+    """
+    known = {*_special_types(stored)}
+    for kind in _special_types(edited):
+        if kind not in known:
+            message = _(
+                "The form cannot add %(type)s. Use plain values, or the types that are already there."
+            )
+            raise ValidationError(message, params={"type": kind[0]})
+
+
+def _special_types(value: Any) -> Iterator[tuple[str, str]]:
+    """Yield each tag that is not a plain type, with the part of its data that a form may not change."""
+    waiting = [value]
+    while waiting:
+        each = waiting.pop()
+        if isinstance(each, list):
+            waiting += each
+        elif isinstance(each, dict):
+            waiting += each.values()
+            if MARK in each and f"{each[MARK]}" not in PLAIN_TAGS:
+                yield quoted(each[MARK]), json.dumps(_fixed_part(each[MARK], each.get(DATA)))
+
+
+def _fixed_part(tag: Any, data: Any) -> Any:
+    match tag, data:
+        case "enum" | "dataclass" | "namedtuple", [path, _]:
+            return path
+        case "model" | "model.lazy", [label, _, using]:
+            return label, using
+        case "error" | "text.safe", _:
+            return data
+    return None
 
 
 def _parsed(text: str) -> Any:

@@ -18,6 +18,7 @@ from django_durable import api
 from django_durable.admin.base import log
 from django_durable.admin.command_definitions import COMMANDS
 from django_durable.admin.links import Links, with_query
+from django_durable.admin.payloads import check_edited
 from django_durable.admin.permissions import require
 from django_durable.database import routing, statements
 from django_durable.exceptions import DurableError
@@ -60,6 +61,7 @@ class ArgumentsForm(forms.Form):
             and isinstance(given.get("kwargs", {}), dict)
         ):
             raise forms.ValidationError(_('Give {"args": […], "kwargs": {…}}.'))
+        check_edited(given, self.initial["arguments"])
         return {"args": given.get("args", []), "kwargs": given.get("kwargs", {})}
 
 

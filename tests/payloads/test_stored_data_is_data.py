@@ -1,0 +1,204 @@
+"""A record or a form field creates data, and never calls the code that it names."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter, OrderedDict, defaultdict, deque
+from dataclasses import dataclass
+from fractions import Fraction
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from django_durable import Status, register_exception, step, workflow
+from django_durable.models import WorkflowStatus
+from django_durable.payloads import exception_state
+from django_durable.payloads.serializer import decode, decode_error, encode_error
+from django_durable.testing import drain
+from tests.payloads import broken
+from tests.payloads.stored import Kind
+
+CALLS = []
+
+
+class Trap:
+    """Notes every way in which pickle would run its code."""
+
+    def __new__(cls, *args):
+        CALLS.append("__new__")
+        return super().__new__(cls)
+
+    def __reduce__(self):
+        return Trap, ()
+
+    def __setstate__(self, state):
+        CALLS.append("__setstate__")
+
+    def __setitem__(self, key, value):
+        CALLS.append("__setitem__")
+
+    def __del__(self):
+        CALLS.append("__del__")
+
+    def append(self, item):
+        CALLS.append("append")
+
+
+class TrapError(Exception):
+    def __init__(self, code):
+        CALLS.append("__init__")
+
+    hook = property(fset=lambda error, value: CALLS.append("setter"))
+
+
+@dataclass
+class TrapData:
+    hook = property(fset=lambda data, value: CALLS.append("setter"))
+
+
+class Order:
+    def __init__(self, number):
+        self.number, self.same = number, self
+
+    def label(self):
+        return f"order {self.number}"
+
+
+class Rejected(Exception):
+    def __str__(self):
+        return self.args[0].label()
+
+
+def tagged(record):
+    return {"$": "error", "v": json.dumps({"message": "why", **record})}
+
+
+def holding(part):
+    whole = {"class": "builtins:ValueError", "args": [part], "state": {}}
+    return tagged({"type": "builtins:ValueError", "whole": whole})
+
+
+def trap(*, call):
+    filling = {"state": {"dict": [["a", 1]]}, "items": [1], "pairs": [[1, 2]]}
+    return {"class": f"{__name__}:Trap", "call": call, "new": [], **filling}
+
+
+ERROR = f"{__name__}:TrapError"
+FORGED = {
+    "called class": holding(trap(call=True)),
+    "created object": holding(trap(call=False)),
+    "object as an error": holding({"class": f"{__name__}:Trap", "args": [], "state": {}}),
+    "property": tagged({"type": ERROR, "whole": {"class": ERROR, "args": [], "state": {"hook": 1}}}),
+    "first format": tagged({"type": ERROR, "called": True, "args": "[1]", "state": {"hook": "1"}}),
+    "dataclass": {"$": "dataclass", "v": [f"{__name__}:TrapData", {"hook": 1}]},
+}
+
+
+@workflow(name="data.ignore")
+def ignore(value=None):
+    return None
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("kind", FORGED)
+def test_a_stored_input_calls_nothing(kind):
+    run = ignore.enqueue()
+    WorkflowStatus.objects.filter(pk=run.id).update(input=json.dumps({"args": [FORGED[kind]]}))
+    drain()
+    assert run.status == Status.SUCCESS
+    assert CALLS == []
+
+
+def held_again(value):
+    return decode_error(encode_error(ValueError(value)), in_body=True).args[0]
+
+
+@pytest.mark.parametrize(
+    "value",
+    [
+        *(OrderedDict(a=1), Counter("aab"), deque([1], maxlen=2), SimpleNamespace(a=Path("b"))),
+        *({Path("a")}, Fraction(1, 3), range(3)),
+    ],
+    ids=repr,
+)
+def test_standard_containers_in_an_error_keep_their_type(value):
+    back = held_again(value)
+    assert (type(back), back) == (type(value), value)
+
+
+def test_the_stand_in_of_a_dict_is_a_dict():
+    assert held_again(defaultdict(list, a=[1])) == {"a": [1]}
+
+
+@pytest.mark.django_db
+def test_a_body_reads_the_attributes_of_a_stand_in_and_fails_with_the_first_message():
+    seen = []
+
+    @step
+    def reject():
+        raise Rejected(Order(7))
+
+    @workflow(name="data.rejected")
+    def body():
+        try:
+            reject()
+        except Rejected as error:
+            (order,) = error.args
+            seen.append((order.number, order.same is order, hasattr(order, "label")))
+            raise
+
+    run = body.enqueue()
+    drain()
+    assert seen == [(7, True, False)]
+    assert json.loads(run.record.error)["message"] == "order 7"
+    with pytest.raises(Rejected) as raised:
+        run.result()
+    assert raised.value.args[0].number == 7
+
+
+def test_registering_a_class_also_restores_it_from_earlier_records(monkeypatch):
+    monkeypatch.setattr(exception_state, "REGISTERED", {})
+    earlier = encode_error(ValueError(Order(7)))
+    register_exception(Order, lambda order: order.number, Order)
+    assert decode_error(earlier).args[0].label() == held_again(Order(7)).label() == "order 7"
+
+
+def test_errors_that_the_first_release_stored_as_constructor_arguments_keep_their_attributes():
+    def restored(path, *args):
+        record = {"type": path, "message": "code 7", "called": True, "args": json.dumps(args), "state": {}}
+        return decode_error(json.dumps(record))
+
+    brief = restored("tests.payloads.broken:Brief", 7)
+    assert (type(brief), brief.code, str(brief)) == (broken.Brief, 7, "code 7")
+    assert restored("json.decoder:JSONDecodeError", "bad", "\n{", 2).lineno == 2
+
+
+def test_an_error_whose_class_is_gone_matches_all_its_bases():
+    class Local(ValueError, broken.Renamed):
+        pass
+
+    back = decode_error(encode_error(Local()), in_body=True)
+    assert isinstance(back, ValueError)
+    assert isinstance(back, broken.Renamed)
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("value", "is_accepted"),
+    [
+        ({"$": "date", "v": "2027-01-01"}, True),
+        ({"$": "enum", "v": ["tests.payloads.stored:Kind", "CARD"]}, True),
+        ({"$": "enum", "v": ["http:HTTPStatus", "OK"]}, False),
+        ({"$": "tuple", "v": [{"$": "text.safe", "v": "<script>"}]}, False),
+        ({"$": "model", "v": ["auth.User", 1, "default"]}, False),
+        (FORGED["called class"], False),
+    ],
+    ids=["plain", "same class", "other class", "html", "row", "error"],
+)
+def test_the_admin_form_adds_only_plain_types(admin_client, value, is_accepted):
+    run = ignore.enqueue(Kind.CARD)
+    page = f"/admin/durable/workflowstatus/{run.id}/again/"
+    admin_client.post(page, {"arguments": json.dumps({"args": [value]})})
+    new = [decode(row.input, "json")["args"] for row in WorkflowStatus.objects.exclude(pk=run.id)]
+    assert new == ([[decode(json.dumps(value), "json")]] if is_accepted else [])
