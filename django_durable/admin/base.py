@@ -17,6 +17,7 @@ from django.utils.translation import gettext
 
 from django_durable.admin.databases import in_requested_database
 from django_durable.admin.display import LengthField
+from django_durable.admin.links import RowLinks, with_dots_restored
 from django_durable.database import routing, statements
 
 if TYPE_CHECKING:
@@ -43,8 +44,11 @@ class DurableAdmin(Admin):
         patterns = self.get_urls()
         for pattern in patterns:
             if pattern.callback is not None:  # an include() has none
-                pattern.callback = in_requested_database(self, pattern.callback)
+                pattern.callback = with_dots_restored(in_requested_database(self, pattern.callback))
         return patterns
+
+    def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[RowLinks]:
+        return RowLinks
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Any]:
         return super().get_queryset(request).using(self.using)

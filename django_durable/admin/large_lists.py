@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from django.contrib import admin
 from django.contrib.admin.options import IncorrectLookupParameters
-from django.contrib.admin.views.main import ORDER_VAR, ChangeList
+from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
 from django.db.models import QuerySet
 from django.http import HttpRequest
@@ -19,6 +19,7 @@ from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.chosen_runs import APPROVAL, BY_END, IN_FLIGHT, SPANS, ChosenRuns, instant
 from django_durable.admin.display import WORDS
+from django_durable.admin.links import RowLinks
 from django_durable.database import routing
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.registry import workflows
@@ -58,7 +59,7 @@ class BoundedPaginator(Pages):
         return self.counted > MOST_ROWS
 
 
-class BoundedList(ChangeList):
+class BoundedList(RowLinks):
     """A change list that reuses the paginator's rows, because a rare value can cost a full scan."""
 
     def get_ordering(self, request: HttpRequest, queryset: QuerySet[Any]) -> list[Any]:
