@@ -2,6 +2,7 @@
 
 Every line of the package carries `event` and the facts of its operation as attributes of the record.
 Arguments and results are never logged; messages of errors are, as far as DURABLE["REDACT"] shows them.
+Control characters are escaped on the package's loggers, so that it happens with any handler and formatter.
 """
 
 from __future__ import annotations
@@ -10,6 +11,8 @@ import json
 import logging
 import sys
 from collections.abc import Callable, Mapping
+from contextlib import suppress
+from copy import copy
 from datetime import UTC, datetime
 from functools import cache
 from types import TracebackType
@@ -22,6 +25,7 @@ from django_durable.instrumentation import Span, subscribe
 from django_durable.payloads import recorded_exceptions
 from django_durable.payloads.dataclasses_and_enums import type_name
 from django_durable.payloads.redaction import redacted_failure, redacts
+from django_durable.text import CONTROLS, escape_controls, escape_controls_in_json
 from django_durable.workflows.context import enclosing_workflow
 from django_durable.workflows.step_context import step_here
 
@@ -29,6 +33,12 @@ LEVELS = {0: logging.WARNING, 1: logging.INFO}
 OF_OTHERS = {0: logging.WARNING, 1: logging.INFO, 2: logging.INFO}  # DEBUG of all libraries is for -v 3
 LONGEST_REASON = 200  # characters of an error's message in the line; the traceback has all of it
 PLAIN = frozenset(vars(logging.makeLogRecord({}))) | {"message", "asctime", "taskName"}
+CONTINUED = "\n  | "  # starts each further line of a record, which therefore cannot pass for a record
+# The children of the package's logger that modules log to. A logger's filters do not apply to its children.
+LOGGERS = (
+    *("admin", "bodies", "enqueue", "maintenance", "metrics", "outages", "outcomes", "result", "schedules"),
+    *("send", "start", "surroundings", "tasks", "worker"),
+)
 
 package = logging.getLogger("django_durable")
 everything = logging.getLogger()
@@ -91,7 +101,57 @@ def _is_not_shown_by_django(record: logging.LogRecord) -> bool:
 
 def connect() -> Callable[[], None]:
     """Start logging every span; returns a function that stops it."""
+    for logger in (package, *map(package.getChild, LOGGERS)):
+        logger.addFilter(_escape)
     return subscribe(log)
+
+
+def _escape(record: logging.LogRecord) -> bool:
+    """Escape control characters in a record's attributes, message and traceback; pass every record.
+
+    A message without them is left alone, so that error trackers can still group by its format string.
+    """
+    attributes = vars(record)
+    for name in attributes.keys() - PLAIN:
+        if isinstance(attributes[name], str):
+            attributes[name] = escape_controls(attributes[name])
+    # Logging must not raise. The handler reports a record that cannot be formatted.
+    with suppress(Exception):
+        if CONTROLS.search(message := record.getMessage()):
+            is_multiline = not _is_own(record) or (bool(record.args) and "\n" in f"{record.msg}")
+            record.msg = escape_controls(message, newline=CONTINUED if is_multiline else "\\n")
+            record.args = ()
+        if record.exc_info and _has_controls(record.exc_info[1]):
+            text = logging.Formatter().formatException(record.exc_info)
+            record.exc_text = CONTINUED[1:] + escape_controls(text, newline=CONTINUED)  # formatters reuse it
+    return True
+
+
+def _is_own(record: logging.LogRecord) -> bool:
+    return record.name.partition(".")[0] == package.name
+
+
+def _has_controls(error: BaseException | None) -> bool:
+    """Return whether a traceback would show control characters or line breaks that come from an error."""
+    waiting, seen = [error], set()
+    while waiting:
+        each = waiting.pop()
+        if each is not None and id(each) not in seen:
+            seen.add(id(each))
+            if CONTROLS.search(_own_text(each)):
+                return True
+            waiting += [each.__cause__, each.__context__]
+            waiting += each.exceptions if isinstance(each, BaseExceptionGroup) else ()
+    return False
+
+
+def _own_text(error: BaseException) -> str:
+    """Return the parts of a traceback that come from the error itself and not from source code."""
+    where = (error.filename, error.text, error.msg) if isinstance(error, SyntaxError) else ()
+    notes = getattr(error, "__notes__", None)
+    parts = (*where, *(notes if isinstance(notes, list | tuple) else ()))
+    texts = [part for part in parts if isinstance(part, str)]
+    return "".join([type_name(type(error)), recorded_exceptions.text_of(error), *texts])
 
 
 def log(span: Span) -> None:
@@ -109,7 +169,9 @@ def log(span: Span) -> None:
 
 @cache
 def _logger_of(event: str) -> logging.Logger:
-    return package.getChild(event.partition(".")[0])
+    logger = package.getChild(event.partition(".")[0])
+    logger.addFilter(_escape)
+    return logger
 
 
 def _any(span: Span) -> LogLine:
@@ -245,9 +307,9 @@ class RunFields(logging.Filter):
     def filter(self, record: logging.LogRecord) -> bool:
         run, step = enclosing_workflow(), step_here.get()
         here = {
-            "workflow_id": run.run.id if run else "",
-            "workflow": run.run.name if run else "",
-            "step": step.name if step else "",
+            "workflow_id": escape_controls(run.run.id) if run else "",
+            "workflow": escape_controls(run.run.name) if run else "",
+            "step": escape_controls(step.name) if step else "",
         }
         vars(record).update({name: value for name, value in here.items() if not hasattr(record, name)})
         return True
@@ -260,14 +322,16 @@ class TextLines(logging.Formatter):
         super().__init__("%(asctime)s.%(msecs)03d %(levelname)-7s %(part)s: %(message)s", "%Y-%m-%d %H:%M:%S")
 
     def format(self, record: logging.LogRecord) -> str:
+        if not _is_own(record):
+            record = copy(record)  # other handlers get the project's record unchanged
+            _escape(record)
         record.part = record.name.removeprefix("django_durable.")
         return super().format(record)
 
     def formatMessage(self, record: logging.LogRecord) -> str:
         line = super().formatMessage(record)
         run = getattr(record, "workflow_id", "")
-        is_own = record.name.startswith(package.name)
-        return line if is_own or not run else f"{line} [{record.workflow} {run}]"  # type: ignore[attr-defined]
+        return line if _is_own(record) or not run else f"{line} [{record.workflow} {run}]"  # type: ignore[attr-defined]
 
 
 class JSONLines(logging.Formatter):
@@ -284,4 +348,4 @@ class JSONLines(logging.Formatter):
         }
         if record.exc_info:
             line["traceback"] = self.formatException(record.exc_info)
-        return json.dumps(line, default=str, ensure_ascii=False)
+        return escape_controls_in_json(json.dumps(line, default=str, ensure_ascii=False))

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from difflib import get_close_matches
+
+# Characters that break a line, control a terminal or reorder the text around them, and lone surrogates.
+CONTROLS = re.compile(r"[\x00-\x08\x0a-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 
 
 def excerpt(text: str, limit: int) -> str:
@@ -18,6 +22,16 @@ def excerpt(text: str, limit: int) -> str:
 def legible(text: str) -> str:
     """Escape lone surrogates and NUL, so that any column, page or log accepts the text."""
     return text.encode("utf-8", "backslashreplace").decode("utf-8").replace("\0", "\\x00")
+
+
+def escape_controls(text: str, *, newline: str = "\\n") -> str:
+    """Escape the characters that could forge a line or control a terminal; `newline` replaces line feeds."""
+    return CONTROLS.sub(lambda found: newline if found[0] == "\n" else ascii(found[0])[1:-1], text)
+
+
+def escape_controls_in_json(text: str) -> str:
+    """Escape the control characters that `json.dumps(ensure_ascii=False)` leaves in one line of JSON."""
+    return CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
 
 
 def shown(name: str) -> str:

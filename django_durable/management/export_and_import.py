@@ -10,13 +10,14 @@ from typing import Any
 
 from django.core.exceptions import ValidationError
 from django.core.management.base import CommandError
-from django.db import IntegrityError, models, transaction
+from django.db import DataError, IntegrityError, models, transaction
 from django.utils import timezone
 
 from django_durable.database.aware_datetimes import aware
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.statuses import FINAL, Status
+from django_durable.text import first_line
 
 VERSION = 1
 PARTS: dict[str, type[models.Model]] = {
@@ -96,8 +97,8 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
             run.save(using=using, force_insert=True)
             for row in rows:
                 row.save(using=using, force_insert=True)
-        except IntegrityError as error:
-            raise CommandError(f"the document does not fit: {error}") from None
+        except (DataError, IntegrityError) as error:
+            raise CommandError(f"the document does not fit: {first_line(error)}") from None
     return run
 
 

@@ -38,5 +38,6 @@ class ProgressBar:
         return f"[{'#' * filled}{'.' * (WIDTH - filled)}] {part:4.0%}  {self.done:,} of {self.total:,}"
 
     def _write(self, text: str) -> None:
-        self._out.write(text, str, ending="")  # `str` as the style avoids the error colour of stderr
+        # As the ending, the text is not escaped. `str` as the style avoids the error colour of stderr.
+        self._out.write("", str, ending=text)
         self._out.flush()

@@ -51,7 +51,8 @@ def describe(run: WorkflowStatus) -> Iterator[str]:
             yield f"{what}: {_payload(run, what)}"
     yield from _steps(run)
     if run.error is not None and run.status == Status.CANCELLED:
-        yield f"reason: {printable(getattr(restore(run.error), 'reason', '') or 'none was given')}"
+        reason = getattr(restore(run.error), "reason", "") or "none was given"
+        yield printable(f"reason: {reason}")
     elif run.error is not None:
         yield ""
         yield from failure(run.error, run.name)
@@ -83,7 +84,7 @@ def _payload(run: WorkflowStatus, what: str) -> str:
     text = getattr(run, what)
     try:
         text = json.dumps(redacted(json.loads(text), run.name, what), ensure_ascii=False)
-    except ValueError:
+    except (ValueError, RecursionError):
         text = f"{redacted(text, run.name, what)}"
     return printable(
         text

@@ -17,6 +17,7 @@ from django_durable.management.show_run import failure
 from django_durable.management.times_and_durations import length
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.statuses import Status
+from django_durable.text import escape_controls_in_json
 from django_durable.workflow_function import Enqueuer
 from django_durable.workflows.handle import Handle
 
@@ -59,7 +60,7 @@ class Command(DurableCommand):
         self.stdout.write(run.id)
         if options["wait"] is not None:
             result = _result(run, options["wait"])
-            self.stdout.write(json.dumps(result, default=str, ensure_ascii=False))
+            self.stdout.write(escape_controls_in_json(json.dumps(result, default=str, ensure_ascii=False)))
 
 
 def _result(run: Handle, wait: timedelta | bool) -> Any:

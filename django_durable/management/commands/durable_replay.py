@@ -11,6 +11,7 @@ from django.core.management.base import CommandError, CommandParser
 from django_durable import control
 from django_durable.management.command import DurableCommand
 from django_durable.management.databases import add_database_option
+from django_durable.management.table import printable
 
 
 class Command(DurableCommand):
@@ -27,8 +28,8 @@ class Command(DurableCommand):
             self.stdout.write(json.dumps(asdict(found)))
         else:
             calls = f"{found.replayed} of {found.steps} calls replayed"
-            self.stdout.write(f"{found.name} {found.workflow_id}: {calls}")
+            self.stdout.write(printable(f"{found.name} {found.workflow_id}: {calls}"))
             if found.stopped_at:
-                self.stdout.write(f"it would go on with {found.stopped_at}")
+                self.stdout.write(f"it would go on with {printable(found.stopped_at)}")
         if not found.fits:
-            raise CommandError(f"it diverges: {found.divergence}")
+            raise CommandError(printable(f"it diverges: {found.divergence}"))

@@ -131,7 +131,7 @@ class Command(DurableCommand):
     def _import(self, using: str, options: dict[str, Any]) -> None:
         run = write_run(read_document(options["file"]), using, new_id=options["id"])
         status = LABELS[Status(run.status)].lower()
-        self.stdout.write(f"{printable(run.pk)}: {run.name}, {status}")
+        self.stdout.write(f"{printable(run.pk)}: {printable(run.name)}, {status}")
 
 
 def _find(run_id: str) -> WorkflowStatus:

@@ -63,8 +63,9 @@ class Command(DurableCommand):
             self.stdout.write(json.dumps(now))
             return
         text = "\n".join(_lines(now))
-        is_redrawn = options["watch"] is not None and self.stdout.isatty()
-        self.stdout.write(f"{CLEAR}{text}" if is_redrawn else text)
+        if options["watch"] is not None and self.stdout.isatty():
+            self.stdout.write("", ending=CLEAR)  # only the message is escaped
+        self.stdout.write(text)
 
 
 def status(using: str) -> dict[str, Any]:
