@@ -350,3 +350,10 @@ def test_a_name_that_no_queue_can_have_is_refused(capsys, option, name):
     with pytest.raises(SystemExit):
         parser.parse_args([f"{option}={name}"])
     assert f"argument {option}: queue name" in capsys.readouterr().err
+
+
+def test_a_system_that_cannot_measure_memory_refuses_a_limit(monkeypatch, capsys):
+    monkeypatch.setitem(sys.modules, "resource", None)
+    with pytest.raises(SystemExit):
+        parse("--max-memory=100")
+    assert "--max-tasks instead" in capsys.readouterr().err

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 
 import pytest
+from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
+from django_durable.exceptions import InvalidOption
 from django_durable.models import Executor, Queue
 from django_durable.worker.in_web_server import BackgroundWorker, with_worker
 from tests.testapp.workflows import echo
@@ -55,3 +58,36 @@ def test_an_asgi_server_starts_and_stops_it_and_requests_go_to_the_application()
     assert asyncio.run(serve()) == "there"
     assert seen == ["http"]
     assert not Executor.objects.exists()
+
+
+@pytest.mark.parametrize("options", [{"queue": "mail"}, {"queues": "mail"}, {"queues": ["mail", "mail"]}])
+def test_a_queue_can_be_named_as_in_the_command(options):
+    assert BackgroundWorker(**options).options.queues == ("mail",)
+
+
+def test_switches_have_the_names_of_the_command_and_their_opposites():
+    options = BackgroundWorker(no_listen=True, no_maintenance=False, schedules=False, exclude="mail").options
+    assert (options.listens, options.maintains, options.schedules) == (False, True, False)
+    assert options.exclude == ("mail",)
+
+
+@pytest.mark.parametrize(
+    ("options", "error", "word"),
+    [
+        ({"slot": 2}, TypeError, "slots"),
+        ({"processes": 2}, TypeError, "run_queues"),
+        ({"slots": 0}, InvalidOption, "slots"),
+        ({"database": "missing"}, ImproperlyConfigured, "missing"),
+        ({"queue": "mail", "exclude": "mail"}, ImproperlyConfigured, "exclude"),
+    ],
+)
+def test_invalid_options_keep_the_application_from_loading(options, error, word):
+    with pytest.raises(error, match=word):
+        with_worker(None, **options)
+
+
+def test_it_does_not_freeze_the_objects_of_the_web_server():
+    frozen, worker = gc.get_freeze_count(), BackgroundWorker(slots=1)
+    worker.start()
+    worker.stop()
+    assert gc.get_freeze_count() <= frozen

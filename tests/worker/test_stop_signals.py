@@ -60,3 +60,13 @@ class TestStopRequests:
         thread.start()
         thread.join(SECONDS)
         assert signal.getsignal(signal.SIGTERM) == former
+
+    def test_an_ignored_hangup_stays_ignored(self):
+        former = signal.signal(signal.SIGHUP, signal.SIG_IGN)
+        requests = StopRequests()
+        requests.install()
+        try:
+            assert signal.getsignal(signal.SIGHUP) == signal.SIG_IGN
+        finally:
+            requests.restore()
+            signal.signal(signal.SIGHUP, former)

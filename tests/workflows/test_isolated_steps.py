@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+import logging
+import multiprocessing
 import os
 import re
 import signal
@@ -354,3 +356,65 @@ def test_an_isolated_step_that_keeps_ending_its_own_connection_fails_after_a_few
     with pytest.raises(OperationalError):
         run(body).result()
     assert (tmp_path / "calls").read_text() == "....."
+
+
+@step(isolated=True)
+def logs(text):
+    logger = logging.getLogger("tests.isolated")
+    logger.debug("hidden")
+    logger.info("%s", text, extra={"lock": threading.Lock()})
+    try:
+        raise Fault(3)
+    except Fault:
+        logger.exception("caught")
+
+
+def test_its_log_records_reach_the_handlers_of_the_worker_at_their_level(caplog):
+    caplog.set_level("INFO", "tests.isolated")
+    caplog.handler.setLevel("DEBUG")
+    text = "long\n" * 100_000
+    logs(text)
+    info, error = [record for record in caplog.records if record.name == "tests.isolated"]
+    assert (info.getMessage(), info.funcName) == (text, "logs")
+    assert isinstance(error.exc_info[1], Fault)
+    assert "raise Fault(3)" in caplog.text
+
+
+@step(isolated=True)
+def starts_programs(path, exit_code):
+    ways = [{}, {"process_group": 0}, {"start_new_session": True}]
+    programs = [subprocess.Popen(["sleep", "60"], **way) for way in ways]
+    Path(path).write_text(" ".join(str(program.pid) for program in programs))
+    if exit_code:
+        os._exit(exit_code)
+
+
+def test_programs_in_other_groups_and_sessions_are_killed_and_reaped_when_it_dies(tmp_path):
+    with pytest.raises(StepProcessDied):
+        starts_programs(str(tmp_path / "pids"), 3)
+    pids = (tmp_path / "pids").read_text().split()
+    assert [Path("/proc", pid).exists() for pid in pids] == [False, False, False]
+
+
+def test_only_a_daemon_survives_a_step_that_returns(tmp_path):
+    starts_programs(str(tmp_path / "pids"), 0)
+    pids = (tmp_path / "pids").read_text().split()
+    alive = [is_running(pid) for pid in pids]
+    os.kill(int(pids[-1]), signal.SIGKILL)
+    assert alive == [False, False, True]
+
+
+@step(isolated=True, timeout=60)
+def maps_in_a_pool(numbers):
+    with multiprocessing.get_context("fork").Pool(2) as pool:
+        return pool.map(abs, numbers)
+
+
+def test_it_may_use_a_pool_of_processes():
+    assert maps_in_a_pool([-1, -2]) == [1, 2]
+
+
+def test_it_is_refused_on_a_system_without_fork(monkeypatch):
+    monkeypatch.delattr(os, "fork")
+    with pytest.raises(InvalidOption, match="POSIX"):
+        takes(1)

@@ -12,9 +12,10 @@ from asgiref.sync import async_to_sync
 
 import django_durable
 from django_durable import Status, set_event, sleep, step, workflow
-from django_durable.exceptions import AnotherThread
+from django_durable.exceptions import AnotherThread, AwaitNeeded
 from django_durable.models import StepOutput
 from django_durable.testing import drain
+from django_durable.worker.in_web_server import BackgroundWorker
 
 pytestmark = pytest.mark.django_db
 
@@ -147,3 +148,18 @@ def test_executing_a_run_patches_nothing_in_the_standard_library():
     run = body.enqueue()
     drain()
     assert not any(file.startswith(django_durable.__path__[0]) for file in run.result())
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_call_in_the_default_executor_of_an_async_body_is_refused():
+    @workflow(name="threads.executor")
+    async def body():
+        await asyncio.get_running_loop().run_in_executor(None, double, 1)
+
+    run, worker = body.enqueue(), BackgroundWorker(slots=1)
+    worker.start()
+    try:
+        with pytest.raises(AwaitNeeded):
+            run.result(timeout=30)
+    finally:
+        worker.stop()

@@ -1,0 +1,222 @@
+"""What a real worker does to its process and its children, beside Sentry and OpenTelemetry."""
+
+from __future__ import annotations
+
+import gzip
+import json
+import socket
+import threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
+
+import pytest
+
+TELEMETRY = """
+    import logging
+
+    import sentry_sdk
+    from opentelemetry import trace
+    from opentelemetry.sdk.trace import TracerProvider
+    from opentelemetry.sdk.trace.export import BatchSpanProcessor, ConsoleSpanExporter
+    from sentry_sdk.integrations.logging import LoggingIntegration
+
+    sentry_sdk.init(
+        integrations=[LoggingIntegration(event_level=logging.ERROR)],
+        auto_enabling_integrations=False,  # They take seconds to import.
+        _experiments={"transport_compression_algo": "gzip"},
+    )
+    sentry_sdk.set_tag("site", "shop")
+
+    exporter = ConsoleSpanExporter(out=open("spans", "a"), formatter=lambda span: span.to_json(None) + "\\n")
+    provider = TracerProvider()
+    provider.add_span_processor(BatchSpanProcessor(exporter))
+    trace.set_tracer_provider(provider)
+    DURABLE["CONTEXT"] = ["django_durable.tracing.TraceContext"]
+"""
+
+
+@pytest.fixture
+def events(project):
+    """The events that a local stand-in for Sentry receives from the project."""
+    received = []
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_POST(self):
+            envelope = self.rfile.read(int(self.headers["Content-Length"]))
+            items = read_json_lines(gzip.decompress(envelope).decode())
+            received.extend(item for item in items if "logger" in item)
+            self.send_response(200)
+            self.end_headers()
+
+    with HTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        project.environment["SENTRY_DSN"] = f"http://key@127.0.0.1:{server.server_port}/1"
+        yield received
+        server.shutdown()
+
+
+def enqueue(project, calls):
+    project.python(
+        f"from django.core.management import call_command; call_command('migrate')\n"
+        f"from app.workflows import *; {calls}"
+    )
+
+
+def read_json_lines(text):
+    return [json.loads(line) for line in text.splitlines() if line.startswith("{")]
+
+
+def test_what_steps_and_runs_report_arrives_once(project, events):
+    project.write("settings.py", TELEMETRY)
+    project.write(
+        "app/workflows.py",
+        """
+        import logging
+
+        import sentry_sdk
+        from opentelemetry import trace
+
+        from django_durable import step, workflow
+
+        @step(isolated=True, name="render")
+        def render():
+            with trace.get_tracer("shop").start_as_current_span("load fonts"):
+                logging.getLogger("shop").error("no font")
+            print("printed without a line break", end="")
+
+        @step
+        async def tag(customer):
+            sentry_sdk.set_tag("customer", customer)
+
+        @workflow(name="invoice")
+        def invoice():
+            render()
+
+        @workflow
+        def fails(customer):
+            if customer:
+                tag(customer)
+            raise LookupError(customer)
+
+        @workflow
+        async def fails_async(customer):
+            await tag(customer)
+            raise LookupError(customer)
+        """,
+    )
+    enqueue(project, "fails.enqueue('a'); fails.enqueue(''); fails_async.enqueue('b'); invoice.enqueue()")
+    output = project.manage("run_queues", "--burst", "--slots=1", "--format=json", PYTHONUNBUFFERED="")
+
+    assert "printed without a line break" in output
+    [line] = [line for line in read_json_lines(output) if line["logger"] == "shop"]
+    assert (line["message"], line["workflow"], line["step"]) == ("no font", "invoice", "render")
+
+    assert [each["logentry"]["message"] for each in events if each["logger"] == "shop"] == ["no font"]
+    tags = {each["exception"]["values"][0]["value"]: each["tags"] for each in events if "exception" in each}
+    assert tags == {
+        "a": {"site": "shop", "customer": "a"},
+        "": {"site": "shop"},
+        "b": {"site": "shop", "customer": "b"},
+    }
+
+    spans = read_json_lines((project.folder / "spans").read_text())
+    [_], [parent], [child] = (
+        [span for span in spans if span["name"] == name]
+        for name in ("run invoice", "step render", "load fonts")
+    )
+    assert child["parent_id"] == parent["context"]["span_id"]
+
+
+def test_isolated_steps_share_no_connection_that_an_app_opened_at_startup(project, postgres):
+    project.write(
+        "app/workflows.py",
+        """
+        from django.db import connection
+
+        from django_durable import step, workflow
+
+        connection.ensure_connection()
+
+        @step(isolated=True)
+        def backend():
+            connection.ensure_connection()
+            return connection.connection.info.backend_pid
+
+        @workflow
+        def backends():
+            assert len({backend(), backend()}) == 2
+        """,
+    )
+    enqueue(project, "backends.enqueue()")
+    assert "is called again" not in project.manage("run_queues", "--burst")
+    assert postgres.value("SELECT status FROM durable_workflow_status") == "SUCCESS"
+
+
+def test_a_script_with_its_own_settings_and_preload_list_can_use_isolated_steps(project):
+    project.write("heavy.py", "")
+    project.write(
+        "script.py",
+        """
+        import multiprocessing, sys
+
+        import django
+        from django.conf import settings
+
+        multiprocessing.set_forkserver_preload(["heavy"])
+        settings.configure(SECRET_KEY="from the script", INSTALLED_APPS=["django_durable"])
+
+        from django_durable import step
+
+        @step(isolated=True)
+        def read_key():
+            return settings.SECRET_KEY
+
+        def is_preloaded():
+            return "heavy" in sys.modules
+
+        if __name__ == "__main__":
+            django.setup()
+            key = read_key()
+            with multiprocessing.get_context("forkserver").Pool(1) as pool:
+                print(key, pool.apply(is_preloaded))
+        """,
+    )
+    script = project.start("script.py", DJANGO_SETTINGS_MODULE="")
+    assert script.wait() == 0
+    assert "from the script True" in script.output
+
+
+def test_steps_of_a_child_worker_read_no_input_use_pools_and_get_changed_code(project, postgres):
+    project.write("prices.py", "PRICE = 1")
+    project.write(
+        "app/workflows.py",
+        """
+        import multiprocessing, subprocess, time
+
+        from django_durable import workflow
+
+        @workflow(name="quote")
+        def quote():
+            import prices
+
+            subprocess.run(["cat"], check=True)
+            for _ in range(10):
+                with multiprocessing.get_context("fork").Pool(1) as pool:
+                    pool.apply_async(time.sleep, [600])
+            print("the price is", prices.PRICE)
+        """,
+    )
+    enqueue(project, "quote.enqueue()")
+    worker = project.worker("--reload").says("the price is 1")
+    project.write("prices.py", "PRICE = 2")
+    worker.says("exited normally")
+    postgres.query("SELECT durable_enqueue('quote')")
+    worker.says("the price is 2")
+    assert worker.stop() == 0
+
+
+def test_a_burst_fails_if_its_child_processes_cannot_start(project):
+    project.manage("migrate")
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        worker = project.worker("--burst", "--processes=2", f"--metrics-port={taken.getsockname()[1]}")
+        assert worker.wait() == 1
+    assert "cannot be served" in worker.output
