@@ -9,12 +9,14 @@ import threading
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from random import Random
 from typing import Any
 
 from django.db import connection, transaction
 
 from django_durable import control
+from django_durable.exceptions import TransitionRefused
 from django_durable.maintenance.invariants import violations
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, WorkflowStatus
@@ -76,22 +78,22 @@ class Operator(threading.Thread):
         self._enqueue(name)
         yield from self._wait(3)
         self._awaiting_resume.add(name)
-        once(f"cancel {name}", lambda: control.cancel([name]))
+        once(f"cancel {name}", lambda: control.cancel(name))
         yield from self._wait(2)
-        once(f"resume {name}", lambda: control.resume([name]))
+        once(f"resume {name}", lambda: control.resume(name))
         self._awaiting_resume.remove(name)
         yield from self._expect(name, rows=(1, 1, 1))
 
     def retry(self, name: str) -> Scenario:
         self._enqueue(name, fix=f"retry {name}")
         yield from until_ended(name)
-        once(f"retry {name}", lambda: control.retry([name]))
+        once(f"retry {name}", lambda: control.retry(name))
         yield from self._expect(name, rows=(1, 1, 1))
 
     def rewind(self, name: str) -> Scenario:
         self._enqueue(name)
         yield from until_ended(name)
-        once(f"rewind {name}", lambda: control.rewind([name], to_step=2))
+        once(f"rewind {name}", lambda: control.rewind(name, to_step=2))
         yield from self._expect(name, rows=(1, 2, 2))
 
     def fork(self, name: str) -> Scenario:
@@ -99,7 +101,7 @@ class Operator(threading.Thread):
         self._enqueue(name)
         while not until_confirmed(control.steps, name):
             yield
-        once(f"fork {name}", lambda: control.fork([name], from_step=2, new_id=f"{name}-copy"))
+        once(f"fork {name}", lambda: control.fork(name, from_step=2, new_id=f"{name}-copy"))
         yield from self._expect(name, rows=(1, 1, 1))
         yield from self._expect(f"{name}-copy", rows=(0, 1, 1), original=name)
 
@@ -134,7 +136,7 @@ class Operator(threading.Thread):
         """Cancel a run at any point, and prune it. Its step may still be executing."""
         self._enqueue(name)
         yield from self._wait(2)
-        until_confirmed(control.cancel, [name])
+        once(f"cancel {name}", lambda: control.cancel(name))
         while until_confirmed(status_of, name) == "CANCELLED":
             if not self._awaiting_resume:
                 until_confirmed(Pruner("default", {"CANCELLED": 0.1}).run_once)
@@ -170,7 +172,7 @@ def once(label: str, command: Callable[[], object]) -> None:
     """Commit a command together with a row that marks it as done, so that a lost answer cannot repeat it."""
 
     def attempt() -> None:
-        with transaction.atomic():
+        with transaction.atomic(), suppress(TransitionRefused):  # the run ended before the cancel
             if ledger().get_or_create(run_id=f"{PREFIX} commands", step=label)[1]:
                 command()
 
