@@ -30,8 +30,14 @@ from django_durable.runs.ownership import lock_own_run
 from django_durable.runs.resume_retry_rewind import go_on
 from django_durable.runs.steps_to_repeat import FailureOrigin
 from django_durable.workflows.context import WorkflowContext
+from django_durable.workflows.run_warnings import warn_once
 
 DEADLINE = "deadline"
+SNOOZED_AFTER_REPLAY = (
+    "Run %s %s snoozed again after it only replayed its steps. Recorded steps are not called again after "
+    "Snooze, so if their results decide, it will snooze forever. Raise Snooze inside the step, or give the "
+    "step max_attempts"
+)
 
 
 def outcome_of(error: BaseException, context: WorkflowContext, declaration: WorkflowDeclaration) -> Outcome:
@@ -42,9 +48,16 @@ def outcome_of(error: BaseException, context: WorkflowContext, declaration: Work
     except BaseException as fault:  # inspecting the user's exception raised
         unreadable = _unreadable(error, fault)
         return Failed(serializer.encode_error(unreadable), unreadable)
+    if isinstance(error, Snooze) and _only_replayed(context):
+        warn_once(context.run, "snoozed_after_replay", SNOOZED_AFTER_REPLAY)
     if isinstance(outcome, Deferred) and outcome.failures and origin is not None:
         return _retried(context, origin, outcome)
     return outcome
+
+
+def _only_replayed(context: WorkflowContext) -> bool:
+    """Whether the execution made durable calls, and all of them were recorded already."""
+    return context.calls > 0 and context.numbering.last in context.history
 
 
 def _judged(
