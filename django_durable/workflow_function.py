@@ -139,18 +139,20 @@ class Debounced(Generic[P]):
         self.rule = rule
 
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
-        """Return the run of the key that has not started, or add one; it gets these arguments."""
+        """Return the key's delayed run, or add one. It gets this call's arguments, options and context."""
         from django_durable.workflows import debounce as debouncing
+        from django_durable.workflows.recorded_enqueues import unrecorded_in_task_transaction
 
         declaration, options = self.enqueuer.declaration, self.enqueuer.options
         declaration.check_call(args, kwargs)
         options = declaration.options_of(options, args, kwargs)
-        handle: Handle = perform(
-            "enqueue()",
-            lambda: debouncing.enqueue(
-                debouncing.Debounce(*self.rule), declaration.name, options, (args, kwargs)
-            ),
-        )
+        with unrecorded_in_task_transaction():
+            handle: Handle = perform(
+                "enqueue()",
+                lambda: debouncing.enqueue(
+                    debouncing.Debounce(*self.rule), declaration.name, options, (args, kwargs)
+                ),
+            )
         return handle
 
     aenqueue = twin(enqueue)

@@ -56,6 +56,15 @@ class ContentsIndex(models.Index):
         return super().create_sql(model, schema_editor, using=" USING gin", **kwargs)
 
 
+class UniqueIndex(models.Index):
+    """A unique index. Unlike a UniqueConstraint, a migration can build it without blocking writes."""
+
+    def create_sql(self, model: Any, schema_editor: Any, using: str = "", **kwargs: Any) -> Any:
+        statement: Any = super().create_sql(model, schema_editor, using=using, **kwargs)
+        statement.template = statement.template.replace("CREATE INDEX", "CREATE UNIQUE INDEX")
+        return statement
+
+
 class Joined(models.Func):
     """Concatenates a prefix and a column; the result is NULL if the column is."""
 

@@ -6,16 +6,19 @@ from datetime import timedelta
 
 from django.db import models
 from django.db.models import Q
+from django.db.models.fields.json import KeyTextTransform
 
 from django_durable.durations import LONGEST_DURATION
 from django_durable.models.fields import (
     ContentsIndex,
     ElementsIndex,
     ErrorType,
+    UniqueIndex,
 )
 from django_durable.options import EARLIEST, LATEST
 from django_durable.statuses import ACTIVE, FINAL, Status
 
+CALL_HEADER = "unique_call"  # the run header with the hash of a call of a task that has unique=True
 ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
 
 
@@ -137,6 +140,12 @@ INDEXES = [
         opclasses=["jsonb_path_ops"],
         condition=~Q(attributes={}),
         name="durable_attributes",
+    ),
+    UniqueIndex(
+        KeyTextTransform(CALL_HEADER, "headers"),
+        models.F("queue"),
+        condition=Q(deduplication_id__isnull=False, headers__has_key=CALL_HEADER),
+        name="durable_unique_call",
     ),
 ]
 CONSTRAINTS = [

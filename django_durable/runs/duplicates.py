@@ -3,11 +3,20 @@
 from __future__ import annotations
 
 import logging
+from typing import Any
 
+from django.db import connections
+from django.db.models import QuerySet, TextField
+from django.db.models.fields.json import KeyTextTransform
+from django.db.models.functions import Cast
+
+from django_durable.database import statements
+from django_durable.database.notices import give_notice
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import ConflictingWorkflow, Deduplicated, WorkflowIDInUse
 from django_durable.models.message import Message
 from django_durable.models.workflow import WorkflowStatus
+from django_durable.models.workflow_indexes import CALL_HEADER
 from django_durable.options import Options
 from django_durable.registry import workflows
 from django_durable.statuses import ACTIVE
@@ -24,9 +33,19 @@ logger = logging.getLogger("django_durable.enqueue")
 
 
 def find_existing(
-    name: str, workflow_id: str, options: Options, queue: str, using: str, *, given: str
+    name: str,
+    workflow_id: str,
+    options: Options,
+    queue: str,
+    using: str,
+    *,
+    given: str,
+    call_hash: str | None = None,
 ) -> str | None:
-    """Return the id of the run that an insert conflicted with, or raise if the options reject that."""
+    """Return the id of the run that an insert conflicted with, or raise if the options reject that.
+
+    Returns None if that run has ended since the insert. `call_hash` is the new run's CALL_HEADER.
+    """
     runs = WorkflowStatus.objects.using(using)
     taken = runs.filter(pk=workflow_id).values_list("name", "input").first()
     if taken is not None:
@@ -34,16 +53,32 @@ def find_existing(
         if taken[1] != given:
             _keep_dropped_arguments(workflow_id, given, using)
         return workflow_id
-    live = runs.filter(
-        queue=queue,
-        deduplication_id=options.deduplication_id,
-        deduplication_id__isnull=False,
-        status__in=ACTIVE,
+    live = runs.filter(queue=queue, deduplication_id__isnull=False, status__in=ACTIVE)
+    holder: str | None = (
+        live.filter(deduplication_id=options.deduplication_id).values_list("id", flat=True).first()
     )
-    holder: str | None = live.values_list("id", flat=True).first()
+    if holder is None and call_hash is not None:
+        holder = with_call_hash(live).filter(call_hash=call_hash).values_list("id", flat=True).first()
     if holder is not None and options.on_duplicate == "reject":
         raise Deduplicated(queue, str(options.deduplication_id), holder)
-    return holder  # None: it ended between the insert and this query
+    return holder
+
+
+def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:
+    """Keep the runs that have a CALL_HEADER, and annotate them with it as `call_hash`."""
+    call_hash = Cast(KeyTextTransform(CALL_HEADER, "headers"), TextField())
+    return runs.filter(headers__has_key=CALL_HEADER).annotate(call_hash=call_hash)
+
+
+def hold_until_commit(workflow_id: str, using: str) -> None:
+    """Keep a run that has not started from starting until the caller's transaction ends.
+
+    The run stands in for a new one, so it must see what the caller has written.
+    """
+    if connections[using].in_atomic_block and statements.fetch(
+        "lock_unstarted_run", {"id": workflow_id}, using
+    ):
+        give_notice(using)  # workers skip the run while it is locked
 
 
 def _own_name(name: str) -> str:

@@ -6,7 +6,7 @@ import json
 import logging
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple, NoReturn
 
 from django.db import connections, transaction
@@ -25,6 +25,7 @@ from django_durable.exceptions.errors import (
 from django_durable.models.queue import DEFAULT_QUEUE, Queue
 from django_durable.models.queues_from_settings import make_missing
 from django_durable.models.workflow import WorkflowStatus
+from django_durable.models.workflow_indexes import CALL_HEADER
 from django_durable.options import Options, given_duration
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
@@ -45,6 +46,10 @@ logger = logging.getLogger("django_durable.enqueue")
 OTHER_TRANSACTION = (
     "a run was enqueued inside a transaction on the database %r, but its row is in %r: it stays if the "
     "transaction rolls back; enqueue it in transaction.on_commit()"
+)
+EXPIRES_EARLY = (
+    "A run of %s is due in %g seconds but expires in %g, so it will be cancelled before it can start. "
+    "expires_in counts from the enqueue: make it longer than the delay or the debounce period"
 )
 NO_QUEUE = (
     "queue %r does not exist yet: its runs wait until it is created, "
@@ -105,7 +110,8 @@ def enqueue_one(
     """
     using = using or routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_of_other_transaction(using)
-    params = _params(name, options, parent, headers)
+    _warn_of_early_expiry(name, options)
+    params = run_params(name, options, parent, headers)
     workflow_id = options.id or uuid7()
     for _ in range(INSERT_TRIES):
         inserted = _insert(
@@ -113,8 +119,17 @@ def enqueue_one(
         )
         if inserted:
             return EnqueueResult(workflow_id, from_microseconds(inserted[workflow_id]))
-        existing = duplicates.find_existing(name, workflow_id, options, params["queue"], using, given=given)
+        existing = duplicates.find_existing(
+            name,
+            workflow_id,
+            options,
+            params["queue"],
+            using,
+            given=given,
+            call_hash=headers.get(CALL_HEADER),
+        )
         if existing is not None:
+            duplicates.hold_until_commit(existing, using)
             return EnqueueResult(existing, None)
     raise RuntimeError(
         f"workflow {workflow_id!r} appeared and vanished {INSERT_TRIES} times while it was enqueued"
@@ -135,7 +150,7 @@ def enqueue_scheduled(
     ids, inputs, schedules, occurrences, starts = map(list, zip(*runs, strict=True))
     marks = {"schedules": schedules, "occurrences": occurrences, "starts": starts}
     headers = workflows.get(name).headers if name in workflows else NO_HEADERS
-    params = {**_params(name, options, NO_PARENT, headers), **marks, "serialization": serialization}
+    params = {**run_params(name, options, NO_PARENT, headers), **marks, "serialization": serialization}
     columns = {**NO_COLUMNS, "ids": text_array(ids), "inputs": text_array(inputs)}
     return list(_insert("insert_runs", columns | params, using, makes_queue=True))
 
@@ -160,7 +175,8 @@ def insert_many(
     """Insert runs with these ids, all or none; raises WorkflowIDInUse if a child's id is taken."""
     using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_of_other_transaction(using)
-    params = _params(name, options, parent)
+    _warn_of_early_expiry(name, options)
+    params = run_params(name, options, parent)
     known = workflows.get(name) if name in workflows else None
     names = known.parameters if known else ()
     columns: dict[str, Sequence[Any]] = {
@@ -217,9 +233,10 @@ def _announce(ids: list[str], params: dict[str, Any], *, queue_exists: bool) -> 
     workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=params["name"], queue=params["queue"])
 
 
-def _params(
+def run_params(
     name: str, options: Options, parent: Parent, headers: Mapping[str, Any] = NO_HEADERS
 ) -> dict[str, Any]:
+    """Build the parameters that all runs of one enqueue share, including the caller's context."""
     return {
         "name": name,
         "queue": options.queue or DEFAULT_QUEUE,
@@ -262,6 +279,17 @@ def attributes_text(options: Options) -> str:
     if len(text) > limit:
         raise PayloadTooLarge("attributes", len(text), limit)
     return text
+
+
+def _warn_of_early_expiry(name: str, options: Options) -> None:
+    """Warn if the run expires before it is due. This is no error, as `set_delay()` can still start it."""
+    if options.expires_in is None and options.expires_at is None:
+        return
+    now = datetime.now(UTC)
+    due = options.run_at or now + given_duration("delay", options.delay or 0)
+    expiry = options.expires_at or now + given_duration("expires_in", options.expires_in or 0)
+    if now < due and expiry <= due:
+        logger.warning(EXPIRES_EARLY, name, (due - now).total_seconds(), (expiry - now).total_seconds())
 
 
 def _warn_of_other_transaction(using: str) -> None:

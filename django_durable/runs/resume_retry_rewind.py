@@ -6,6 +6,7 @@ children. Cancelled and parked children are not restarted, as that is for a pers
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import timedelta
 from itertools import islice
@@ -20,11 +21,19 @@ from django_durable.ids_and_keys import check_identifier
 from django_durable.models.transition_signal import announce
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import recorded_exceptions
+from django_durable.runs.duplicates import with_call_hash
 from django_durable.runs.guarded_update import changed_rows, check_step, storable_ids
 from django_durable.runs.steps_to_repeat import FailureOrigin
 from django_durable.statuses import sources
 
 RUNS_A_STATEMENT = 1000
+DROPPED_STEPS = (
+    "The retry of run %s drops the records of calls that succeeded after the failure: %s. Their effects "
+    "stay, and the steps before the failure are not repeated. If these calls undid one of those steps, the "
+    "run continues without its effect: retry the failing step itself, and raise Fail after compensating"
+)
+
+logger = logging.getLogger("django_durable.outcomes")
 
 Origins = Mapping[str, FailureOrigin | None]
 
@@ -34,14 +43,22 @@ def origin_in(error: str | None) -> FailureOrigin | None:
     return None if error is None else FailureOrigin.read(recorded_exceptions.beside(error).get("origin"))
 
 
-def go_on(origins: Origins, using: str, *, delay: timedelta | None = None) -> None:
+def go_on(origins: Origins, using: str, *, delay: timedelta | None = None, is_rewind: bool = False) -> None:
     """Drop the failed steps, and retry failed descendants after `delay`. The caller must lock the runs.
 
-    If a run's origin is unknown, the failures after its last successful step are dropped.
+    If a run's origin is unknown, the failures after its last successful step are dropped. A retry warns about
+    successful steps that it drops; a rewind drops them on purpose.
     """
     while origins:
-        cuts = [statements.fetch("delete_history", _cuts(part), using) for part in _parts(origins)]
-        origins = _enqueue_again([child for found in cuts for (child,) in found], delay, using)
+        rows = [
+            row for part in _parts(origins) for row in statements.fetch("delete_history", _cuts(part), using)
+        ]
+        for workflow_id, names in rows:
+            if names is not None and not is_rewind:
+                extra = {"event": "dropped_steps", "workflow_id": workflow_id}
+                logger.warning(DROPPED_STEPS, workflow_id, ", ".join(dict.fromkeys(names)), extra=extra)
+        origins = _enqueue_again([child for child, names in rows if names is None], delay, using)
+        is_rewind = False  # the descendants are retried
 
 
 def _parts(origins: Origins) -> Iterator[Origins]:
@@ -93,11 +110,12 @@ def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> list[
 
 def _refuse_duplicates(ids: Sequence[str], queue: str, using: str) -> None:
     active = WorkflowStatus.objects.using(using).filter(deduplication_id__isnull=False)
-    moved = active.filter(pk__in=storable_ids(ids))
-    held = dict(active.filter(queue=queue).values_list("deduplication_id", "id"))
-    for workflow_id, key in moved.order_by("id").values_list("id", "deduplication_id"):
-        if held.setdefault(key, workflow_id) != workflow_id:
-            raise Deduplicated(queue, key, held[key])
+    for runs, column in ((active, "deduplication_id"), (with_call_hash(active), "call_hash")):
+        moved = runs.filter(pk__in=storable_ids(ids))
+        held = dict(runs.filter(queue=queue).values_list(column, "id"))
+        for workflow_id, key in moved.order_by("id").values_list("id", column):
+            if held.setdefault(key, workflow_id) != workflow_id:
+                raise Deduplicated(queue, key, held[key])
 
 
 def retry(ids: Sequence[str], *, using: str) -> list[str]:
@@ -117,7 +135,7 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
 
     def write() -> list[str]:
         changed = list(_requeue("rewind", ids, None, using))
-        go_on(dict.fromkeys(changed, FailureOrigin((), first)), using)
+        go_on(dict.fromkeys(changed, FailureOrigin((), first)), using, is_rewind=True)
         return changed
 
     return in_transaction(write, using)

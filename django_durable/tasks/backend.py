@@ -65,12 +65,19 @@ class DurableBackend(BaseTaskBackend):
         In a workflow body this is a recorded step and happens once. In another task it is repeated whenever
         that task runs again, as on every backend.
         """
-        from django_durable.tasks import enqueueing  # tasks are declared before the models are loaded
+        # Tasks are declared before the models are loaded.
+        from django_durable.tasks import enqueueing
+        from django_durable.workflows.recorded_enqueues import unrecorded_in_task_transaction
 
         self.validate_task(task)
         call: enqueueing.JsonCall = _plain(args), _plain(kwargs)
         options = self.options_of(task, *call)
-        return perform("enqueue()", lambda: enqueueing.begin(self, task, call, options))
+        is_unique_call = self.option(task, "unique") is True
+        with unrecorded_in_task_transaction():
+            return perform(
+                "enqueue()",
+                lambda: enqueueing.begin(self, task, call, options, is_unique_call=is_unique_call),
+            )
 
     aenqueue = twin(enqueue)
 

@@ -86,3 +86,30 @@ def key_of_call(task: AnyTask, *call: Any) -> str:
     """Build a deduplication id from the task's path and the call; hash it if it is too long."""
     text = json.dumps([task.module_path, *call], sort_keys=True, ensure_ascii=False)
     return text if len(text.encode()) <= MAX_BYTES else sha256(text.encode()).hexdigest()
+
+
+def hash_call(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
+    """Hash a call so that it does not matter whether an argument is positional, a keyword or the default.
+
+    The deduplication id cannot do this. To match the ids of earlier releases, it holds the call as written.
+    """
+    signature = get_signature(task.func)
+    call: object
+    try:
+        bound = signature.bind(*["context"] * task.takes_context, *args, **kwargs)
+    except TypeError:  # the run fails with this error
+        call = args, kwargs
+    else:
+        given = bound.arguments.items()
+        call = {
+            name: value for name, value in given if not _is_default(value, signature.parameters[name].default)
+        }
+    return sha256(json.dumps([task.module_path, call], sort_keys=True).encode()).hexdigest()
+
+
+def _is_default(value: Any, default: Any) -> bool:
+    """Compare as JSON, where 1 differs from True and from 1.0."""
+    try:
+        return json.dumps(value, sort_keys=True) == json.dumps(default, sort_keys=True)
+    except (TypeError, ValueError):  # the parameter has no default, or one that no caller can pass
+        return False

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from django_durable.database import routing
+from django_durable.models.workflow_indexes import CALL_HEADER
 from django_durable.options import Options
-from django_durable.registry import workflows
+from django_durable.registry import Call
 from django_durable.runs import enqueue
 from django_durable.runs.enqueue import EnqueueResult
+from django_durable.runs.task_runs import find_task
 from django_durable.tasks.contract import (
     AnyTask,
     BaseTaskBackend,
@@ -16,22 +19,30 @@ from django_durable.tasks.contract import (
     TaskResultStatus,
     task_enqueued,
 )
-from django_durable.tasks.execution import TaskDeclaration
+from django_durable.tasks.durable_task import hash_call
 from django_durable.tasks.results import as_django_reads, header
-from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import current
 from django_durable.workflows.durable_call import Operation, at_once, converted
 from django_durable.workflows.guarded_writes import guarded
+from django_durable.workflows.recorded_enqueues import Enqueue, record_enqueue
 
 ENQUEUE = "durable.enqueue_task"
 
 JsonCall = tuple[list[Any], dict[str, Any]]
 
 
-def begin(backend: BaseTaskBackend, task: AnyTask, call: JsonCall, options: Options) -> Operation:
-    """Enqueue a task: as a recorded step in a workflow body, and directly elsewhere, even in a task."""
+def begin(
+    backend: BaseTaskBackend, task: AnyTask, call: JsonCall, options: Options, *, is_unique_call: bool
+) -> Operation:
+    """Enqueue a task: as a recorded step in a workflow body, and directly elsewhere, even in a task.
+
+    `is_unique_call` says that the task's deduplication id is made of its arguments.
+    """
     name, (args, kwargs) = task.module_path, call
-    kept: dict[str, Any] = {"headers": header(task), "makes_queue": True}
+    headers = header(task)
+    if is_unique_call:
+        headers[CALL_HEADER] = hash_call(task, args, kwargs)
+    kept: dict[str, Any] = {"headers": headers, "makes_queue": True}
 
     def put() -> TaskResult[..., Any]:
         given = enqueue.encoded(name, (tuple(args), kwargs))
@@ -40,18 +51,17 @@ def begin(backend: BaseTaskBackend, task: AnyTask, call: JsonCall, options: Opti
         )
 
     context = current()
-    if context is None or isinstance(workflows.get(context.run.name), TaskDeclaration):
+    if context is None or find_task(context.run.name) is not None:
         return at_once(put)
     workflow_id = context.run.id
 
-    def put_child(number: int) -> WriteResult:
-        child = enqueue.enqueue_child(
-            name, options, (tuple(args), kwargs), (workflow_id, number), restarts=context.run.restarts, **kept
-        )
-        result = _task_result(backend, task, call, child)
-        return WriteResult(result.id, child=result.id)
+    def insert(number: int, calls: Sequence[Call]) -> list[str]:
+        parent = workflow_id, number
+        child = enqueue.enqueue_child(name, options, calls[0], parent, restarts=context.run.restarts, **kept)
+        return [_task_result(backend, task, call, child).id]
 
-    return converted(effect(context, ENQUEUE, put_child), backend.get_result)
+    start = record_enqueue(context, Enqueue(ENQUEUE, name, [(tuple(args), kwargs)], insert))
+    return converted(start, backend.get_result)
 
 
 def _task_result(

@@ -42,12 +42,13 @@ class WriteResult(NamedTuple):
 
 
 Effect = Callable[[int], WriteResult]
+Write = Callable[[Checkpoint, str], bool]  # stores a checkpoint, like `write_checkpoint`
 
 
 def effect(context: WorkflowContext, name: str, do: Effect, *, own_row_first: bool = True) -> Operation:
     """Call `do` in the transaction that records its value. Takes one step number."""
     return _recorded(
-        context, name, lambda number: _commit(context, number, name, do, own_row_first=own_row_first)
+        context, name, lambda number: commit_effect(context, number, name, do, own_row_first=own_row_first)
     )
 
 
@@ -62,8 +63,14 @@ def _recorded(context: WorkflowContext, name: str, act: Callable[[int], Any]) ->
     return at_once(lambda: act(number) if recorded is None else replayed(recorded))
 
 
-def _commit(
-    context: WorkflowContext, number: int, name: str, do: Effect, *, own_row_first: bool = True
+def commit_effect(
+    context: WorkflowContext,
+    number: int,
+    name: str,
+    do: Effect,
+    *,
+    own_row_first: bool = True,
+    write: Write = write_checkpoint,
 ) -> Any:
     """Call `do` and record its value or error. Rolls back if an earlier attempt has committed."""
     conflicts = Conflicts()
@@ -75,7 +82,7 @@ def _commit(
                 # signal receivers are not part of the body
                 with running_workflow(None), routing.DatabaseScope(context.using, pinned=True):
                     done = do(number)
-                _record(context, number, name, done)
+                _record(context, number, name, done, write)
             context.witnesses.confirm_step(number)
             return done.value
         except CommittedBefore:
@@ -89,14 +96,14 @@ def _commit(
         elif (pause := conflicts.pause(failure)) is not None:
             time.sleep(pause)
         else:
-            return record_error(context, number, name, failure)
+            return record_error(context, number, name, failure, write)
 
 
-def _record(context: WorkflowContext, number: int, name: str, done: WriteResult) -> None:
+def _record(context: WorkflowContext, number: int, name: str, done: WriteResult, write: Write) -> None:
     run = context.run
     output = serializer.encode(done.value, f"the result of {name}", run.serialization)
     checkpoint = Checkpoint.of(run, number, name, output, child=done.child)
-    if not write_checkpoint(checkpoint, context.using):
+    if not write(checkpoint, context.using):
         raise CommittedBefore
 
 
@@ -116,12 +123,14 @@ def record_value(context: WorkflowContext, number: int, name: str, value: Any) -
     return value
 
 
-def record_error(context: WorkflowContext, number: int, name: str, error: Exception) -> Any:
+def record_error(
+    context: WorkflowContext, number: int, name: str, error: Exception, write: Write = write_checkpoint
+) -> Any:
     """Record the error and return it as `Raised`, or return the result that an earlier attempt committed."""
     run, error = context.run, database_of_run.explained(error, context.using)
     text = serializer.encode_error(error)
     checkpoint = Checkpoint.of(run, number, name, error=text)
-    if through_outages(lambda: write_checkpoint(checkpoint, context.using), context.using):
+    if through_outages(lambda: write(checkpoint, context.using), context.using):
         return raised(error, text, number)
     return _found(context, number)
 

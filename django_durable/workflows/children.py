@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
@@ -10,16 +11,19 @@ from django_durable.exceptions import OutsideWorkflow
 from django_durable.options import Options
 from django_durable.registry import Call
 from django_durable.runs import enqueue as enqueue_runs
-from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import WorkflowContext, current, required
 from django_durable.workflows.durable_call import DurableCall, Operation, Raised, at_once, converted
 from django_durable.workflows.guarded_writes import guarded
 from django_durable.workflows.handle import Handle
+from django_durable.workflows.recorded_enqueues import (
+    Enqueue,
+    record_enqueue,
+    replays_without_blocking,
+    unrecorded_in_task_transaction,
+)
+from django_durable.workflows.replay import ENQUEUE, ENQUEUE_MANY
 from django_durable.workflows.sync_and_async import is_plain_call, perform
 from django_durable.workflows.wait_for_result import await_result
-
-ENQUEUE = "durable.enqueue"
-ENQUEUE_MANY = "durable.enqueue_many"
 
 
 def enqueue(name: str, options: Options, call: Call, *, title: str = "enqueue()") -> Handle:
@@ -27,11 +31,13 @@ def enqueue(name: str, options: Options, call: Call, *, title: str = "enqueue()"
     if is_plain_call():
         run = enqueue_runs.enqueue_one(name, options, enqueue_runs.encoded(name, call))
         return Handle(run.id, routing.routed(options.queue))
-    return perform(title, lambda: _begin(name, options, call))
+    with unrecorded_in_task_transaction():
+        return perform(title, lambda: _begin(name, options, call))
 
 
 def enqueue_many(name: str, options: Options, calls: list[Call]) -> list[Handle]:
-    return perform("enqueue_many()", lambda: _begin_many(name, options, calls))
+    with unrecorded_in_task_transaction():
+        return perform("enqueue_many()", lambda: _begin_many(name, options, calls))
 
 
 def call(name: str, options: Options, call: Call, *, is_async: bool, function: str) -> object:
@@ -50,7 +56,8 @@ def _begin(name: str, options: Options, call: Call) -> DurableCall:
     context = current()
     if context is None:
         return at_once(lambda: _enqueue(name, options, call))
-    return context.on_loop_if_recorded(converted(_start(context, name, options, call), Handle))
+    start = converted(_start(context, name, options, call), Handle)
+    return context.on_loop_if_recorded(start) if replays_without_blocking(context, call) else start
 
 
 def _enqueue(name: str, options: Options, call: Call) -> Handle:
@@ -70,22 +77,23 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
         enqueue_runs.refuse_shared_identity()
     inherited = _inherited(context, options)
 
-    def do(number: int) -> WriteResult:
-        return WriteResult(
-            enqueue_runs.enqueue_children(
-                name, inherited, calls, (context.run.id, number), restarts=context.run.restarts
-            )
-        )
+    def insert(number: int, calls: Sequence[Call]) -> list[str]:
+        parent = context.run.id, number
+        return enqueue_runs.enqueue_children(name, inherited, calls, parent, restarts=context.run.restarts)
 
-    return converted(effect(context, ENQUEUE_MANY, do), lambda ids: list(map(Handle, ids)))
+    start = record_enqueue(context, Enqueue(ENQUEUE_MANY, name, calls, insert))
+    return converted(start, lambda ids: list(map(Handle, ids)))
 
 
 def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context = required(name)
     context.refuse_open_transaction(f"{name}()")
-    start = _start(context, name, options, call)
+    start = _start(context, name, options, call, is_awaited=True)
     started, ended = context.numbering.last, context.take_number()
-    return context.on_loop_if_recorded(_wait_for(context, start, ended), started, ended)
+    wait = _wait_for(context, start, ended)
+    return (
+        context.on_loop_if_recorded(wait, started, ended) if replays_without_blocking(context, call) else wait
+    )
 
 
 def _wait_for(context: WorkflowContext, start: Operation, number: int) -> Operation:
@@ -95,16 +103,16 @@ def _wait_for(context: WorkflowContext, start: Operation, number: int) -> Operat
     return (yield from await_result(context, number, started))
 
 
-def _start(context: WorkflowContext, name: str, options: Options, call: Call) -> Operation:
+def _start(
+    context: WorkflowContext, name: str, options: Options, call: Call, *, is_awaited: bool = False
+) -> Operation:
     inherited = _inherited(context, options)
 
-    def do(number: int) -> WriteResult:
-        child = enqueue_runs.enqueue_child(
-            name, inherited, call, (context.run.id, number), restarts=context.run.restarts
-        )
-        return WriteResult(child.id, child=child.id)
+    def insert(number: int, calls: Sequence[Call]) -> list[str]:
+        parent = context.run.id, number
+        return [enqueue_runs.enqueue_child(name, inherited, call, parent, restarts=context.run.restarts).id]
 
-    return effect(context, ENQUEUE, do)
+    return record_enqueue(context, Enqueue(ENQUEUE, name, [call], insert, options.id, is_awaited))
 
 
 def _inherited(context: WorkflowContext, options: Options) -> Options:

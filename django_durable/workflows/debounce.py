@@ -1,8 +1,9 @@
-"""Turns many calls into one run: each call postpones it and replaces its arguments."""
+"""Turns many calls into one run: each call postpones it and replaces its arguments, options and context."""
 
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from datetime import timedelta
 from hashlib import sha256
 from typing import Any
@@ -12,19 +13,17 @@ from django.db import transaction
 from django_durable.database import routing, statements
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.ids_and_keys import MAX_BYTES, check_identifier
-from django_durable.models import DEFAULT_QUEUE
 from django_durable.options import Options, duration
-from django_durable.payloads import serializer
 from django_durable.registry import Call
 from django_durable.runs import enqueue as enqueue_runs
-from django_durable.workflows.calls_that_write import WriteResult, effect
 from django_durable.workflows.context import current
 from django_durable.workflows.durable_call import Operation, at_once, converted
 from django_durable.workflows.guarded_writes import guarded
 from django_durable.workflows.handle import Handle
+from django_durable.workflows.recorded_enqueues import Enqueue, record_enqueue
+from django_durable.workflows.replay import DEBOUNCE
 
 TRIES = 5
-DEBOUNCE = "durable.debounce"
 
 
 class Debounce:
@@ -51,23 +50,20 @@ def enqueue(debounce: Debounce, name: str, options: Options, call: Call) -> Oper
     if context is None:
         return at_once(lambda: guarded(lambda: _bounce(debounce, name, options, call), own_row_first=False))
 
-    def do(number: int) -> WriteResult:
+    def insert(number: int, calls: Sequence[Call]) -> list[str]:
         routing.require_queue_in(context.using, options.queue, routing.NO_CHILDREN)
-        run = _bounce(debounce, name, options, call)
-        return WriteResult(run.id, child=run.id)
+        return [_bounce(debounce, name, options, call).id]
 
-    return converted(effect(context, DEBOUNCE, do, own_row_first=False), Handle)
+    return converted(record_enqueue(context, Enqueue(DEBOUNCE, name, [call], insert)), Handle)
 
 
 def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Handle:
     using, held = routing.for_enqueue(options.queue), debounce.deduplication_id(name)
     params: dict[str, Any] = {
-        "queue": options.queue or DEFAULT_QUEUE,
-        "name": name,
+        **enqueue_runs.run_params(name, options, enqueue_runs.NO_PARENT),
         "deduplication_ids": [held, debounce.key],  # older runs have the key alone as their id
         "period": debounce.period,
         "input": enqueue_runs.encoded(name, call),
-        "serialization": serializer.own().tag,
     }
     own = options.changed(deduplication_id=held, delay=debounce.period, on_duplicate="reject")
     for attempt in range(1, TRIES + 1):

@@ -12,6 +12,8 @@ from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.workflows.durable_call import Raised
 
 PATCH = "durable.patch:"  # prefix of the name of a patch marker
+ENQUEUE, ENQUEUE_MANY, DEBOUNCE = "durable.enqueue", "durable.enqueue_many", "durable.debounce"
+ENQUEUES = (ENQUEUE, ENQUEUE_MANY, DEBOUNCE)  # the names of the calls that enqueue workflows
 UNCHANGING = frozenset({type(None), bool, int, float, str})
 
 

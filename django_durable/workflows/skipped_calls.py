@@ -5,8 +5,9 @@ from __future__ import annotations
 import logging
 
 from django_durable.exceptions import CallLeftBehind, UnknownPatch
+from django_durable.registry import workflows
 from django_durable.workflows.context import WorkflowContext
-from django_durable.workflows.replay import PATCH
+from django_durable.workflows.replay import ENQUEUES, PATCH
 
 FEWER_CALLS = (
     "the body of workflow %s %s ended without a call of %r, which its history holds as number %d: was the "
@@ -38,6 +39,8 @@ def refuse_to_end(context: WorkflowContext) -> None:
     left = [
         row for row in context.history.values() if row.step > 0 and not context.numbering.has_taken(row.step)
     ]
+    if workflows.get(context.run.name).may_do_without_steps:  # a retried task may have fewer jobs to enqueue
+        left = [row for row in left if row.name not in ENQUEUES]
     marks = [row for row in left if row.name.startswith(PATCH)]
     if marks:
         context.broken_by = UnknownPatch(context.run.id, marks[0].step, marks[0].name, "ends before that")

@@ -6,7 +6,8 @@
 --              durable_event_pkey, durable_workflow_status_pkey
 --   locks      the rows it changes; exact only if the transaction has locked the runs
 --   returns    the failed children whose recorded failure was deleted and that the parent will find again: either the
---              call that started the child is kept, or the child's id is not derived from that call
+--              call that started the child is kept, or the child's id is not derived from that call. Each has
+--              null as its second column. Then each run that lost successful calls with effects, with their names
 WITH asked AS MATERIALIZED (
     SELECT * FROM unnest(%(ids)s::text[], %(steps)s::int[]) AS asked (id, step)
 ), given AS MATERIALIZED (
@@ -33,7 +34,7 @@ WITH asked AS MATERIALIZED (
         OR s.name LIKE 'durable.%%.timer'
             AND EXISTS (SELECT FROM failed WHERE failed.id = s.workflow_id AND failed.step = s.step - 1)
     )
-    RETURNING s.workflow_id, s.child, s.name, s.error, given.step AS cut_from
+    RETURNING s.workflow_id, s.step, s.child, s.name, s.error, given.step AS cut_from
 ), messages AS (
     UPDATE durable_message AS m
     SET consumed_step = NULL
@@ -83,7 +84,7 @@ WITH asked AS MATERIALIZED (
     WHERE e.workflow_id = given.id
         AND NOT EXISTS (SELECT FROM kept WHERE kept.workflow_id = e.workflow_id AND kept.key = e.key)
 )
-SELECT DISTINCT c.id
+SELECT c.id, NULL::text[]
 FROM steps
 JOIN durable_workflow_status AS c ON c.id = steps.child AND c.parent_id = steps.workflow_id
 CROSS JOIN LATERAL (VALUES (c.parent_id), (encode(sha256(convert_to(c.parent_id, 'UTF8')), 'hex'))) AS made (head)
@@ -97,3 +98,11 @@ HAVING NOT bool_or(
     AND starts_with(c.id, made.head)
     AND substr(c.id, length(made.head) + 1) ~ ('^-' || c.parent_step || '([.][0-9]+)?(-[0-9]+)?$')
 )
+UNION ALL
+SELECT steps.workflow_id, array_agg(steps.name ORDER BY steps.step)
+FROM steps
+WHERE steps.step > 0 AND steps.error IS NULL AND steps.cut_from > 1 AND (
+    NOT starts_with(steps.name, 'durable.')
+    OR steps.name IN ('durable.enqueue', 'durable.enqueue_many', 'durable.enqueue_task', 'durable.debounce', 'durable.send')
+)
+GROUP BY steps.workflow_id

@@ -1,4 +1,4 @@
--- Postpone a debounced run that has not started, and replace its arguments.
+-- Postpone a debounced run that has not started, and replace its arguments, options and context with this call's.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_deduplication
 --   locks      the row
@@ -8,7 +8,13 @@ SET delay_until = least(
         clock_timestamp() + make_interval(secs => extract(epoch FROM %(period)s::interval)::float8),
         coalesce((w.headers ->> 'bounces_until')::timestamptz, 'infinity')
     ),
-    input = %(input)s, serialization = %(serialization)s, updated_at = clock_timestamp()
+    input = %(input)s, serialization = %(serialization)s, priority = %(priority)s, partition_key = %(partition_key)s,
+    limit_key = %(limit_key)s, app_version = %(app_version)s, max_attempts = %(max_attempts)s,
+    timeout = %(timeout)s::interval, deadline = %(deadline)s::timestamptz, attributes = %(attributes)s::jsonb,
+    expires_at = coalesce(%(expires_at)s::timestamptz, statement_timestamp() + %(expires_in)s::interval),
+    headers = %(headers)s::jsonb
+        || jsonb_strip_nulls(jsonb_build_object('bounces', true, 'bounces_until', w.headers -> 'bounces_until')),
+    updated_at = clock_timestamp()
 WHERE w.queue = %(queue)s AND w.deduplication_id = ANY(%(deduplication_ids)s::text[]) AND w.status = 'DELAYED'
     AND w.name = %(name)s AND w.headers @> '{"bounces": true}'
 RETURNING w.id

@@ -1,0 +1,25 @@
+from django.db import migrations, models
+from django.db.models.fields.json import KeyTextTransform
+
+from django_durable.migrations._schema import AddIndexBesideWrites
+from django_durable.models.fields import UniqueIndex
+
+
+class Migration(migrations.Migration):
+    atomic = False
+
+    dependencies = [
+        ("durable", "0019_identifier_characters"),
+    ]
+
+    operations = [
+        AddIndexBesideWrites(
+            model_name="workflowstatus",
+            index=UniqueIndex(
+                KeyTextTransform("unique_call", "headers"),
+                models.F("queue"),
+                condition=models.Q(deduplication_id__isnull=False, headers__has_key="unique_call"),
+                name="durable_unique_call",
+            ),
+        ),
+    ]

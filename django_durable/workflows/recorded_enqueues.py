@@ -1,0 +1,273 @@
+"""Records the enqueues of a body, and compares them with the record in a replay.
+
+A workflow's enqueue is identified by its step number. Other arguments in a replay only cause a warning,
+because they may differ in nothing but a timestamp.
+
+A task reads tables freely, so a retry may well enqueue other jobs. Its enqueues are identified by their
+arguments. The checkpoint at each step number is updated to what the latest attempt enqueued there, and
+remembers the runs that it replaces. A task that resumes after a wait is not being retried, so it replays its
+enqueues as a workflow does.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager, nullcontext, suppress
+from functools import cached_property, partial
+from typing import Any, NamedTuple
+from weakref import WeakKeyDictionary
+
+from django.db import connections
+
+from django_durable.claimed_run import Run
+from django_durable.database.outages import through_outages
+from django_durable.database.transactions import in_transaction
+from django_durable.exceptions import NotSerializable, Superseded
+from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.payloads import serializer
+from django_durable.registry import Call
+from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
+from django_durable.runs.ownership import lock_own_run
+from django_durable.runs.save_results import write_checkpoint
+from django_durable.runs.task_runs import find_task
+from django_durable.workflows.calls_that_write import WriteResult, commit_effect
+from django_durable.workflows.context import WorkflowContext, current, running_workflow
+from django_durable.workflows.durable_call import Operation, at_once
+from django_durable.workflows.fingerprints import (
+    LENGTH,
+    Fingerprints,
+    are_same_calls,
+    combine,
+    fingerprint_call,
+    fingerprint_input,
+    number_repeats,
+)
+from django_durable.workflows.replay import DEBOUNCE, ENQUEUE_MANY, ENQUEUES, replayed
+from django_durable.workflows.run_warnings import warn_once
+from django_durable.workflows.sync_and_async import wants_coroutine
+
+OTHER_ARGUMENTS = (
+    "Run %s %s replayed call %d, an enqueue of %s, with other arguments than the recorded ones. The call "
+    "returned the recorded run and enqueued nothing, so a job may be lost. Read tables, clocks and random "
+    "numbers in a step, so that the arguments are the same in each replay"
+)
+
+
+class Enqueue(NamedTuple):
+    """One call that enqueues runs of the workflow `name`."""
+
+    step_name: str
+    name: str
+    calls: Sequence[Call]
+    insert: Callable[[int, Sequence[Call]], list[str]]  # enqueues calls at a step number; returns their ids
+    id: str | None = None  # the id that the caller chose
+    is_awaited: bool = False  # the call also waits for the result
+
+    def fingerprint(self) -> list[str] | None:
+        """Return the fingerprint of each call; None if only the project's serializer can encode them."""
+        try:
+            return [fingerprint_call(self.name, self.id, call) for call in self.calls]
+        except NotSerializable:
+            return None
+
+    def result(self, ids: list[str]) -> WriteResult:
+        return WriteResult(ids) if self.step_name == ENQUEUE_MANY else WriteResult(ids[0], child=ids[0])
+
+
+def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
+    """Enqueue once, and return the id of the run, or the ids for `enqueue_many`. Takes one step number."""
+    number, recorded = context.begin_call(enqueue.step_name, title=enqueue.step_name)
+    act = _enqueue_in_workflow if find_task(context.run.name) is None else _enqueue_in_task
+    return at_once(partial(act, context, enqueue, number, recorded))
+
+
+def replays_without_blocking(context: WorkflowContext, call: Call) -> bool:
+    """Whether comparing this call with its record runs no query and no code of the project."""
+    arguments = [*call[0], call[1]]
+    return find_task(context.run.name) is None and serializer.is_plain(arguments, serializer.NATIVE)
+
+
+def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
+    """Make an enqueue in the block a plain one, if a task calls it inside its own `atomic()`.
+
+    A retry repeats the transaction, so the enqueue belongs to it, as in a view.
+    """
+    context = current()
+    if context is None or wants_coroutine.get() or find_task(context.run.name) is None:
+        return nullcontext()
+    is_in_transaction = len(connections[context.using].atomic_blocks) > context.atomic_depth
+    if not is_in_transaction:
+        return nullcontext()
+    if context.broken_by is not None:
+        raise context.broken_by
+    return running_workflow(None)
+
+
+def mark_suspended(context: WorkflowContext) -> None:
+    """Record that a task is about to wait, so that it does not take its next execution for a retry."""
+    state = _task_states.get(context)
+    if state is None or state.last_step <= state.suspended_after:
+        return
+    row = StepOutput.objects.using(context.using).filter(workflow_id=context.run.id, step=state.last_step)
+
+    def write() -> None:
+        fingerprints = Fingerprints.loads(row.values_list("fingerprints", flat=True).first())
+        fingerprints.suspended_in = context.run.attempt
+        lock_own_run(context.fence, context.using)
+        row.update(fingerprints=fingerprints.dumps())
+
+    with suppress(Superseded):  # the suspension will find that out too
+        through_outages(lambda: in_transaction(write, context.using), context.using)
+
+
+def _enqueue_in_workflow(
+    context: WorkflowContext, enqueue: Enqueue, number: int, recorded: StoredCheckpoint | None
+) -> Any:
+    fingerprints = enqueue.fingerprint()
+    keys = None if fingerprints is None else [combine(fingerprints)]
+    if recorded is not None:
+        return _replay(context, enqueue, recorded, Fingerprints.loads(recorded.fingerprints).keys, keys)
+
+    def insert(number: int) -> list[str]:
+        return enqueue.insert(number, enqueue.calls)
+
+    return _commit(context, enqueue, number, insert, Fingerprints(keys), write_checkpoint)
+
+
+def _enqueue_in_task(
+    context: WorkflowContext, enqueue: Enqueue, number: int, recorded: StoredCheckpoint | None
+) -> Any:
+    state = _task_states.get(context)
+    if state is None:
+        state = _task_states[context] = TaskState(context.run, context.history, context.using)
+    fingerprints = enqueue.fingerprint()
+    if fingerprints is None:
+        return _enqueue_in_workflow(context, enqueue, number, recorded)
+    keys = number_repeats(fingerprints, state.seen)
+    state.last_step = max(state.last_step, number)
+    if recorded is not None:
+        recorded_keys = state.fingerprints[number].keys
+        is_fixed = enqueue.is_awaited or context.is_dry_run or state.is_fixed(recorded)
+        if is_fixed or recorded_keys in (None, keys):
+            return _replay(context, enqueue, recorded, recorded_keys, keys)
+    known = state.runs
+
+    def insert_missing(number: int) -> list[str]:
+        missing = [call for key, call in zip(keys, enqueue.calls, strict=True) if key not in known]
+        new = iter(enqueue.insert(number, missing) if missing else ())
+        return [known.get(key) or next(new) for key in keys]
+
+    if recorded is None:
+        return _commit(context, enqueue, number, insert_missing, Fingerprints(keys), write_checkpoint)
+    replacement = Fingerprints(keys, earlier=state.runs_at(number))
+    return _commit(context, enqueue, number, insert_missing, replacement, _replace_checkpoint)
+
+
+def _replay(
+    context: WorkflowContext,
+    enqueue: Enqueue,
+    recorded: StoredCheckpoint,
+    recorded_keys: list[str] | None,
+    keys: list[str] | None,
+) -> Any:
+    differs = keys is not None and recorded_keys is not None and not are_same_calls(keys, recorded_keys)
+    if differs and not context.is_dry_run:
+        warn_once(context.run, "other_arguments", OTHER_ARGUMENTS, recorded.step, enqueue.name)
+    return replayed(recorded)
+
+
+def _commit(
+    context: WorkflowContext,
+    enqueue: Enqueue,
+    number: int,
+    insert: Callable[[int], list[str]],
+    fingerprints: Fingerprints,
+    write: Callable[[Checkpoint, str], bool],
+) -> Any:
+    return commit_effect(
+        context,
+        number,
+        enqueue.step_name,
+        lambda number: enqueue.result(insert(number)),
+        own_row_first=enqueue.step_name != DEBOUNCE,  # it locks the debounced run
+        write=lambda checkpoint, using: write(checkpoint._replace(fingerprints=fingerprints.dumps()), using),
+    )
+
+
+def _replace_checkpoint(checkpoint: Checkpoint, using: str) -> bool:
+    """Overwrite a checkpoint. Returns False if an unconfirmed commit already did; raises Superseded."""
+    row = StepOutput.objects.using(using).filter(workflow_id=checkpoint.workflow_id, step=checkpoint.step)
+    columns = ("output", "error", "serialization", "child", "fingerprints")
+
+    def write() -> bool:
+        lock_own_run(checkpoint.fence, using)
+        values = {column: getattr(checkpoint, column) for column in columns}
+        return bool(row.exclude(fingerprints=checkpoint.fingerprints).update(**values))
+
+    return in_transaction(write, using)
+
+
+class TaskState:
+    """What one execution of a task knows about its own enqueues and those of earlier executions."""
+
+    def __init__(self, run: Run, history: dict[int, StoredCheckpoint], using: str) -> None:
+        self.seen: Counter[str] = Counter()
+        self.last_step = 0  # of this execution's enqueues
+        self._run = run
+        self._using = using
+        self._rows = {step: row for step, row in sorted(history.items()) if step > 0 and row.name in ENQUEUES}
+        self._awaited = {row.child for row in history.values() if row.child and row.name not in ENQUEUES}
+        self.fingerprints = {step: Fingerprints.loads(row.fingerprints) for step, row in self._rows.items()}
+        marked = [step for step, each in self.fingerprints.items() if each.suspended_in == run.attempt]
+        self.suspended_after = max(marked, default=0)
+        through_outages(self._add_missing_keys, using)
+
+    def is_fixed(self, row: StoredCheckpoint) -> bool:
+        """Whether the task has built on this enqueue: it waited after it, or has the result of its run."""
+        if row.fingerprints is None and self._run.attempt == 0 and self._run.claims <= 1:
+            return True  # earlier releases do not mark their waits, and nothing suggests a retry
+        return row.step <= self.suspended_after or not self._awaited.isdisjoint(self._ids[row.step])
+
+    def runs_at(self, step: int) -> dict[str, str]:
+        """Return the ids of all runs that earlier executions enqueued at this step, by key."""
+        fingerprints = self.fingerprints[step]
+        return fingerprints.earlier | dict(zip(fingerprints.keys or (), self._ids[step], strict=False))
+
+    @cached_property
+    def runs(self) -> dict[str, str]:
+        """The ids of all runs that earlier executions enqueued, by key."""
+        return {key: run for step in self._rows for key, run in self.runs_at(step).items()}
+
+    @cached_property
+    def _ids(self) -> dict[int, list[str]]:
+        """The ids that each step returned; none if it raised."""
+        return {
+            step: [] if row.error is not None else [row.child] if row.child else replayed(row)
+            for step, row in self._rows.items()
+        }
+
+    def _add_missing_keys(self) -> None:
+        """Take the keys of checkpoints that an earlier release wrote from the runs that they list."""
+        steps = [step for step, each in self.fingerprints.items() if each.keys is None and self._ids[step]]
+        if not steps:
+            return
+        runs = WorkflowStatus.objects.using(self._using).filter(serialization=serializer.NATIVE)
+        runs = runs.exclude(headers__has_key="restarts")  # continue_as_new() has replaced their arguments
+        ids = [run for step in steps for run in self._ids[step]]
+        children = runs.only("name", "input", "parent", "parent_step").in_bulk(ids)
+        seen: Counter[str] = Counter()
+        for step, fingerprints in self.fingerprints.items():
+            if fingerprints.keys is not None:
+                seen.update(key[:LENGTH] for key in fingerprints.keys)
+            elif self._ids[step] and all(run in children for run in self._ids[step]):
+                found = (_fingerprint_run(children[run]) for run in self._ids[step])
+                fingerprints.keys = number_repeats(found, seen)
+
+
+def _fingerprint_run(run: WorkflowStatus) -> str:
+    has_default_id = run.parent_id is None or run.id.startswith(f"{run.parent_id}-{run.parent_step}")
+    return fingerprint_input(run.name, None if has_default_id else run.id, run.input)
+
+
+_task_states: WeakKeyDictionary[WorkflowContext, TaskState] = WeakKeyDictionary()
