@@ -23,6 +23,7 @@ from typing import Any, NamedTuple
 
 from django.db import Error, connections
 
+from django_durable import sql
 from django_durable.conf import settings
 from django_durable.database import statements
 
@@ -84,7 +85,7 @@ class _AfterCommit(NamedTuple):
         elif _throttle.permits >= RESERVE:
             _throttle.take()
             try:
-                statements.fetch("notify_workers", {}, self.using)
+                _send(self.using)
             except Error as error:  # The work is committed, so the caller must not see a failure.
                 extra = {"event": "notify_failed", "database": self.using}
                 logger.warning("Could not notify the workers, which will poll: %s", error, extra=extra)
@@ -96,9 +97,15 @@ def _notify_on_commit(using: str, *, is_sent: bool) -> None:
         _AfterCommit(using, is_sent)()
     elif not _runs_commit_hooks(connection):
         if not is_sent:
-            statements.fetch("notify_workers", {}, using)
+            _send(using)
     elif not any(isinstance(hook, _AfterCommit) for _, hook, _ in connection.run_on_commit):
         connection.on_commit(_AfterCommit(using, is_sent))
+
+
+def _send(using: str) -> None:
+    """Send the bare statement. It reads no table, so it needs none of the usual planner settings."""
+    with connections[using].cursor() as cursor:
+        cursor.execute(sql.load("notify_workers"))
 
 
 def _runs_commit_hooks(connection: Any) -> bool:

@@ -39,7 +39,7 @@ logger = logging.getLogger("django_durable.worker")
 class Listener(Job):
     """Calls `on_notice` after each notification and each connect. A probe checks that notifications arrive.
 
-    It calls it once more after a burst of notifications, because their sender may have dropped the last ones.
+    One more call follows a burst of notifications, because their sender may have dropped the last ones.
     """
 
     name = "listener"
