@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import logging
+import re
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from contextvars import Context, ContextVar
@@ -23,6 +24,7 @@ from django_durable.database.routing import DatabaseScope
 from django_durable.text import quoted
 
 UNCHANGED = nullcontext()
+LANGUAGE_CODE = re.compile(r"[A-Za-z0-9_@-]{1,100}")
 
 _has_defaults: ContextVar[bool] = ContextVar("durable_has_default_surroundings", default=False)
 
@@ -79,7 +81,7 @@ def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContext
 def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) -> Iterator[None]:
     with ExitStack() as stack:
         if not has_defaults or "language" in given:
-            stack.enter_context(translation.override(given.get("language", django_settings.LANGUAGE_CODE)))
+            stack.enter_context(translation.override(_load_language(given.get("language"))))
         if not has_defaults or "timezone" in given:
             # None selects the default zone; the override also undoes any zone that the body activates
             stack.enter_context(timezone.override(_loaded_zone(given.get("timezone"), workflow_id)))
@@ -103,6 +105,12 @@ UNKNOWN = (
 )
 
 logger = logging.getLogger("django_durable.surroundings")
+
+
+def _load_language(stored: Any) -> str:
+    """Return the stored language code, or the default one if it is none. gettext builds a path from it."""
+    is_code = isinstance(stored, str) and LANGUAGE_CODE.fullmatch(stored)
+    return str(stored if is_code else django_settings.LANGUAGE_CODE)
 
 
 def _stored_zone(zone: tzinfo) -> Any:
