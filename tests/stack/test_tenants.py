@@ -1,0 +1,319 @@
+"""With django-tenants, all the work of a run happens in its tenant's schema, and no other run sees it."""
+
+from __future__ import annotations
+
+import json
+from contextlib import closing
+
+import pytest
+
+from tests.docs.blocks import blocks
+from tests.stack.processes import Project
+from tests.stack.servers import Postgres
+
+GUIDE = "docs/guides/tenants.md"
+SETTINGS = """
+DATABASES["default"]["ENGINE"] = "django_tenants.postgresql_backend"
+DATABASE_ROUTERS = ["django_tenants.routers.TenantSyncRouter"]
+INSTALLED_APPS = ["django_tenants", "django.contrib.contenttypes", "django_durable", "app", "shop"]
+TENANT_MODEL, TENANT_DOMAIN_MODEL = "app.Client", "app.Domain"
+TENANT_LIMIT_SET_CALLS = "LIMIT_SET_CALLS" in os.environ
+TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+SHARED_APPS = INSTALLED_APPS  # With a table in the public schema too, a query in the wrong one succeeds.
+DURABLE["CONTEXT"].append("app.workflows.Counter")
+"""
+MODELS = """
+from django.db import models
+from django_tenants.models import DomainMixin, TenantMixin
+
+class Client(TenantMixin): ...
+class Domain(DomainMixin): ...
+"""
+NOTES = """
+from django.db import models
+
+class Note(models.Model):
+    text = models.TextField()
+"""
+WORKFLOWS = """
+import asyncio
+from contextlib import contextmanager
+from contextvars import ContextVar
+
+from asgiref.sync import async_to_sync, sync_to_async
+from django.db import connection
+from django_tenants.utils import schema_context
+
+from django_durable import step, workflow
+from django_durable.tasks import task
+from shop.models import Note
+
+entries = ContextVar("entries")
+
+class Counter:
+    def capture(self):
+        return True
+
+    @contextmanager
+    def restored(self, value):
+        counted = entries.get([])
+        counted.append(value)
+        token = entries.set(counted)
+        try:
+            yield
+        finally:
+            entries.reset(token)
+
+def read():
+    return Note.objects.get().text
+
+async def read_in_every_way():
+    return [
+        (await Note.objects.aget()).text,
+        await sync_to_async(read)(),
+        await sync_to_async(read, thread_sensitive=False)(),
+        await asyncio.to_thread(read),
+        (await asyncio.create_task(Note.objects.aget())).text,
+    ]
+
+@step
+def plain():
+    return read()
+
+@step(atomic=True)
+def atomic():
+    return read()
+
+@step(isolated=True, timeout=120)
+def isolated():
+    return read()
+
+@step
+async def awaited():
+    return await read_in_every_way()
+
+@step
+async def fetch():
+    return (await Note.objects.aget()).text
+
+@step
+def nested():
+    return [async_to_sync(Note.objects.aget)().text, async_to_sync(fetch)()]
+
+@step
+def instance():
+    return Note.objects.get()
+
+@task
+def sync_task():
+    return [read()]
+
+@task
+async def async_task():
+    return await read_in_every_way()
+
+@workflow
+def sync_child():
+    return plain()
+
+@workflow
+async def async_child():
+    return await plain.acall()
+
+@workflow
+def sync_body(notes):
+    [note] = notes
+    return [note.text, read(), plain(), atomic(), *awaited(), *nested(), sync_child(), instance().text]
+
+@workflow
+async def async_body(notes):
+    [note] = notes
+    return [
+        note.text,
+        *await read_in_every_way(),
+        *await asyncio.gather(plain.acall(), atomic.acall()),
+        *await awaited(),
+        *await nested.acall(),
+        await async_child(),
+        (await instance.acall()).text,
+    ]
+
+@workflow
+async def isolates():
+    return [await isolated.acall()]
+
+@workflow
+def sync_visit(schema):
+    with schema_context(schema):
+        inside = [plain(), isolated(), *awaited()]
+    return {"inside": sorted(set(inside)), "after": sorted({plain(), *awaited()})}
+
+@workflow
+async def async_visits(schemas):
+    barrier = asyncio.Barrier(len(schemas))
+
+    async def visit(schema):
+        with schema_context(schema):
+            await barrier.wait()
+            return sorted({await plain.acall(), *await awaited()})
+
+    return {"inside": await asyncio.gather(*map(visit, schemas)), "after": await plain.acall()}
+
+@step
+def switch():
+    connection.set_schema("red")
+    read()
+
+@workflow
+def sync_switch():
+    switch()
+
+@workflow
+async def async_switch():
+    await switch.acall()
+
+@workflow
+def backend():
+    plain()
+    return connection.connection.info.backend_pid
+
+@workflow
+async def count_entries():
+    await awaited()
+    return await sync_to_async(lambda: len(entries.get()))()
+"""
+PRELUDE = """
+import json
+from django.core.management import call_command
+from django_durable import control, retrieve
+from django_durable.testing import drain
+from app.workflows import *
+
+def worker(*arguments):
+    import subprocess, sys
+    subprocess.run([sys.executable, "-m", "django", "run_queues", "--burst", *arguments], check=True)
+
+def report(value):
+    print(json.dumps(value))
+"""
+SCHEMAS = ["red", "blue", "public"]
+SET_UP = f"""
+from app.models import Client
+
+call_command("makemigrations", "app", "shop", verbosity=0)
+call_command("migrate_schemas", verbosity=0)
+for schema in {SCHEMAS}:
+    Client(schema_name=schema).save(verbosity=0)
+    with schema_context(schema):
+        Note.objects.create(text=schema)
+"""
+
+
+@pytest.fixture(scope="module")
+def shop(tmp_path_factory):
+    """The project of the guide. The only note of each schema holds that schema's name."""
+    settings, hook, workflows = blocks("python", GUIDE)
+    folder = tmp_path_factory.mktemp("shop")
+    with closing(Postgres()) as postgres, closing(Project(folder, postgres.create().url())) as project:
+        project.write("settings.py", settings + SETTINGS)
+        project.write("shop/__init__.py", "")
+        project.write("shop/context.py", hook)
+        project.write("shop/workflows.py", workflows)
+        project.write("shop/models.py", NOTES)
+        project.write("app/models.py", MODELS)
+        project.write("app/workflows.py", WORKFLOWS)
+        project.python(PRELUDE + SET_UP)
+        yield project
+
+
+def run(project, source, **environment):
+    """Run a script in the project and return what it reports."""
+    return json.loads(project.python(PRELUDE + source, **environment).splitlines()[-1])
+
+
+@pytest.mark.parametrize(
+    ("execute", "environment"),
+    [("worker", {"LIMIT_SET_CALLS": "1"}), ("drain", {})],
+    ids=["worker", "drain"],
+)
+def test_every_kind_of_step_uses_the_schema_of_its_run(shop, execute, environment):
+    source = f"""
+runs = []
+for schema in {SCHEMAS}:
+    with schema_context(schema):
+        notes = set(Note.objects.all())  # Decoding a set loads its instances.
+        started = [sync_body.enqueue(notes), async_body.enqueue(notes), isolates.enqueue()]
+        started += [sync_task.enqueue(), async_task.enqueue()]
+        runs += [(schema, retrieve(each.id)) for each in started]
+{execute}()
+report([(schema, run.result(timeout=0)) for schema, run in runs])
+"""
+    results = run(shop, source, **environment)
+
+    assert len(results) == 15
+    for schema, seen in results:
+        assert set(seen) == {schema}, seen
+
+
+def test_start_and_replay_use_the_schema_of_the_run(shop):
+    source = """
+with schema_context("red"):
+    handle = async_body.start([Note.objects.get()])
+worker()
+report([handle.result(timeout=120), control.replay(handle.id).divergence])
+"""
+    seen, divergence = run(shop, source)
+
+    assert set(seen) == {"red"}
+    assert not divergence
+
+
+@pytest.mark.parametrize("execute", ["worker", "drain"])
+def test_a_body_can_visit_other_tenants(shop, execute):
+    source = f"""
+with schema_context("red"):
+    runs = [sync_visit.enqueue("blue"), async_visits.enqueue(["blue", "public"])]
+{execute}()
+report([run.result(timeout=0) for run in runs])
+"""
+    assert run(shop, source) == [
+        {"inside": ["blue"], "after": ["red"]},
+        {"inside": [["blue"], ["public"]], "after": "red"},
+    ]
+
+
+@pytest.mark.parametrize("execute", ["worker('--slots=1', '--async-slots=1')", "drain()"])
+def test_a_run_that_switches_tenants_affects_neither_the_next_run_nor_the_caller(shop, execute):
+    source = f"""
+runs = [each.enqueue() for each in [sync_switch, sync_child, async_switch, async_child]]
+with schema_context("blue"):
+    {execute}
+    report([read(), *(run.result(timeout=0) for run in runs)])
+"""
+    assert run(shop, source, LIMIT_SET_CALLS="1") == ["blue", None, "public", None, "public"]
+
+
+def test_runs_of_different_tenants_share_a_connection_and_enter_each_hook_once(shop):
+    source = f"""
+runs = []
+for schema in {SCHEMAS} * 4:
+    with schema_context(schema):
+        runs.append(backend.enqueue())
+counted = count_entries.enqueue()
+worker("--slots=1")
+report([[run.result(timeout=0) for run in runs], counted.result(timeout=0)])
+"""
+    backends, entries = run(shop, source)
+
+    assert len(set(backends)) < len(backends) / 2  # A slot that is idle for a second closes its connection.
+    assert entries == 1
+
+
+def test_the_example_of_the_guide(shop):
+    source = f"""
+from shop.workflows import report_on_all
+run = report_on_all.enqueue({SCHEMAS})
+worker()
+report(run.result(timeout=0))
+"""
+    assert run(shop, source) == {schema: schema for schema in SCHEMAS}
