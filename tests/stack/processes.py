@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import random
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -40,6 +41,13 @@ def until(condition, seconds=TIMEOUT):
         assert time.monotonic() < deadline, f"{condition} was still false after {seconds:g} s"
         time.sleep(0.05)
     return result
+
+
+def find_program(name):
+    path = os.pathsep.join([str(Path(sys.executable).parent), *os.get_exec_path(), "/usr/sbin"])
+    found = shutil.which(name, path=path)
+    assert found, f"These tests need {name}. Install it, or on Debian run: .ci/install-programs {sys.prefix}"
+    return found
 
 
 def free_port():

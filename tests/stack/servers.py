@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import pwd
 import shutil
 import signal
 import subprocess
@@ -14,7 +15,7 @@ import psycopg
 from psycopg import sql
 
 from example_project import devdb
-from tests.stack.processes import Process, free_port, until
+from tests.stack.processes import Process, find_program, free_port, until
 
 
 def _make_folder():
@@ -102,7 +103,9 @@ class Postgres(Endpoint, devdb.Server):
         postmaster = (self.data / "postmaster.pid").read_text().split()[0]
         os.kill(int(postmaster), number)
         # Each backend has its own process group, so they must be signalled one by one.
-        children = subprocess.run(["pgrep", "-P", postmaster], capture_output=True, text=True).stdout
+        children = subprocess.run(
+            [find_program("pgrep"), "-P", postmaster], capture_output=True, text=True
+        ).stdout
         for child in children.split():
             with suppress(ProcessLookupError):
                 os.kill(int(child), number)
@@ -146,8 +149,7 @@ class PgBouncer(Endpoint):
     """A pooler for every database of a server, in transaction mode unless the settings say otherwise."""
 
     def __init__(self, server, users=("postgres",), **settings):
-        self.program = shutil.which("pgbouncer", path=os.pathsep.join([*os.get_exec_path(), "/usr/sbin"]))
-        assert self.program, "These tests need PgBouncer. On Debian, run: apt-get install pgbouncer"
+        self.program = find_program("pgbouncer")
         self.server = server
         self.folder = _make_folder()
         self.port = free_port()
@@ -171,7 +173,9 @@ class PgBouncer(Endpoint):
     def start(self):
         """Start the pooler, also after `kill()`."""
         arguments = [self.program, self._write_configuration()]
-        self.process = Process(arguments, self.folder / "pgbouncer.log", cwd="/", **self.server.run_as)
+        if self.server.run_as:  # It refuses to run as root. Its files may be in a folder that is private.
+            arguments += ["--user", pwd.getpwuid(self.server.run_as["user"]).pw_name]
+        self.process = Process(arguments, self.folder / "pgbouncer.log", cwd="/")
         self.process.listens(self.port)
         return self
 
