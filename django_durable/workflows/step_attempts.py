@@ -21,7 +21,7 @@ from django_durable.workflows.durable_call import AwaitAttempt, Operation, Pause
 from django_durable.workflows.isolated_steps import call_isolated
 from django_durable.workflows.step_context import StepContext, running_step
 from django_durable.workflows.sync_and_async import perform
-from django_durable.workflows.threads_of_bodies import refuse_threads_of_bodies
+from django_durable.workflows.threads_of_bodies import warn_if_thread_of_body
 
 KEPT_ERRORS = 10  # how many of a step's latest errors are kept
 
@@ -170,7 +170,7 @@ def call_plainly(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str,
     """
     if step.needs_idempotency_key and step.lacks_idempotency_key(args, kwargs):
         kwargs = {**kwargs, "idempotency_key": str(uuid4())}
-    refuse_threads_of_bodies()
+    warn_if_thread_of_body()
     body = body_of(step, args, kwargs)
     return _acall_plainly(step, body) if step.is_async else perform(step.name, lambda: _plainly(step, body))
 
