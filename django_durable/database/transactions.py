@@ -27,7 +27,8 @@ class read_committed:
         if not self.connection.in_atomic_block:
             self.connection.ensure_connection()
             self.before = self.connection.connection.isolation_level
-            self.connection.connection.isolation_level = IsolationLevel.READ_COMMITTED
+            with self.connection.wrap_database_errors:  # The driver raises here if the connection is lost.
+                self.connection.connection.isolation_level = IsolationLevel.READ_COMMITTED
 
     def __exit__(self, *_: object) -> None:
         raw = self.connection.connection
