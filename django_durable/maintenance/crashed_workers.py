@@ -3,6 +3,7 @@
 An executor is lost when its lease has expired. One worker at a time recovers it: the worker locks the
 executor's row while it requeues a batch of runs, and deletes the row when no run is left. An owner of runs
 that has no executor row (an *orphan*) is lost too, after one lease period in which it may prove alive.
+A frozen worker may still hold locks on its runs; recovery ends the sessions that hold them.
 
 No worker can renew its lease during a database outage. So a worker that was cut off gives the others a grace
 period to renew theirs before it treats any as lost.
@@ -10,6 +11,7 @@ period to renew theirs before it treats any as lost.
 
 from __future__ import annotations
 
+import logging
 import math
 import time
 from collections.abc import Callable, Sequence
@@ -21,16 +23,23 @@ from django.db import Error
 
 from django_durable.conf import settings
 from django_durable.database import statements
+from django_durable.database.bulk_rows import uuid_array
+from django_durable.database.error_codes import ErrorKind, kind_of
 from django_durable.database.notices import give_notice
 from django_durable.models import Executor
 from django_durable.models.transition_signal import announce, skipping_refused_runs
 from django_durable.runs.suspend_and_wake import wake_waiters
+from django_durable.runs.task_runs import send_finished_on_commit
 from django_durable.signals import executor_lost
 from django_durable.statuses import PARKED
 
 BATCH = 200
 LONGEST_PASS = 1.0  # seconds that one pass may take
 LONGEST_GAP = 0.5  # fraction of a lease; a longer gap between passes may be an outage that hit others too
+ENDED = "Ended database session %d, in which a worker that lost its lease kept runs locked"
+NOT_ENDED = "A worker that lost its lease keeps runs locked, and its database session cannot be ended: %s"
+
+logger = logging.getLogger("django_durable.worker")
 
 
 @dataclass(slots=True)
@@ -102,7 +111,23 @@ class Recovery:
                 done.is_cut_short = time.monotonic() > until
         for executor in done.executors:
             executor_lost.send_robust(Executor, executor=executor, successor=None)
+        if done.left:
+            self._end_frozen_sessions(done.left)
         return done
+
+    def _end_frozen_sessions(self, executors: set[UUID]) -> None:
+        """Roll back transactions that these executors have left idle, so the next pass gets their runs."""
+        params = {"executors": uuid_array(executors), "seconds": self.lease}
+        try:
+            sessions = statements.fetch("delete_frozen_sessions", params, self.using)
+        except Error as error:
+            if kind_of(error) is not ErrorKind.BAD_STATEMENT:  # such as a missing privilege
+                raise
+            logger.warning(NOT_ENDED, error, extra={"event": "frozen_session"})
+            return
+        for pid, was_ended in sessions:
+            if was_ended:
+                logger.warning(ENDED, pid, extra={"event": "frozen_session"})
 
     def _recover_one(self, done: Recovered) -> bool:
         """Lock one lost executor and recover a batch of its runs; return False if none is available."""
@@ -154,6 +179,7 @@ def requeue_runs_of(
     returned = [workflow_id for workflow_id, status in rows if status != PARKED]
     wake_waiters(parked, using)
     announce("park", parked, using)
+    send_finished_on_commit(parked, using)
     announce("recover", returned, using)
     if returned:
         give_notice(using)

@@ -129,7 +129,8 @@ def _settle(endings: Sequence[Ending], using: str) -> set[Fence]:
 def _suspend_or_defer(endings: Sequence[Ending], using: str) -> set[Fence]:
     with read_committed(using), transaction.atomic(using=using):
         ids = text_array(ending.fence.workflow_id for ending in endings)
-        free = {workflow_id for (workflow_id,) in statements.fetch("lock_free_runs", {"ids": ids}, using)}
+        (rows,) = fetch_checked([("lock_free_runs", {"ids": ids})], _fences(endings), using)
+        free = {workflow_id for (workflow_id,) in rows}
         ours = [ending for ending in endings if ending.fence.workflow_id in free]
         asleep = [(fence, outcome.wait) for fence, outcome in ours if isinstance(outcome, Waiting)]
         ended = suspend_all(asleep, using)

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterable, Sequence, Set
+from collections.abc import Collection, Iterable, Mapping, Sequence, Set
+
+from django.db import connections
 
 from django_durable.claimed_run import Fence
 from django_durable.database import statements
@@ -31,13 +33,32 @@ def fetch_checked(
     writes: dict[Fence, list[int]] = {fence: [] for fence in fences}
     for fence, step in steps:
         writes.setdefault(fence, []).append(step)
+    mark = _build_mark(writes.keys()) if connections[using].in_atomic_block else []
+    check = _build_check(writes)
+    answers = statements.fetch_all([*mark, *check, *queries], using)
+    for (workflow_id,) in answers[len(mark)] if check else ():
+        logger.warning(REVOKED, workflow_id, extra={"event": "commits_lost", "workflow_id": workflow_id})
+    return answers[len(mark) + len(check) :]
+
+
+def _build_mark(fences: Collection[Fence]) -> list[Statement]:
+    """Mark a transaction that outlasts this query, as it keeps its runs locked if the process freezes."""
+    params = {
+        "ids": text_array(fence.workflow_id for fence in fences),
+        "tokens": uuid_array(fence.token for fence in fences),
+    }
+    return [("lock_executor_mark", params)]
+
+
+def _build_check(writes: Mapping[Fence, Sequence[int]]) -> list[Statement]:
+    """Build the statement that checks the witnesses of these executions, unless they have none."""
     expected = [
         (*fence, *witness, f"{age:.6f}")
         for fence, numbers in writes.items()
         for witness, age in track(fence).begin_write(numbers)
     ]
     if not expected:
-        return statements.fetch_all(queries, using)
+        return []
     ids, tokens, numbers, servers, ages = zip(*expected, strict=True)
     params = {
         "ids": text_array(ids),
@@ -46,10 +67,7 @@ def fetch_checked(
         "servers": plain_array(servers),
         "ages": plain_array(ages),
     }
-    revoked, *answers = statements.fetch_all([("update_revoked_claims", params), *queries], using)
-    for (workflow_id,) in revoked:
-        logger.warning(REVOKED, workflow_id, extra={"event": "commits_lost", "workflow_id": workflow_id})
-    return answers
+    return [("update_revoked_claims", params)]
 
 
 def fetch_as_owner(fence: Fence, statement: str, using: str, **values: object) -> Rows:
