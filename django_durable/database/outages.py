@@ -33,6 +33,7 @@ LONGEST_PAUSE = 5.0
 logger = logging.getLogger("django_durable.outages")
 _mine = threading.local()
 _waiting: set[object] = set()  # threads and isolated steps that have no connection
+_disrupted_at: dict[str, float] = {}  # by alias, on the monotonic clock
 _noted: WeakKeyDictionary[BaseException, bool] = WeakKeyDictionary()
 
 
@@ -143,6 +144,15 @@ def await_database(using: str) -> bool:
                 time.sleep(pause := min(pause * 2, LONGEST_PAUSE))
     note_connection(using)
     return was_away
+
+
+def note_disruption(using: str) -> None:
+    """Note that a connection failed which runs no code of the project, so that no step is to blame."""
+    _disrupted_at[using] = time.monotonic()
+
+
+def was_disrupted_since(instant: float, using: str) -> bool:
+    return using in _disrupted_at and _disrupted_at[using] >= instant
 
 
 def is_connection_wanted() -> bool:

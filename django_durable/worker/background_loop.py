@@ -10,6 +10,7 @@ import threading
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from typing import Any
 
 import psycopg
 from django.db import InterfaceError, OperationalError, connections
@@ -25,6 +26,12 @@ LONGEST_PAUSE = 5.0
 SPREAD = 0.5  # the smallest fraction of a back-off; jitter keeps workers from reconnecting all at once
 
 logger = logging.getLogger("django_durable.worker")
+
+
+def cut(raw: psycopg.Connection[Any]) -> None:
+    """Shut down the socket of a connection, which another thread may be waiting on."""
+    with suppress(OSError, psycopg.Error), socket.socket(fileno=socket.dup(raw.fileno())) as duplicate:
+        duplicate.shutdown(socket.SHUT_RDWR)
 
 
 class Job:
@@ -73,6 +80,7 @@ class JobThread:
         longest_pause: float = LONGEST_PAUSE,
         interrupt: Callable[[], None] | None = None,
         gives_way: bool = False,
+        on_outage: Callable[[], None] = lambda: None,
     ) -> None:
         """With `gives_way`, the thread closes its connection between rounds while a run waits for one."""
         self.name = name
@@ -83,6 +91,7 @@ class JobThread:
         self._outages = outages or OutageLog()
         self._interrupt = interrupt
         self._gives_way = gives_way
+        self._on_outage = on_outage
         self._wakeup = Wakeup()
         self._lock = threading.Lock()
         self._thread: threading.Thread | None = None
@@ -137,15 +146,19 @@ class JobThread:
         since = self._ticking_since
         return 0.0 if since is None else time.monotonic() - since
 
+    @property
+    def is_waiting_for_database(self) -> bool:
+        """Whether a tick is connecting, or waiting for the answer to a query."""
+        if self._ticking_since is None:
+            return False
+        raw = getattr(self._connection, "connection", None)
+        return raw is None or raw.lock.locked()
+
     def cut_connection(self) -> None:
         """Shut down the database socket, so that a query that hangs in a tick fails."""
         raw = getattr(self._connection, "connection", None)
         if raw is not None:
-            with (
-                suppress(OSError, psycopg.Error),
-                socket.socket(fileno=socket.dup(raw.fileno())) as duplicate,
-            ):
-                duplicate.shutdown(socket.SHUT_RDWR)
+            cut(raw)
 
     def _begin(self, ended: threading.Thread | None) -> None:
         self._stopping = False
@@ -208,6 +221,7 @@ class JobThread:
         if is_away:
             timer.failure_log.excused()
             self._outages.began(timer, self.using, error)
+            self._on_outage()
         else:
             timer.failure_log.failed(error)
         if is_away or isinstance(error, OperationalError | InterfaceError):

@@ -12,7 +12,6 @@ import os
 import socket
 import time
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
@@ -27,10 +26,14 @@ from django_durable.maintenance.crashed_workers import forget
 from django_durable.models import AppVersion, Executor
 from django_durable.signals import executor_lost
 from django_durable.worker.background_loop import Job
+from django_durable.worker.repeated_errors import FailureLog
 
 MARGIN = 0.1  # the last fraction of the lease, which this process does not rely on
 LOST = "executor %s lost its lease, and its runs were given to other workers; it continues as %s. %s"
-STALLED = "Was the process stopped, or starved, for longer than DURABLE['LEASE']?"
+STALLED = (
+    "The process was stopped or starved for longer than DURABLE['LEASE']. If a step holds the GIL for that "
+    "long, it loses its run to another worker every time: declare it with isolated=True."
+)
 OUTAGE = "The database was unavailable when this process tried to renew its lease."
 LAPSED = "the lease was not renewed in time: nothing is claimed, and others may take over what runs here"
 
@@ -105,6 +108,7 @@ class Heartbeat(Job):
         self.on_worker_count = on_worker_count
         self.is_stuck = is_stuck
         self._lease = Lease(registration)
+        self._file_log = FailureLog("touching the heartbeat file")
         self._is_lapse_logged = False
 
     @property
@@ -122,9 +126,7 @@ class Heartbeat(Job):
         self._log_renewal(executor, is_first=former is None)
         if executor != former or time.monotonic() >= trusted_until:
             self.on_change()
-        if self.beat_file is not None and not self.is_stuck():
-            with suppress(OSError):
-                self.beat_file.touch()
+        self.touch_file()
         self.on_worker_count(
             Executor.objects.using(self.registration.using).alive().filter(is_worker=True).count()
         )
@@ -132,6 +134,17 @@ class Heartbeat(Job):
         if executor != former:  # an early renewal proves that it works while there is time to try again
             interval /= 2
         return max(0.0, interval - (time.monotonic() - began))
+
+    def touch_file(self) -> None:
+        """Tell a liveness probe that the worker is working, or waiting for the database."""
+        if self.beat_file is None or self.is_stuck():
+            return
+        try:
+            self.beat_file.touch()
+        except OSError as error:
+            self._file_log.failed(error)
+        else:
+            self._file_log.succeeded()
 
     def finish(self) -> None:
         self._lease.end()

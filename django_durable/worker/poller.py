@@ -45,6 +45,7 @@ class Poller:
         heartbeat: Heartbeat,
         *,
         wake: Callable[[], None],
+        admit: Callable[[list[Run]], list[Run]] = lambda runs: runs,
         on_claimed: Callable[[list[Run]], None] = lambda runs: None,
         on_lost_answer: Callable[[], None] = lambda: None,
         may_begin: Callable[[], bool] = lambda: True,
@@ -53,6 +54,7 @@ class Poller:
         self.slots = slots
         self.heartbeat = heartbeat
         self.wake = wake
+        self.admit = admit
         self.on_claimed = on_claimed
         self.on_lost_answer = on_lost_answer
         self.may_begin = may_begin
@@ -284,7 +286,7 @@ class Poller:
 
     def dispatch(self, runs: list[Run], ahead: int = 0) -> None:
         """Start claimed runs, of which `ahead` may wait for a slot."""
-        if runs:
+        if runs := self.admit(runs):
             self.slots.start(runs, ahead)  # first: if the next line raises, the runs must not be left behind
             self.on_claimed(runs)
 

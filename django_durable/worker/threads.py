@@ -19,11 +19,13 @@ from django_durable.claimed_run import Deferred, Outcome, Run, Waiting
 from django_durable.conf import Settings
 from django_durable.database import routing
 from django_durable.database.notices import give_notice
+from django_durable.database.outages import note_disruption
 from django_durable.maintenance.retention import Pruner
 from django_durable.worker.background_loop import LONGEST_PAUSE, Job, JobThread
 from django_durable.worker.blocked_loop import ReportBlockedLoop
 from django_durable.worker.capacity_notices import CapacityNotices
 from django_durable.worker.command_line import WorkerOptions
+from django_durable.worker.crash_suspects import admit_suspects, is_suspect
 from django_durable.worker.lease import Heartbeat, Registration
 from django_durable.worker.listener import Listener
 from django_durable.worker.maintenance_timer import (
@@ -43,6 +45,7 @@ from django_durable.worker.stop_lost_runs import StopLostRuns
 from django_durable.worker.stuck_work import ReportHeldSlots, ReportUnservedQueues
 from django_durable.worker.thread_events import Wakeup
 from django_durable.worker.unanswered_claims import AdoptStrayRuns
+from django_durable.worker.watchdog import LeaveFrozenServer, Watchdog
 from django_durable.worker.write_and_claim import WriteAndClaim
 
 WAIT_FOR_MAINTENANCE = 5.0  # seconds until claims begin without it
@@ -72,6 +75,7 @@ class WorkerThreads:
             self.slots,
             self.heartbeat,
             wake=self._wake_poller,
+            admit=self._admit,
             on_claimed=self._claimed,
             on_lost_answer=lambda: self.stray_runs.search_soon(),
             may_begin=self._may_begin,
@@ -89,7 +93,16 @@ class WorkerThreads:
             on_work=self.poller.notice,
             is_listening=lambda: self.listener.is_listening,
         )
+        self.failover: LeaveFrozenServer = LeaveFrozenServer(
+            self.using, settings.lease, wake=lambda: self._wake("heartbeat", self.failover)
+        )
         self.job_threads = {thread.name: thread for thread in self._job_threads()}
+        self.watchdog = Watchdog(
+            self.job_threads,
+            settings.lease,
+            on_cut=self.failover.note_cut,
+            on_heartbeat_waiting=self.heartbeat.touch_file,
+        )
         self._opens_at = 0.0
         self._is_closing = False
 
@@ -175,8 +188,10 @@ class WorkerThreads:
                 self.heartbeat,
                 StopLostRuns(self.slots.runner.executions, self.using),
                 self.held_slots,
+                self.failover,
                 ReportBlockedLoop(self.slots.event_loop),
                 longest_pause=min(LONGEST_PAUSE, self.settings.lease / PAUSES_PER_LEASE),
+                on_outage=self._heartbeat_interrupted,
             ),
             thread(
                 "poller",
@@ -215,6 +230,21 @@ class WorkerThreads:
     def _may_begin(self) -> bool:
         maintenance = self.job_threads.get("maintenance")
         return maintenance is None or maintenance.rounds > 0 or time.monotonic() > self._opens_at
+
+    def _heartbeat_interrupted(self) -> None:
+        self.heartbeat.touch_file()
+        # Only this thread's losses excuse a step. It queries twice a second while steps run, so unlike the
+        # others it is not hit by an idle timeout, which may be the very thing that a step keeps exceeding.
+        note_disruption(self.using)
+
+    def _admit(self, runs: list[Run]) -> list[Run]:
+        if not any(map(is_suspect, runs)):
+            return runs
+        try:
+            return admit_suspects(runs, self.slots.owned, self.using)
+        finally:
+            self.maintenance_timer.wake()
+            self.stray_runs.search_soon()  # for runs that were locked, or all of them after an error
 
     def _claimed(self, runs: list[Run]) -> None:
         self.capacity_notices.note_claimed(runs)
