@@ -100,7 +100,8 @@ CLAIM = {
     "update_claimed_after_cursor": Wanted(
         {**MINE, "rank": 0, "line": "cursor", "most": 40, "slots": 20}, 700, sorts=True
     ),
-    "select_unanswered_claims": Wanted({"executor": ME, "known": [TOKEN]}, 700, walks_graves=True),
+    "update_adopted": Wanted({"executor": ME, "ids": IDS, "tokens": TOKENS}, 9000, walks_graves=True),
+    "lock_executor_mark": Wanted({"ids": IDS, "tokens": TOKENS}, 200),
     "update_claimed_woken": Wanted({"slots": 20, **MINE}, sorts=True),
     "update_claimed_planned": Wanted({"ids": IDS, **MINE}, 900),
     "lock_planned_runs": Wanted({"ids": IDS, **MINE}, 200),
