@@ -15,6 +15,7 @@ LONG = {  # files whose single tests take longest: none of them is begun while t
     "test_cursors.py",
     "test_kill_matrix.py",
     "test_example_project.py",
+    "test_production.py",
     "test_unreachable.py",
 }
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import random
 import re
 import shutil
 import signal
@@ -33,6 +32,10 @@ SECRET_KEY = "for tests only"
 TIME_ZONE = "UTC"
 """
 
+# Ports below the ephemeral range, which no outgoing connection can take. Each process of xdist has its own.
+_tester = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
+_ports = iter(sorted(range(15000 + _tester % 16, 32000, 16), key=lambda _: os.urandom(4)))
+
 
 def until(condition, seconds=TIMEOUT):
     """Wait until the function returns a true value, and return that value."""
@@ -51,12 +54,12 @@ def find_program(name):
 
 
 def free_port():
-    """Return an unused port below the ephemeral range, so that no outgoing connection takes it first."""
-    while True:
-        port = random.SystemRandom().randrange(15000, 32000)  # pytest-randomly seeds all processes alike
+    """Return an unused port that no other test gets."""
+    for port in _ports:
         with socket.socket() as probe, suppress(OSError):
             probe.bind(("127.0.0.1", port))
             return port
+    raise AssertionError("There are no free ports left.")
 
 
 def is_listening(port):

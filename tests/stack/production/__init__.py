@@ -1,0 +1,1 @@
+"""A shop with tenants and monitoring, which `test_production.py` deploys."""

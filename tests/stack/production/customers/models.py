@@ -1,0 +1,11 @@
+from __future__ import annotations
+
+from django_tenants.models import DomainMixin, TenantMixin
+
+
+class Customer(TenantMixin):
+    pass
+
+
+class Domain(DomainMixin):
+    pass
