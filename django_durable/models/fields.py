@@ -61,7 +61,7 @@ class UniqueIndex(models.Index):
 
     def create_sql(self, model: Any, schema_editor: Any, using: str = "", **kwargs: Any) -> Any:
         statement: Any = super().create_sql(model, schema_editor, using=using, **kwargs)
-        statement.template = statement.template.replace("CREATE INDEX", "CREATE UNIQUE INDEX")
+        statement.template = statement.template.replace(" INDEX ", " UNIQUE INDEX ", 1)
         return statement
 
 
