@@ -1,0 +1,75 @@
+"""An enqueue that finds an existing run: when that run starts, and what it keeps of a debounced call."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+
+import pytest
+from django.db import connections, transaction
+from django.utils import timezone, translation
+
+from django_durable import workflow
+from django_durable.testing import drain, shift
+
+pytestmark = pytest.mark.django_db
+
+
+@workflow(name="existing_runs.language")
+def language():
+    return translation.get_language()
+
+
+def elsewhere(function):
+    """Call a function on another connection."""
+
+    def call():
+        try:
+            return function()
+        finally:
+            connections.close_all()
+
+    with ThreadPoolExecutor(1) as pool:
+        return pool.submit(call).result()
+
+
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize(
+    "options", [{"id": "a"}, {"deduplication_id": "a", "on_duplicate": "return_existing"}]
+)
+def test_an_existing_run_does_not_start_before_the_caller_commits(options):
+    once = language.using(**options)
+    run = once.enqueue()
+    with transaction.atomic():
+        assert once.enqueue() == run
+        assert elsewhere(transaction.atomic(once.enqueue)) == run  # other callers do not wait
+        assert elsewhere(drain) == 0
+    assert drain() == 1
+
+
+def test_a_debounced_run_has_the_options_and_context_of_the_last_call(settings):
+    first = language.using(priority=1, limit_key="a", partition_key="a", attributes={"a": 1}, expires_in=90)
+    last = language.using(priority=2, limit_key="b", attributes={"b": 2}, max_attempts=3)
+    with translation.override("de"):
+        run = first.debounce("key", period=60, max_wait=100).enqueue()
+    shift(50)
+    assert last.debounce("key", period=60).enqueue() == run
+    row = run.record
+    assert (row.priority, row.limit_key, row.partition_key) == (2, "b", None)
+    assert (row.attributes, row.max_attempts, row.expires_at) == ({"b": 2}, 3, None)
+    shift(51)  # max_wait still counts from the first call
+    drain()
+    assert run.result() == settings.LANGUAGE_CODE
+
+
+@pytest.mark.parametrize(("expires_in", "warns"), [(30, True), (60, True), (90, False)])
+@pytest.mark.parametrize("how", ["delay", "run_at", "debounce"])
+def test_a_run_that_expires_before_it_is_due_causes_a_warning(caplog, how, expires_in, warns):
+    expiring = language.using(expires_in=expires_in)
+    if how == "debounce":
+        expiring.debounce("key", period=60).enqueue()
+    elif how == "run_at":
+        expiring.using(run_at=timezone.now() + timedelta(seconds=70)).enqueue()
+    else:
+        expiring.using(delay=60).enqueue()
+    assert ("expires_in" in caplog.text) == warns

@@ -1,0 +1,125 @@
+"""A retried task loses none of the jobs that it enqueues, and doubles none."""
+
+from __future__ import annotations
+
+from itertools import count
+
+import pytest
+
+from django_durable import control, send
+from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.testing import drain
+from django_durable.testing.draining import EndlessDrain
+from tests.tasks.delivery import deliver, done
+
+pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def jobs(settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.tasks import jobs
+
+    done.clear()
+    jobs.clock = count()
+    return jobs
+
+
+@pytest.mark.parametrize("how", ["enqueue", "enqueue_many", "aenqueue", "by_id"])
+@pytest.mark.parametrize(
+    ("attempts", "expected"),
+    [
+        (["abc", "abcd"], "abcd"),
+        (["abc", "de"], "abcde"),
+        (["abc", "cdb", "edcba"], "abcde"),
+        (["aab", "baaa"], "aaab"),
+    ],
+)
+def test_each_job_of_any_attempt_runs_once(jobs, caplog, how, attempts, expected):
+    task = jobs.hand_out_async if how == "aenqueue" else jobs.hand_out
+    result = task.enqueue(attempts, how)
+    drain()
+    result.refresh()
+    assert result.status == "SUCCESSFUL"
+    assert sorted(done) == sorted(set(expected) if how == "by_id" else expected)
+    assert not [record for record in caplog.records if record.name == "django_durable.bodies"]
+
+
+@pytest.mark.parametrize("how", ["enqueue", "enqueue_many", "by_id"])
+def test_checkpoints_without_fingerprints_are_compared_by_their_runs(jobs, how):
+    jobs.hand_out.enqueue(["abc", "cde"], how)
+    with pytest.raises(EndlessDrain):
+        drain(most=0)  # stops after the first attempt
+    assert StepOutput.objects.update(fingerprints=None)
+    drain()
+    assert sorted(done) == list("abcde")
+
+
+def test_a_refused_enqueue_does_not_swallow_the_job_that_takes_its_place(jobs):
+    deliver.using(id="taken").enqueue("first")
+    jobs.hand_out.enqueue([["taken"], ["free"]], "unless_taken")
+    drain()
+    assert sorted(done) == ["first", "free"]
+
+
+def test_a_task_that_wakes_keeps_the_job_that_it_enqueued_before_the_wait(jobs, caplog):
+    result = jobs.ask.enqueue()
+    drain()
+    send(result.id, "yes")
+    drain()
+    result.refresh()
+    assert (result.return_value, done) == (["yes", 0], [0])
+    assert "other arguments" in caplog.text
+
+
+def test_a_retry_keeps_the_job_whose_result_is_recorded(jobs):
+    result = jobs.wait_then_fail.enqueue()
+    drain()
+    result.refresh()
+    assert (result.return_value, done) == (0, [0])
+
+
+def test_a_new_job_does_not_change_the_idempotency_key_of_a_later_step(jobs):
+    jobs.enqueue_then_charge.enqueue()
+    drain()
+    keys = [each for each in done if isinstance(each, str)]
+    assert len(keys) == 2
+    assert keys[0] == keys[1]
+
+
+def test_a_replay_of_a_task_enqueues_nothing(jobs):
+    result = jobs.enqueue_then_charge.enqueue()
+    drain()
+    before = WorkflowStatus.objects.count()
+    assert control.replay(result.id).fits
+    assert WorkflowStatus.objects.count() == before
+
+
+@pytest.mark.parametrize("how", ["enqueue", "enqueue_many", "debounce"])
+@pytest.mark.parametrize("name", ["save", "save_async"])
+def test_an_enqueue_inside_atomic_is_part_of_the_transaction(jobs, name, how):
+    result = getattr(jobs, name).enqueue(how)
+    drain()
+    result.refresh()
+    assert result.status == "SUCCESSFUL"
+    (run,) = WorkflowStatus.objects.filter(name=deliver.name)
+    assert "committed" in run.input
+
+
+def test_unique_calls_match_however_they_are_written(jobs):
+    first = jobs.bill.enqueue(7)
+    same = [jobs.bill.enqueue(account=7), jobs.bill.enqueue(7, 1), jobs.bill.enqueue(times=1, account=7)]
+    others = [jobs.bill.enqueue(8), jobs.bill.enqueue(7, 2), jobs.bill.enqueue(7, True)]
+    assert {result.id for result in same} == {first.id}
+    assert len({result.id for result in [first, *others]}) == 4
+    drain()
+    assert jobs.bill.enqueue(account=7).id != first.id
+
+
+def test_a_unique_call_keeps_the_deduplication_id_that_earlier_releases_compute(jobs):
+    result = jobs.bill.enqueue(account=7)
+    runs = WorkflowStatus.objects.filter(pk=result.id)
+    assert runs.get().deduplication_id == '["tests.tasks.jobs.bill", [], {"account": 7}]'
+    runs.update(headers={"task": {"backend": "default", "run_after": None}})
+    assert jobs.bill.enqueue(account=7).id == result.id

@@ -1,0 +1,117 @@
+"""`task_finished` is sent once, after the result is stored, and agrees with it."""
+
+from __future__ import annotations
+
+import logging
+import sys
+import threading
+
+import pytest
+
+from django_durable import control
+from django_durable.exceptions import WorkflowCancelled
+from django_durable.testing import drain, shift
+from django_durable.worker.in_web_server import BackgroundWorker
+from tests.lifecycle.workers import until
+from tests.tasks.delivery import done
+
+contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def jobs(settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.tasks import jobs
+
+    done.clear()
+    return jobs
+
+
+@pytest.fixture
+def heard():
+    """For each signal: its status, the stored status, and the type of the error that is being handled."""
+    signals = []
+
+    def receive(task_result, **kwargs):
+        stored = task_result.task.get_result(task_result.id)
+        signals.append((task_result.status, stored.status, sys.exc_info()[0]))
+
+    contract.task_finished.connect(receive)
+    yield signals
+    contract.task_finished.disconnect(receive)
+
+
+SUCCESS = ("SUCCESSFUL", "SUCCESSFUL", None)
+CANCELLED = ("FAILED", "FAILED", WorkflowCancelled)
+
+
+@pytest.mark.parametrize("name", ["end", "end_async"])
+def test_a_success_is_stored_before_the_signal(jobs, heard, name):
+    getattr(jobs, name).enqueue("return")
+    drain()
+    assert heard == [SUCCESS]
+
+
+def test_only_the_last_attempt_sends_the_signal_and_receivers_see_its_error(jobs, heard):
+    jobs.end.enqueue("raise")
+    drain()
+    assert (len(done), heard) == (2, [("FAILED", "FAILED", LookupError)])
+
+
+def test_a_task_whose_result_cannot_be_stored_fails_without_a_retry(jobs, heard):
+    jobs.end.enqueue("unstorable")
+    drain()
+    assert (len(done), heard) == (1, [("FAILED", "FAILED", TypeError)])
+
+
+def test_a_task_that_raises_cancelled_error_sends_the_signal(jobs, heard):
+    jobs.end_async.enqueue("cancelled")
+    drain()
+    assert [signal[:2] for signal in heard] == [("FAILED", "FAILED")]
+
+
+def test_a_task_that_times_out_in_its_sleep_sends_the_signal(jobs, heard):
+    jobs.end.using(timeout=60).enqueue("sleep")
+    drain()
+    shift(61)
+    drain()
+    assert heard == [CANCELLED]
+
+
+def test_a_cancel_sends_the_signal_after_its_commit(jobs, heard, django_capture_on_commit_callbacks):
+    result = jobs.end.enqueue("return")
+    with django_capture_on_commit_callbacks(execute=True):
+        control.cancel(result.id)
+        assert heard == []
+    assert heard == [CANCELLED]
+
+
+def test_django_logs_a_success_if_the_project_has_no_receiver(jobs, caplog):
+    caplog.set_level(logging.INFO)
+    caplog.set_level(logging.INFO, contract.log_task_finished.__globals__["logger"].name)
+    result = jobs.end.enqueue("return")
+    drain()
+    assert len([line for line in caplog.messages if result.id in line and "state=SUCCESSFUL" in line]) == 1
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_worker_sends_each_signal_once_and_not_on_the_thread_that_writes_results(jobs, heard):
+    threads = []
+
+    def note_thread(**kwargs):
+        threads.append(threading.current_thread().name)
+
+    contract.task_finished.connect(note_thread)
+    jobs.end.enqueue("return")
+    jobs.end_async.enqueue("return")
+    jobs.end_async.using(timeout=0.2).enqueue("hang")
+    worker = BackgroundWorker()
+    worker.start()
+    try:
+        until(lambda: len(heard) >= 3)
+    finally:
+        worker.stop()
+        contract.task_finished.disconnect(note_thread)
+    assert sorted(heard, key=str) == [CANCELLED, SUCCESS, SUCCESS]
+    assert not [name for name in threads if "poller" in name]

@@ -1,0 +1,126 @@
+"""A run warns when its records make it lose a job, snooze forever or skip an undone step."""
+
+from __future__ import annotations
+
+from itertools import count
+
+import pytest
+
+from django_durable import Snooze, control, recv, send, step, workflow
+from django_durable.testing import drain, fail_step
+
+pytestmark = pytest.mark.django_db
+
+clock = count()
+
+
+def warnings(caplog, event):
+    return [record.getMessage() for record in caplog.records if getattr(record, "event", "") == event]
+
+
+@workflow(name="replay_warnings.child")
+def child(value):
+    pass
+
+
+ENQUEUES = {
+    "enqueue": lambda value: child.enqueue(value),
+    "enqueue_many": lambda value: child.enqueue_many([((0,), {}), ((value,), {})]),
+    "debounce": lambda value: child.debounce("key", period=1).enqueue(value),
+    "call": lambda value: child(value),
+}
+
+
+@workflow(name="replay_warnings.parent")
+def parent(how, varies):
+    now = next(clock)
+    # 0 and 8 collide in a small set, so they are iterated in the order in which they were added.
+    same = {"a": set([0, 8]), "b": 1} if now % 2 else {"b": 1, "a": set([8, 0])}  # noqa: C405
+    ENQUEUES[how](now if varies else same)
+    recv()
+    recv()
+
+
+@pytest.mark.parametrize("how", ENQUEUES)
+@pytest.mark.parametrize("varies", [True, False])
+def test_a_replayed_enqueue_warns_once_if_it_has_other_arguments(caplog, how, varies):
+    run = parent.enqueue(how, varies)
+    drain()
+    for _ in range(2):
+        send(run.id, None)
+        drain()
+    assert run.status == "SUCCESS"
+    assert [run.id in line for line in warnings(caplog, "other_arguments")] == ([True] if varies else [])
+
+
+@step
+def check(snoozes):
+    if snoozes:
+        raise Snooze(60)
+
+
+@workflow(name="replay_warnings.poll")
+def poll(where):
+    if where != "no steps":
+        check(False)
+    if where == "step":
+        check(True)
+    raise Snooze(60)
+
+
+@pytest.mark.parametrize(("where", "expected"), [("body", 1), ("step", 0), ("no steps", 0)])
+def test_snoozing_after_nothing_but_replays_warns_once(caplog, where, expected):
+    run = poll.enqueue(where)
+    drain()
+    assert not warnings(caplog, "snoozed_after_replay")
+    for _ in range(2):
+        control.set_delay(run, delay=0)
+        drain()
+    assert len(warnings(caplog, "snoozed_after_replay")) == expected
+
+
+@step
+def reserve():
+    pass
+
+
+@step
+def charge():
+    pass
+
+
+@step
+def release():
+    pass
+
+
+@workflow(name="replay_warnings.order", backoff=lambda attempt, error: 0)
+def order(compensates):
+    reserve()
+    try:
+        charge()
+    except ConnectionError:
+        if compensates:
+            release()
+        raise
+
+
+@pytest.mark.parametrize("compensates", [True, False])
+@pytest.mark.parametrize("by_hand", [True, False])
+def test_a_retry_names_the_successful_steps_that_it_drops(caplog, by_hand, compensates):
+    with fail_step(charge, ConnectionError()):
+        run = order.using(max_attempts=1 if by_hand else 2).enqueue(compensates)
+        drain()
+    if by_hand:
+        run.retry()
+        drain()
+    assert run.status == "SUCCESS"
+    found = [run.id in line and "release" in line for line in warnings(caplog, "dropped_steps")]
+    assert found == ([True] if compensates else [])
+
+
+def test_a_rewind_drops_steps_without_a_warning(caplog):
+    run = order.enqueue(True)
+    drain()
+    run.rewind(to_step=2)
+    assert not warnings(caplog, "dropped_steps")
