@@ -32,6 +32,7 @@ from django_durable.workflows.call_body import acall_body, call_body
 from django_durable.workflows.context import WorkflowContext
 from django_durable.workflows.continue_as_new import restart
 from django_durable.workflows.outcome import outcome_of
+from django_durable.workflows.recorded_enqueues import mark_suspended
 
 
 def execute_once(
@@ -98,6 +99,7 @@ def _conclude(
         except BaseException as refused:
             error = refused
     if isinstance(error, Suspended):
+        mark_suspended(context)
         return _leave(run, error.wait, context.using)
     if isinstance(error, UnknownPatch):
         raise error
