@@ -19,7 +19,6 @@ from django_durable.worker.when_to_exit import ExitCondition
 
 WATCH = 1.0  # seconds between checks of the threads
 QUICK_CHECK_INTERVAL = 0.02  # seconds between checks in burst mode and while draining
-MIN_STUCK_AFTER = 5.0  # seconds; a tick that takes longer than both this and a lease has its connection cut
 GRACE = 5.0  # seconds to write and release after the drain
 GRACE_WHEN_FORCED = 2.0  # replaces GRACE after a second signal
 
@@ -44,7 +43,6 @@ class Worker:
         self.requests = requests
         self.threads = WorkerThreads(options, settings(), requests.wakeup)
         self.exit_condition = ExitCondition(options, self.threads)
-        self._stuck_after = max(settings().lease, MIN_STUCK_AFTER)
 
     @fork_signals.enabled()
     def run(self) -> ExitStatus:
@@ -87,10 +85,7 @@ class Worker:
                     "%s stopped unexpectedly; restarting it", job_thread.name, extra=_event("dead_part")
                 )
                 job_thread.start()
-            elif job_thread.stuck_for > self._stuck_after:
-                message = "%s has waited %.0f s for the database; its connection is cut"
-                logger.error(message, job_thread.name, job_thread.stuck_for, extra=_event("stuck"))
-                job_thread.cut_connection()
+        self.threads.watchdog.check()
 
     def _announce(self) -> None:
         names = ", ".join(self.options.queues) or "all"
