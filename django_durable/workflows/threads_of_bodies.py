@@ -54,6 +54,3 @@ def _body_waits_for_thread(frame: FrameType | None) -> bool:
             waits = True
         frame = frame.f_back
     return False
-
-
-refuse_threads_of_bodies = warn_if_thread_of_body
