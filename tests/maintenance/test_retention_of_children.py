@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 from django.db.models.functions import Now
 
-from django_durable import Status, step, workflow
+from django_durable import Status, continue_as_new, recv, retrieve, send, set_event, step, testing, workflow
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import WorkflowStatus
 
@@ -72,3 +72,47 @@ def test_children_of_a_successful_run_can_be_deleted_before_their_parent(drain):
     while pruner.run_once().runs.total():
         pass
     assert list(WorkflowStatus.objects.values_list("pk", flat=True)) == [run.id]
+
+
+def test_children_of_earlier_rounds_are_deleted_and_their_ids_are_not_reused():
+    @workflow
+    def endless(results=0):
+        result = child.enqueue().result()
+        recv()
+        continue_as_new(results + result)
+
+    run = endless.enqueue()
+    children = WorkflowStatus.objects.filter(parent=run.id).values_list("pk", flat=True)
+    for suffix in ("", ".2", ".3"):
+        testing.drain()
+        prune("SUCCESS")
+        assert list(children.all()) == [f"{run.id}-1{suffix}"]
+        send(run, "next")
+
+
+@pytest.mark.parametrize("where", ["arguments", "message", "event", "own id"])
+def test_a_child_that_the_new_round_can_refer_to_is_kept(where):
+    wanted = 'order "ü"'
+
+    @workflow
+    def endless(carried=None):
+        if carried is not None:
+            if where == "own id":
+                child.using(id=wanted).enqueue()
+            recv("go")
+            return retrieve(wanted).result()
+        child.using(id=wanted).enqueue().result()
+        child.using(id="order").enqueue().result()
+        if where == "event":
+            set_event("last", wanted)
+        continue_as_new({"ids": [wanted] if where == "arguments" else []})
+
+    run = endless.enqueue()
+    if where == "message":
+        send(run, wanted, "later")
+    testing.drain()
+    prune("SUCCESS")
+    assert list(WorkflowStatus.objects.filter(parent=run.id).values_list("pk", flat=True)) == [wanted]
+    send(run, True, "go")
+    testing.drain()
+    assert run.result() == 7

@@ -1,7 +1,10 @@
 -- Lock runs of one status that are past their retention time, before deleting them.
 -- Children are kept while their parent has not succeeded: it may need their results when it continues or is retried.
+-- The exception is a child that ended before its parent last continued as new, unless the new round has started it
+-- again or has its id in its arguments, messages or events. A payload that is not plain JSON may hide the id.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
---   rides on   durable_settled, durable_workflow_status_pkey
+--   rides on   durable_settled, durable_workflow_status_pkey, durable_mailbox, durable_event_pkey,
+--              durable_step_output_pkey
 --   locks      FOR UPDATE SKIP LOCKED, the oldest first
 --   returns    id, completed_at
 SELECT w.id, w.completed_at
@@ -11,7 +14,22 @@ WHERE w.completed_at IS NOT NULL AND w.status = %(status)s AND w.executor_id IS 
     AND w.completed_at < statement_timestamp() - make_interval(secs => extract(epoch FROM %(age)s::interval)::float8)
     AND NOT EXISTS (
         SELECT FROM durable_workflow_status AS starter
-        WHERE starter.id = w.parent_id AND starter.status <> 'SUCCESS'
+        WHERE starter.id = w.parent_id AND starter.status <> 'SUCCESS' AND CASE
+            WHEN w.completed_at < (starter.headers ->> 'restarted_at')::timestamptz THEN EXISTS (
+                SELECT
+                FROM (
+                    SELECT starter.input, starter.serialization
+                    UNION ALL
+                    SELECT m.payload, m.serialization
+                    FROM durable_message AS m
+                    WHERE m.workflow_id = starter.id AND m.consumed_step IS DISTINCT FROM 0
+                    UNION ALL
+                    SELECT e.value, e.serialization FROM durable_event AS e WHERE e.workflow_id = starter.id
+                ) AS known (payload, serialization)
+                WHERE known.serialization <> 'json' OR strpos(known.payload, to_json(w.id)::text) > 0
+            ) OR EXISTS (SELECT FROM durable_step_output AS s WHERE s.workflow_id = starter.id AND s.child = w.id)
+            ELSE true
+        END
     )
 ORDER BY w.completed_at
 LIMIT %(batch)s

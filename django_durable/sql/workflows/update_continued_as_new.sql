@@ -1,6 +1,7 @@
 -- Restart a run with new arguments, for continue_as_new(). This deletes its checkpoints and received messages.
 -- Events and streams are kept, as if written before the first step. Messages with an idempotency key are kept too, so
--- that none is delivered twice. The header `restarts` gives the steps new idempotency keys.
+-- that none is delivered twice. The header `restarts` gives the steps new idempotency keys, and children new ids.
+-- The header `restarted_at` tells retention which children belong to earlier rounds.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox, durable_message_once,
 --              durable_stream_entry_pkey, durable_event_history_pkey
 --   locks      the run's row, then the rows it changes
@@ -45,7 +46,9 @@ WITH owned AS MATERIALIZED (
 )
 UPDATE durable_workflow_status AS w
 SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp(),
-    headers = w.headers || jsonb_build_object('restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1)
+    headers = w.headers || jsonb_build_object(
+        'restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1, 'restarted_at', clock_timestamp()
+    )
 FROM owned
 WHERE w.id = owned.id
 RETURNING {{server_start}}
