@@ -63,7 +63,8 @@ class Cron:
         parsed = _parsed(self.expression)
         object.__setattr__(self, "_parsed", parsed)
         object.__setattr__(self, "zone", time_zone(self.timezone))
-        object.__setattr__(self, "follows_elapsed_time", parsed.parts[2].startswith("*"))
+        is_every_hour = parsed.parts[2].startswith("*") and len(parsed.hours) == 24  # not `*/2`
+        object.__setattr__(self, "follows_elapsed_time", is_every_hour)
 
     def after(self, instant: datetime) -> datetime:
         local = instant.astimezone(self.zone)
@@ -127,9 +128,10 @@ class Cron:
 
 @dataclass(frozen=True)
 class Every:
-    """A fixed interval, counted from 1970 in UTC so that all workers compute the same times."""
+    """A fixed interval, counted from `origin` so that all workers compute the same times."""
 
     length: timedelta
+    origin: datetime = EPOCH
 
     def __post_init__(self) -> None:
         if not isinstance(self.length, timedelta) or not SECOND <= self.length <= LONGEST_DURATION:
@@ -139,18 +141,23 @@ class Every:
             )
 
     def after(self, instant: datetime) -> datetime:
-        return EPOCH + ((instant - EPOCH) // self.length + 1) * self.length
+        return self.origin + ((instant - self.origin) // self.length + 1) * self.length
 
     def in_words(self) -> str:
-        return f"Every {in_words(self.length)}"
+        since = "" if self.origin == EPOCH else f" since {self.origin:%Y-%m-%d %H:%M:%S} UTC"
+        return f"Every {in_words(self.length)}{since}"
 
 
 @lru_cache(maxsize=4096)
-def times_of(cron: str | None, every: timedelta | None, timezone: str) -> Times:
+def times_of(
+    cron: str | None, every: timedelta | None, timezone: str, origin: datetime | None = None
+) -> Times:
     """Return a schedule's times from either `cron` or `every`; raises InvalidOption."""
     if (cron is None) == (every is None):
         raise InvalidOption('give one of the two: cron="0 9 * * mon-fri" or every=timedelta(minutes=5)')
-    return Cron(cron, timezone) if cron is not None else Every(every)  # type: ignore[arg-type]
+    if cron is not None:
+        return Cron(cron, timezone)
+    return Every(every, (origin or EPOCH).astimezone(UTC))  # type: ignore[arg-type]
 
 
 def between(times: Times, start: datetime, end: datetime) -> Iterator[datetime]:

@@ -15,6 +15,7 @@ from django.db.models import QuerySet
 from django.http import HttpRequest
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
+from django.utils.timezone import get_default_timezone_name
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
@@ -66,6 +67,8 @@ class ScheduleForm(Form):
         if workflow is not None:
             names = {*schedulable_names(), self.instance.workflow} - {""}
             workflow.choices = [(name, name) for name in sorted(names)]
+        if self.instance._state.adding and "zone" not in (kwargs.get("initial") or {}):
+            self.initial["zone"] = get_default_timezone_name()
         is_json = bool(self.instance.input) and self.instance.serialization == "json"
         self._stored = json.loads(self.instance.input) if is_json else {}
         self.initial["arguments"] = self._stored.get("kwargs", {})

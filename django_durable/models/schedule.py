@@ -7,8 +7,10 @@ from collections.abc import Callable, Mapping
 from django.core.exceptions import ValidationError
 from django.db import models
 from django.db.models import F, Q
+from django.db.models.functions import Now
 from django.utils.translation import gettext_lazy as _
 
+from django_durable.database.aware_datetimes import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models.base import PinnedQuerySet, Settable
@@ -44,6 +46,9 @@ class Schedule(Settable):
     queue = models.TextField(null=True, blank=True)
     cron = models.TextField(_("cron"), null=True, blank=True)
     interval = models.DurationField(_("interval"), null=True, blank=True)
+    origin = models.DateTimeField(
+        null=True, editable=False, db_comment="Instant from which the interval counts; null: 1970"
+    )
     zone = models.TextField(_("zone"), default="UTC")
     input = models.TextField()
     serialization = models.TextField(default="json")
@@ -53,6 +58,11 @@ class Schedule(Settable):
     catch_up = models.TextField(_("catch up"), choices=CatchUp.choices, default=CatchUp.LATEST)
     jitter = models.DurationField(_("jitter"), null=True, blank=True)
     paused_at = models.DateTimeField(null=True, blank=True, editable=False)
+    starts_after = models.DateTimeField(
+        db_default=Now(),
+        editable=False,
+        db_comment="When its timing last changed; only later occurrences get a run",
+    )
     next_at = models.DateTimeField(
         null=True, editable=False, db_comment="Next occurrence; null: to be worked out by the next worker"
     )
@@ -95,7 +105,7 @@ class Schedule(Settable):
     @property
     def times(self) -> Times:
         """The schedule's times; raises InvalidOption if its fields are invalid."""
-        return times_of(self.cron, self.interval, self.zone)
+        return times_of(self.cron, self.interval, self.zone, self.origin and aware(self.origin))
 
     @property
     def in_words(self) -> str:

@@ -1,69 +1,115 @@
-"""Takes over the periodic tasks of django-celery-beat, and turns them off there so that none runs twice."""
+"""Imports the periodic tasks of django-celery-beat, and disables them there so that none runs twice.
+
+A row is imported only if the schedule does what beat would have done (see `ModelEntry` in its source). Any
+other row stays enabled, and the result gives the reason.
+"""
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable
 from contextlib import ExitStack
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
+from importlib import import_module
 from typing import Any, NamedTuple
 
 from django.apps import apps
+from django.conf import settings
+from django.core.exceptions import ValidationError
 from django.db import transaction
+from django.utils.timezone import get_default_timezone
 
 from django_durable.database import routing
+from django_durable.database.aware_datetimes import aware
 from django_durable.exceptions import DurableError, InvalidOption
+from django_durable.models.schedule import Schedule
 from django_durable.registry import Call, workflows
-from django_durable.schedules.set_pause_backfill import set_schedule, why_not_schedulable
+from django_durable.schedules.declare import declared
+from django_durable.schedules.set_pause_backfill import set_schedule, upcoming, why_not_schedulable
 from django_durable.schedules.targets import Target, target_of
 
 APP = "django_celery_beat"
 CELERY_CLEANUP_TASK = "celery.backend_cleanup"
-LONG_DAY = re.compile(r"([a-z]{3})[a-z]+", re.IGNORECASE)  # Celery reads "monday", cron "mon"
+LONG_NAME = re.compile(r"([a-z]{3})[a-z]+", re.IGNORECASE)  # Celery reads "monday", cron "mon"
+BROKER_OPTIONS = {
+    "exchange": "set its queue instead",
+    "routing_key": "set its queue instead",
+    "priority": "brokers read it in opposite ways; give the workflow a priority instead",
+}
 
 
-class PeriodicTask(NamedTuple):
-    """The result of importing one periodic task."""
+class ImportResult(NamedTuple):
+    """What became of one periodic task."""
 
     name: str
-    is_taken: bool
-    says: str
+    is_imported: bool
+    message: str
 
 
-def take_over(using: str, *, dry_run: bool = False) -> list[PeriodicTask]:
+def import_tasks(using: str, *, dry_run: bool = False) -> list[ImportResult]:
     """Create a schedule for each enabled periodic task. Raises InvalidOption if the app is missing."""
     if not apps.is_installed(APP):
         raise InvalidOption(f"{APP!r} is not in INSTALLED_APPS; keep it there until its tasks are taken over")
     rows = apps.get_model(APP, "PeriodicTask").objects.filter(enabled=True).order_by("name")
-    return take_over_rows(rows, using, dry_run=dry_run)
+    return [_import_task(row, using, dry_run) for row in rows]
 
 
-def take_over_rows(rows: Iterable[Any], using: str, *, dry_run: bool) -> list[PeriodicTask]:
-    return [_taken(row, using, dry_run) for row in rows]
-
-
-def _taken(row: Any, using: str, dry_run: bool) -> PeriodicTask:
+def _import_task(row: Any, using: str, dry_run: bool) -> ImportResult:
     databases = dict.fromkeys((using, *routing.visible()))  # the schedule is saved in its queue's database
     try:
         with ExitStack() as transactions:
             for alias in databases:
                 transactions.enter_context(transaction.atomic(using=alias))
-            args, kwargs = call = tuple(json.loads(row.args or "[]")), json.loads(row.kwargs or "{}")
-            made = set_schedule(row.name, _target(row, call), args=args, kwargs=kwargs, **_times(row))
+            if row.name in declared or routing.find_rows(Schedule, [row.name], routing.aliases()):
+                raise InvalidOption("a schedule already has this name; rename one of them")
+            message = _describe(_create_schedule(row))
             if dry_run:
                 for alias in databases:
                     transaction.set_rollback(True, using=alias)
             else:
                 row.enabled = False
                 row.save(update_fields=["enabled"])
-    except (DurableError, TypeError, ValueError) as error:
-        return PeriodicTask(row.name, False, f"stays there: {error}")
-    priority = "" if row.priority is None else f"; without its priority, {row.priority}"  # brokers differ
-    return PeriodicTask(row.name, True, f"{made.workflow}, {made.in_words}{priority}")
+    except (DurableError, TypeError, ValueError, ValidationError) as error:
+        return ImportResult(row.name, False, f"stays there: {error}")
+    return ImportResult(row.name, True, message)
 
 
-def _target(row: Any, call: Call) -> Target:
+def _create_schedule(row: Any) -> Schedule:
+    args, kwargs = call = _read_call(row)
+    target = _read_target(row, call)
+    _check_broker_options(row)
+    schedule = set_schedule(row.name, target, args=args, kwargs=kwargs, **_read_times(row))
+    if last_run := _read_last_run(row):
+        if schedule.interval is not None:
+            schedule.origin = last_run.replace(microsecond=0)
+            schedule.save(update_fields=["origin"])
+        # This is saved on its own, because the table's trigger resets it whenever the timing changes.
+        schedule.starts_after = last_run
+        schedule.save(update_fields=["starts_after"])
+    return schedule
+
+
+def _describe(schedule: Schedule) -> str:
+    now = datetime.now(UTC)
+    is_overdue = schedule.times.after(aware(schedule.starts_after)) <= now
+    overdue = "now, as it is overdue, and then " if is_overdue else ""
+    following = next(upcoming(schedule, now))
+    return f"{schedule.workflow}, {schedule.in_words}; next run: {overdue}{following:%a %Y-%m-%d %H:%M:%S %Z}"
+
+
+def _read_call(row: Any) -> Call:
+    args, kwargs = _load(row.args or "[]"), _load(row.kwargs or "{}")
+    if not isinstance(args, list) or not isinstance(kwargs, dict):
+        raise InvalidOption("its args must be a JSON array, and its kwargs a JSON object")
+    return tuple(args), kwargs
+
+
+def _load(text: str) -> Any:
+    """Decode JSON as beat does. kombu marks dates, decimals, UUIDs and bytes with `__type__`."""
+    return import_module("kombu.utils.json").loads(text) if "__type__" in text else json.loads(text)
+
+
+def _read_target(row: Any, call: Call) -> Target:
     if row.task == CELERY_CLEANUP_TASK:
         raise InvalidOption("it cleans up after Celery; here workers delete old runs by DURABLE['RETENTION']")
     if not workflows.knows(row.task):
@@ -74,14 +120,22 @@ def _target(row: Any, call: Call) -> Target:
     if not workflows.get(row.task).schedulable:
         raise InvalidOption(why_not_schedulable(row.task))
     target = target_of(row.task, call)
-    if row.expire_seconds is not None:
+    if row.expire_seconds:  # beat reads 0 as no expiry
         target.options = target.options.changed(expires_in=timedelta(seconds=row.expire_seconds))
     if row.queue:
         target.options = target.options.changed(queue=row.queue)
     return target
 
 
-def _times(row: Any) -> dict[str, Any]:
+def _check_broker_options(row: Any) -> None:
+    if _load(row.headers or "{}"):
+        raise InvalidOption("its headers would be lost; pass them as arguments, and clear the field")
+    for column, advice in BROKER_OPTIONS.items():
+        if getattr(row, column):
+            raise InvalidOption(f"its {column} would be lost: {advice}, and clear the field")
+
+
+def _read_times(row: Any) -> dict[str, Any]:
     if row.one_off or row.clocked is not None:
         raise InvalidOption("it runs once; enqueue it with run_at instead")
     if row.solar is not None:
@@ -90,14 +144,44 @@ def _times(row: Any) -> dict[str, Any]:
         raise InvalidOption("schedules with a start or end date are not supported")
     if row.interval is not None:
         return {"every": timedelta(**{row.interval.period: row.interval.every})}
-    return {"cron": _cron(row.crontab), "timezone": str(row.crontab.timezone)}
+    if row.crontab is None:
+        raise InvalidOption("it has neither an interval nor a crontab")
+    return {"cron": _read_cron(row.crontab), "timezone": _read_zone(row.crontab)}
 
 
-def _cron(crontab: Any) -> str:
-    days, weekdays = crontab.day_of_month, LONG_DAY.sub(r"\1", crontab.day_of_week)
+def _read_cron(crontab: Any) -> str:
+    fields = (crontab.minute, crontab.hour, crontab.day_of_month, crontab.month_of_year, crontab.day_of_week)
+    minutes, hours, days, months, weekdays = (LONG_NAME.sub(r"\1", each.replace(" ", "")) for each in fields)
     if not days.startswith("*") and not weekdays.startswith("*"):
         raise InvalidOption(
             "it names days of the month and of the week: Celery runs it where both fit, cron where one does"
         )
-    fields = (crontab.minute, crontab.hour, days, crontab.month_of_year, weekdays)
-    return " ".join(field.replace(" ", "") for field in fields)
+    return f"{minutes} {hours} {days} {months} {weekdays}"
+
+
+def _is_zone_aware() -> bool:
+    return getattr(settings, "DJANGO_CELERY_BEAT_TZ_AWARE", True)
+
+
+def _read_zone(crontab: Any) -> str:
+    """Return the crontab's time zone, or Celery's if beat is set to ignore the former."""
+    if _is_zone_aware():
+        return str(crontab.timezone)
+    zone = getattr(settings, "CELERY_TIMEZONE", None) or import_module("celery").current_app.conf.timezone
+    if not zone:
+        raise InvalidOption(
+            "with DJANGO_CELERY_BEAT_TZ_AWARE = False it runs in Celery's time zone; set CELERY_TIMEZONE"
+        )
+    return str(zone)
+
+
+def _read_last_run(row: Any) -> datetime | None:
+    """Return the instant from which beat computes the next run: the last run, or else the last edit."""
+    if row.last_run_at is None:
+        edited = getattr(row, "date_changed", None)
+        return edited and aware(edited)
+    last_run = aware(row.last_run_at)
+    if _is_zone_aware():
+        return last_run
+    # Beat saved a naive time in UTC, which Django took for local time.
+    return last_run.astimezone(get_default_timezone()).replace(tzinfo=UTC)

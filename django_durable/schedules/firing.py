@@ -26,7 +26,7 @@ from django_durable.exceptions import DurableError
 from django_durable.instrumentation import Span, report
 from django_durable.models.queue import DEFAULT_QUEUE
 from django_durable.models.schedule import Schedule, run_options
-from django_durable.options import Options
+from django_durable.options import Options, duration
 from django_durable.payloads import serializer
 from django_durable.registry import schedulable_tasks, workflows
 from django_durable.runs.duplicates import find_existing
@@ -60,6 +60,8 @@ class DueSchedule(NamedTuple):
     jitter: timedelta | None
     next_at: datetime | None
     last_fired_at: datetime | None
+    origin: datetime | None
+    starts_after: datetime
     now: datetime
 
 
@@ -136,10 +138,11 @@ def fire(row: DueSchedule) -> Fired:
     """Compute which occurrences get a run now, and when the next one is."""
     try:
         _read_options(row.options)
-        times = times_of(row.cron, row.interval, row.zone)
-        if row.next_at is None:
-            return Fired(row, (), times.after(max(row.now, row.last_fired_at or row.now)))
-        due = _due(row, times, row.next_at)
+        times = times_of(row.cron, row.interval, row.zone, row.origin)
+        first = row.next_at or times.after(max(row.starts_after, row.last_fired_at or row.starts_after))
+        if first > row.now:
+            return Fired(row, (), first)
+        due = _due(row, times, first)
         return Fired(row, due, times.after(due[-1] if row.catch_up == Schedule.CatchUp.ALL else row.now))
     except DurableError as error:
         return Fired(row, (), None, str(error))
@@ -162,20 +165,33 @@ def _due(row: DueSchedule, times: Times, first: datetime) -> list[datetime]:
     return due
 
 
-def enqueue_runs(fired: Iterable[Fired], using: str) -> list[str]:
-    """Enqueue a run per occurrence, with one statement per set of options; return the new ids."""
+def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[str]:
+    """Enqueue a run per occurrence, with one statement per set of options; return the new ids.
+
+    `overrides` replace options of the schedules.
+    """
     groups: dict[tuple[Any, ...], list[ScheduledRun]] = defaultdict(list)
     for each in fired:
         row = each.row
         filled = row.input if _fills_keys(row.workflow) else None
         for occurrence in each.due:
-            group = (row.workflow, row.queue, row.options, row.serialization, filled)
-            groups[group].append(_run(row, occurrence))
+            run = _run(row, occurrence)
+            expires_in = _extend_expiry(row, run)
+            groups[row.workflow, row.queue, row.options, row.serialization, filled, expires_in].append(run)
     ids: list[str] = []
-    for (workflow, queue, given, serialization, filled), runs in groups.items():
+    for (workflow, queue, given, serialization, filled, expires_in), runs in groups.items():
         options = _options(workflow, queue, given, serialization, filled)
-        ids += enqueue_scheduled(workflow, options, runs, serialization, using)
+        changes = overrides if expires_in is None else {"expires_in": expires_in, **overrides}
+        ids += enqueue_scheduled(workflow, options.changed(**changes), runs, serialization, using)
     return ids
+
+
+def _extend_expiry(row: DueSchedule, run: ScheduledRun) -> timedelta | None:
+    """Return `expires_in` plus the run's wait for its jitter, or None if it lacks one of the two."""
+    if run.starts_at is None:
+        return None
+    expires_in = duration("expires_in", _read_options(row.options).expires_in)
+    return None if expires_in is None else expires_in + max(run.starts_at - row.now, timedelta())
 
 
 def enqueue_extra_run(row: DueSchedule, using: str) -> str:

@@ -72,7 +72,9 @@ def set_schedule(
         if workflow is not None or args is not None or kwargs is not None:
             _set_call(row, workflow, args, kwargs)
         if cron is not None or every is not None:
-            row.cron, row.interval = cron, duration("every", every)
+            interval = duration("every", every)
+            row.origin = row.origin if interval == row.interval else None
+            row.cron, row.interval = cron, interval
         for column, value in {
             "zone": timezone,
             "catch_up": catch_up and check_catch_up(catch_up),
@@ -160,7 +162,8 @@ def upcoming(row: Schedule, start: datetime) -> Iterator[datetime]:
 def backfill(name: str, start: datetime, end: datetime) -> int:
     """Start a run for each past occurrence from `start` to `end` (exclusive) that has none.
 
-    Returns how many are new.
+    Returns how many are new. The runs have no deduplication id and do not expire, as either would skip
+    occurrences.
     """
     return sum(map(len, backfill_in_parts(schedule_named(name), start, end)))
 
@@ -170,7 +173,9 @@ def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator
     using = _database_of(row.name)
     occurrences = missed(row, start, end)
     while part := list(islice(occurrences, BACKFILL)):
-        yield guarded(partial(enqueue_runs, [_fired(row, part)], using))
+        yield guarded(
+            partial(enqueue_runs, [_fired(row, part)], using, deduplication_id=None, expires_in=None)
+        )
 
 
 def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:

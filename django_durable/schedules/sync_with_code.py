@@ -1,17 +1,23 @@
 """Keeps the schedule table in sync with the schedules that the code declares.
 
 Workers sync at startup and once a minute, so the new code wins after a rolling deploy. A worker does not fire
-a declared schedule that its own code lacks; the next migrate deletes the row.
+a declared schedule that its own code lacks; the next migrate deletes the row, unless it is paused.
+
+A pause is an operator's decision, so it outlasts the migrate of another service, and it follows a schedule
+that is renamed or moved to another database.
 """
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable
 from datetime import timedelta
-from typing import Any
+from typing import Any, TextIO
 
 from django.apps import apps as installed
 from django.db import connections, router
+from django.db.migrations.executor import MigrationExecutor
+from django.db.models import QuerySet
 
 from django_durable.database import routing
 from django_durable.exceptions import InvalidOption
@@ -21,6 +27,15 @@ from django_durable.payloads import serializer
 from django_durable.schedules.declare import DeclaredSchedule, Schedulable, declared
 from django_durable.text import quoted
 
+KEPT = (
+    "The paused schedule {name} is kept, although this code does not declare it. If it was renamed, check "
+    "that its successor is paused. To remove it, use `durable_schedules delete`.\n"
+)
+NOT_MOVED = (
+    "The paused schedule {name} belongs in a database that is not migrated yet. Migrate that one, and then "
+    "this one again, to move the pause there.\n"
+)
+
 
 def sync(using: str, *, only_missing: bool = False) -> int:
     """Create missing declared schedules and, unless `only_missing`, update the rest; count the changes."""
@@ -29,6 +44,7 @@ def sync(using: str, *, only_missing: bool = False) -> int:
     found = {row.name: row for row in rows.filter(pk__in=wanted)} if wanted else {}
     missing = [Schedule(name=name, **values) for name, values in wanted.items() if name not in found]
     if missing:
+        _inherit_pauses(missing, using)
         rows.bulk_create(missing, ignore_conflicts=True)  # other workers may be starting at the same time
     changed = len(missing)
     if only_missing:
@@ -40,7 +56,30 @@ def sync(using: str, *, only_missing: bool = False) -> int:
     return changed
 
 
-def sync_after_migrate(*, using: str, apps: Any = installed, **_: object) -> None:
+def _inherit_pauses(new_rows: list[Schedule], using: str) -> None:
+    """Pause each new schedule whose latest predecessor is paused."""
+    dropped = list(_undeclared(using).order_by("-created_at"))
+    for row in new_rows:
+        predecessor = next((old for old in dropped if _is_renamed(old, row)), None)
+        row.paused_at = predecessor.paused_at if predecessor else None
+
+
+def _is_renamed(old: Schedule, new: Schedule) -> bool:
+    """Whether a declared schedule is an undeclared one under a new name."""
+    declaration = declared[new.name].target.declaration
+    names = {declaration.name, *declaration.aliases}
+    has_default_names = {old.name, new.name} <= names
+    is_unchanged = (old.cron, old.interval, old.input) == (new.cron, new.interval, new.input)
+    return old.workflow in names and (has_default_names or is_unchanged)
+
+
+def _undeclared(using: str) -> QuerySet[Schedule]:
+    return Schedule.objects.using(using).filter(code_owned=True).exclude(pk__in=list(declared))
+
+
+def sync_after_migrate(
+    *, using: str, apps: Any = installed, verbosity: int = 1, stdout: TextIO | None = None, **_: object
+) -> None:
     """Write the declared schedules after migrate, and delete those that are no longer declared."""
     try:
         columns = {field.name for field in apps.get_model("durable", "Schedule")._meta.fields}
@@ -53,9 +92,26 @@ def sync_after_migrate(*, using: str, apps: Any = installed, **_: object) -> Non
         and router.allow_migrate_model(using, Schedule)
     ):
         sync(using)
-        Schedule.objects.using(using).filter(code_owned=True).exclude(pk__in=list(declared)).delete()
-        if moved := declared_elsewhere(using):
-            Schedule.objects.using(using).filter(pk__in=moved).delete()
+        for row in Schedule.objects.using(using).filter(pk__in=declared_elsewhere(using)):
+            if row.paused_at is None or _move_pause(row):
+                row.delete()
+            elif verbosity:
+                (stdout or sys.stdout).write(NOT_MOVED.format(name=quoted(row.name)))
+        _undeclared(using).filter(paused_at__isnull=True).delete()
+        if verbosity:
+            for name in _undeclared(using).values_list("name", flat=True):
+                (stdout or sys.stdout).write(KEPT.format(name=quoted(name)))
+
+
+def _move_pause(row: Schedule) -> bool:
+    """Pause the schedule in the new database of its queue; return False if that is not migrated yet."""
+    target = routing.for_enqueue(declared[row.name].target.options.queue)
+    executor = MigrationExecutor(connections[target])
+    if executor.migration_plan(executor.loader.graph.leaf_nodes("durable")):
+        return False
+    sync(target, only_missing=True)
+    Schedule.objects.using(target).filter(pk=row.name, paused_at__isnull=True).update(paused_at=row.paused_at)
+    return True
 
 
 def declared_elsewhere(using: str) -> list[str]:
@@ -75,6 +131,7 @@ def columns(schedule: DeclaredSchedule) -> dict[str, Any]:
         "queue": own_queue(target),
         "cron": schedule.cron,
         "interval": schedule.every,
+        "origin": None,
         "zone": schedule.timezone,
         "input": encoded_call(target, *schedule.call),
         "serialization": serializer.own().tag,

@@ -42,6 +42,13 @@ def test_a_schedule_can_be_added_and_its_page_shows_when_it_runs(admin_client):
     assert "&quot;shop&quot;: 7" in page
 
 
+def test_a_new_schedule_is_offered_the_projects_time_zone(admin_client, settings):
+    admin_client.post(f"{LIST}add/", FORM)
+    settings.TIME_ZONE = "Europe/Lisbon"
+    for page, zone in {"add/": "Europe/Lisbon", "nightly/change/": "Asia/Tokyo"}.items():
+        assert admin_client.get(f"{LIST}{page}").context["adminform"].form["zone"].value() == zone
+
+
 def test_a_schedule_can_be_edited(admin_client):
     admin_client.post(f"{LIST}add/", FORM)
     response = admin_client.post(f"{LIST}nightly/change/", {**FORM, "cron": "", "interval": "15m"})

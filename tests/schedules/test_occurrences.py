@@ -71,6 +71,14 @@ def test_a_schedule_for_every_hour_follows_elapsed_time_when_clocks_change():
     assert after("2027-03-28T00:15", "30 * * * *", "Europe/Berlin", 2) == ["03-28 00:30", "03-28 01:30"]
 
 
+@pytest.mark.parametrize("zone", ["America/Santiago", "America/Havana", "Europe/Berlin"])
+@pytest.mark.parametrize(("step", "hours"), [("*/24", "0"), ("*/2", "0-22/2")])
+def test_a_step_of_hours_names_times_of_day(zone, step, hours):
+    year = at("2026-01-01T00:00"), at("2027-01-01T00:00")
+    stepped, listed = (list(between(Cron(f"0 {each} * * *", zone), *year)) for each in (step, hours))
+    assert stepped == listed
+
+
 def test_a_time_of_day_stays_the_same_all_year():
     zone = ZoneInfo("Europe/Berlin")
     year = islice(between(Cron("0 6 * * *", zone.key), at("2027-01-01T00:00"), at("2028-01-01T00:00")), 400)

@@ -114,6 +114,19 @@ def test_a_declared_schedule_exists_and_fires_only_in_the_database_of_its_queue(
     assert names(Queue) == [["default", "mail"], ["bulk"]]
 
 
+def test_a_pause_follows_a_declared_schedule_to_another_database(settings):
+    @schedule(every=3600)
+    @workflow(name="hourly", queue="bulk")
+    def hourly(): ...
+
+    settings.DURABLE = {}
+    manage("durable_schedules", "pause", "hourly")
+    settings.DURABLE = SETTING
+    manage("migrate")
+    paused = [Schedule.objects.using(alias).filter(paused_at__isnull=False).count() for alias in BOTH]
+    assert paused == [0, 1]
+
+
 def test_a_schedule_that_is_set_at_run_time_never_gets_a_second_row():
     @workflow(name="report", queue="bulk", schedulable=True)
     def report(): ...

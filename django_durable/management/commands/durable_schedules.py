@@ -116,10 +116,10 @@ class Command(DurableCommand):
         self.stdout.write(f"{new} started, {total - new} were there before")
 
     def _import_beat(self, using: str, options: dict[str, Any]) -> None:
-        found = celery_beat.take_over(using, dry_run=options["dry_run"])
+        found = celery_beat.import_tasks(using, dry_run=options["dry_run"])
         for task in found:
-            self.stdout.write(f"{printable(task.name)}: {printable(task.says)}")
-        taken = sum(task.is_taken for task in found)
+            self.stdout.write(f"{printable(task.name)}: {printable(task.message)}")
+        taken = sum(task.is_imported for task in found)
         self.stdout.write(
             f"{taken} of {len(found)} periodic tasks {'fit' if options['dry_run'] else 'taken over'}"
         )

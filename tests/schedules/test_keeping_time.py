@@ -1,0 +1,129 @@
+"""A schedule loses no occurrence and no pause to late workers, deploys, backfills or jitter."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+from io import StringIO
+
+import pytest
+from django.core.management import call_command
+from django.db.models import F
+
+from django_durable import control, schedule, schedules, workflow
+from django_durable.models import Schedule, WorkflowStatus
+from django_durable.schedules.declare import declared
+from django_durable.schedules.firing import Scheduler
+from django_durable.testing import drain, shift
+
+pytestmark = pytest.mark.django_db
+
+DAY = timedelta(days=1)
+
+
+@pytest.fixture
+def report():
+    @workflow(name="shop.report", schedulable=True)
+    def report(team="all"):
+        return schedules.occurrence()
+
+    return report
+
+
+def migrate():
+    out = StringIO()
+    call_command("migrate", "durable", stdout=out, skip_checks=True)
+    return out.getvalue()
+
+
+def fire_after(delay):
+    """Let the first worker see the schedules this much later, and return the number of runs."""
+    Schedule.objects.update(starts_after=F("starts_after") - delay)
+    Scheduler("default").run_once()
+    return WorkflowStatus.objects.count()
+
+
+def paused():
+    return {row.name: row.paused_at is not None for row in Schedule.objects.all()}
+
+
+@pytest.mark.parametrize(("catch_up", "runs"), [("all", 3), ("latest", 1), ("none", 0)])
+def test_the_first_worker_catches_up_on_a_new_schedule(report, catch_up, runs):
+    schedules.set("daily", report, every=DAY, catch_up=catch_up)
+    assert fire_after(3 * DAY) == runs
+
+
+def test_the_first_worker_catches_up_on_a_declared_schedule(report):
+    schedule(every=DAY, catch_up="all")(report)
+    migrate()
+    assert fire_after(3 * DAY) == 3
+
+
+@pytest.mark.parametrize(
+    ("change", "runs"),
+    [
+        (lambda: schedules.set("daily", every=DAY), 2),
+        (lambda: Schedule.objects.update(interval=DAY), 2),
+        (lambda: schedules.pause("daily") and schedules.resume("daily"), 4),
+        (lambda: schedules.set("daily", args=["ops"]), 24),
+    ],
+    ids=["set", "update", "resume", "arguments"],
+)
+def test_a_schedule_catches_up_from_the_last_change_of_its_timing(report, change, runs):
+    schedules.set("daily", report, every=DAY / 2, catch_up="all")
+    Schedule.objects.update(starts_after=F("starts_after") - 10 * DAY)
+    change()
+    assert fire_after(2 * DAY) == runs
+
+
+def test_the_migrate_of_another_service_keeps_a_pause(report):
+    schedule(every=DAY)(report)
+    schedules.pause("shop.report")
+    declared.clear()
+    assert "shop.report" in migrate()
+    schedule(every=DAY)(report)
+    assert "shop.report" not in migrate()
+    assert paused() == {"shop.report": True}
+
+
+def test_a_renamed_workflow_keeps_the_state_of_its_latest_schedule():
+    def deploy(name, *aliases):
+        declared.clear()
+        schedule(every=DAY * (1 + len(aliases)))(workflow(name=name, aliases=aliases)(remind))
+        migrate()
+
+    def remind(): ...
+
+    deploy("first")
+    schedules.pause("first")
+    deploy("second", "first")
+    assert paused() == {"first": True, "second": True}
+    schedules.resume("second")
+    deploy("third", "first", "second")
+    assert paused() == {"first": True, "third": False}
+
+
+def test_a_pause_follows_a_renamed_schedule_but_no_other_of_its_workflow(report):
+    schedule(name="old", every=DAY, args=["ops"])(report)
+    schedules.pause("old")
+    declared.clear()
+    schedule(name="new", every=DAY, args=["ops"])(report)
+    schedule(name="other", every=DAY, args=["web"])(report)
+    migrate()
+    assert paused() == {"old": True, "new": True, "other": False}
+
+
+@pytest.mark.parametrize("option", [{"deduplication_id": "report"}, {"expires_in": 60}])
+def test_a_backfill_runs_every_occurrence(report, option):
+    schedules.set("daily", report.using(**option), every=DAY)
+    end = datetime.now(UTC)
+    assert [schedules.backfill("daily", end - 7 * DAY, end) for _ in range(2)] == [7, 0]
+    shift(3600)
+    drain()
+    assert len(control.list_workflows(schedule="daily", status="SUCCESS")) == 7
+
+
+def test_a_run_expires_only_after_its_jitter(report):
+    schedules.set("daily", report.using(expires_in=60), every=DAY, jitter=100 * DAY, catch_up="all")
+    assert fire_after(5 * DAY) == 5
+    for run in WorkflowStatus.objects.all():
+        assert 60 <= (run.expires_at - (run.delay_until or run.created_at)).total_seconds() < 120
