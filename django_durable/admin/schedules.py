@@ -23,6 +23,7 @@ from django_durable import schedules
 from django_durable.admin.base import DurableAdmin, log
 from django_durable.admin.display import chip, exact, moment
 from django_durable.admin.links import Links
+from django_durable.admin.payloads import check_edited
 from django_durable.admin.permissions import may
 from django_durable.database import routing
 from django_durable.exceptions import DurableError
@@ -72,6 +73,10 @@ class ScheduleForm(Form):
         is_json = bool(self.instance.input) and self.instance.serialization == "json"
         self._stored = json.loads(self.instance.input) if is_json else {}
         self.initial["arguments"] = self._stored.get("kwargs", {})
+
+    def clean_arguments(self) -> Any:
+        check_edited(self.cleaned_data["arguments"], self._stored)
+        return self.cleaned_data["arguments"]
 
     def _post_clean(self) -> None:
         """Validate the schedule by saving it in a transaction that is rolled back."""

@@ -7,8 +7,9 @@ from datetime import date
 import pytest
 from django.contrib.auth.models import Permission, User
 
-from django_durable import schedules, workflow
+from django_durable import Status, schedules, workflow
 from django_durable.models import Schedule, WorkflowStatus
+from django_durable.payloads import serializer
 
 pytestmark = pytest.mark.django_db
 
@@ -47,6 +48,13 @@ def test_a_new_schedule_is_offered_the_projects_time_zone(admin_client, settings
     settings.TIME_ZONE = "Europe/Lisbon"
     for page, zone in {"add/": "Europe/Lisbon", "nightly/change/": "Asia/Tokyo"}.items():
         assert admin_client.get(f"{LIST}{page}").context["adminform"].form["zone"].value() == zone
+
+
+def test_typed_arguments_cannot_name_a_class(admin_client):
+    arguments = serializer.encode({"shop": Status.SUCCESS}, "arguments")
+    response = admin_client.post(f"{LIST}add/", {**FORM, "arguments": arguments})
+    assert "arguments" in response.context["adminform"].form.errors
+    assert not Schedule.objects.exists()
 
 
 def test_a_schedule_can_be_edited(admin_client):
