@@ -202,7 +202,7 @@ def _parsed(expression: object) -> CronSim:
         _check_steps(text.split())
         next(CronSim(text, SOME_DAY))
         return CronSim(text, SOME_DAY)
-    except CronSimError as error:
+    except (CronSimError, ValueError) as error:  # int() rejects a number with thousands of digits
         raise InvalidOption(f"the cron expression {quoted(expression)} cannot be read: {error}") from None
     except StopIteration:
         raise _never(expression) from None
