@@ -11,6 +11,7 @@ from django.core.management.base import BaseCommand, CommandError, CommandParser
 
 from django_durable.health import problems
 from django_durable.management.databases import add_database_option, chosen
+from django_durable.management.table import printable
 from django_durable.management.times_and_durations import length
 
 
@@ -43,4 +44,4 @@ class Command(BaseCommand):
         elif not found:
             self.stdout.write("healthy")
         if found:
-            raise CommandError("; ".join(found))
+            raise CommandError("; ".join(map(printable, found)))
