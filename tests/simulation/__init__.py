@@ -1,0 +1,1 @@
+"""A seeded simulation of whole runs: real workers on real PostgreSQL, with simulated time and threads."""

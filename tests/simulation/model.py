@@ -1,0 +1,263 @@
+"""What the engine promises, as checks of the stored state after each commit."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from psycopg.sql import quote
+
+from django_durable import sql
+from django_durable.maintenance import invariants
+from django_durable.payloads import serializer
+from django_durable.statuses import ACTIVE, FINAL
+from tests.simulation.programs import STEPS, Program, matches, operations
+from tests.simulation.scheduler import Failure, Process
+from tests.simulation.server import Session
+
+STATE = """
+    SELECT json_build_array(
+        ARRAY(
+            SELECT json_build_array(
+                id, status, claim_token, executor_id, claim_seq IS NOT NULL, queue, limit_key, input, output,
+                substring(error FROM '"type": ?"([^"]*)"'), deadline <= statement_timestamp(), forked_from,
+                headers -> 'restarts', xmin
+            )
+            FROM durable_workflow_status ORDER BY id
+        ),
+        ARRAY(
+            SELECT json_build_array(workflow_id, step, name, output) FROM durable_step_output
+            ORDER BY workflow_id, step
+        ),
+        ARRAY(SELECT json_build_array(workflow_id, key, updated_at) FROM durable_event),
+        ARRAY(SELECT json_build_array(workflow_id, topic, consumed_step) FROM durable_message ORDER BY id),
+        ARRAY(SELECT json_build_array(run, label, token) FROM ledger),
+        ARRAY(SELECT json_build_array(id, hostname) FROM durable_executor ORDER BY id),
+        ARRAY(
+            SELECT json_build_array(name, concurrency) FROM durable_queue
+            UNION ALL SELECT json_build_array(key, max_running) FROM durable_limit
+        )
+    )
+"""
+# A frozen worker may hold locks for some time, so the end of the simulation checks recovery instead.
+PATIENCE = 60.0
+
+
+class Run(NamedTuple):
+    id: str
+    status: str
+    token: str | None
+    executor: str | None
+    holds_slot: bool
+    queue: str
+    limit_key: str | None
+    input: str
+    output: str | None
+    error: str | None
+    is_overdue: bool | None
+    forked_from: str | None
+    restarts: int | None
+    version: str  # differs whenever any column does
+
+    @property
+    def program(self) -> Program:
+        return serializer.decode_call(self.input, "json")[0][0]
+
+
+class State:
+    """What is committed."""
+
+    def __init__(self, text: str = "[[], [], [], [], [], [], []]") -> None:
+        self.text = text
+        runs, steps, events, messages, ledger, workers, limits = json.loads(text)
+        self.runs = {row[0]: Run(*row) for row in runs}
+        self.steps = {(run, number): (name, output) for run, number, name, output in steps}
+        self.events = set(map(tuple, events))
+        self.messages = list(map(tuple, messages))
+        self.ledger = Counter(map(tuple, ledger))
+        self.workers = dict(workers)
+        self.limits = dict(limits)
+        self.is_at_rest = not any(run.status in ACTIVE or run.holds_slot for run in self.runs.values())
+
+    def results(self, run: str) -> dict[str, str]:
+        """Return the labels of the run's recorded steps, each with the token of the claim that ran it."""
+        return dict(
+            serializer.decode(output, "json")
+            for (owner, _), (name, output) in self.steps.items()
+            if owner == run and output is not None and not name.startswith("durable.")
+        )
+
+
+def prepare(control: Session) -> None:
+    """Prepare the two statements that follow each commit."""
+    control.ask(f"PREPARE state AS {STATE}")
+    text = sql.load("select_broken_invariants") % {
+        name: quote(value) for name, value in (invariants.parameters() | {"patience": PATIENCE}).items()
+    }
+    control.ask(f"PREPARE invariants AS SELECT json_agg(broken) FROM ({text}) AS broken (name, total, ids)")
+
+
+class Model:
+    """Follows the commits of one seed. The world reports the commands that excuse an outcome."""
+
+    def __init__(self, control: Session) -> None:
+        self.control = control
+        self.state = State()
+        self.cancelled: set[str] = set()
+        self.has_changed_limits = False
+        self._has_deleted = self._has_cancelled = False
+        self._workers: dict[str, str] = {}
+        self._repeated: set[str] = set()  # runs whose recorded steps were dropped on purpose
+        self._loosest: dict[str, int | None] = {}  # limits that an open transaction may have read
+
+    def observe(self, writers: list[Process], *, is_quiet: bool) -> list[str]:
+        """Check the state after a commit, and return what has changed. Raises Failure.
+
+        `is_quiet` says that no transaction is open.
+        """
+        before, text = self.state, self.control.ask("EXECUTE state")
+        after = self.state = before if text == before.text else State(text)
+        self._workers |= after.workers
+        if after is not before and (
+            faults := [*self._broken_invariants(), *self._faults(before, after, writers)]
+        ):
+            raise Failure("; ".join(faults))
+        if is_quiet:
+            self._loosest = after.limits
+        return [] if after is before else list(_changes(before, after))
+
+    def fail_over(self) -> None:
+        """Accept the promoted replica's state as it is."""
+        self.state = State(self.control.ask("EXECUTE state"))
+        self._loosest = self.state.limits
+        self.has_changed_limits = True  # all rows were written again, so their age says nothing
+
+    def check_step(self, run: str, token: str, label: str) -> None:
+        stored = self.state.runs.get(run)
+        if stored is not None and stored.token == token and label in self.state.results(run):
+            raise Failure(f"{run} runs step {label} again, although it is recorded")
+
+    def check_end(self) -> None:
+        faults = [fault for run in self.state.runs.values() for fault in self._wrong_outcome(run)]
+        if faults:
+            raise Failure("; ".join(faults))
+
+    def _broken_invariants(self) -> Iterator[str]:
+        for row in json.loads(self.control.ask("EXECUTE invariants") or "[]"):
+            # a claim may overlap the change of a limit; `_exceeded_limits` knows when it did
+            if not (row["name"] == "exceeded_limit" and self.has_changed_limits):
+                yield str(invariants.Violation(*row.values()))
+
+    def _faults(self, before: State, after: State, writers: list[Process]) -> Iterator[str]:
+        self._has_deleted |= bool(before.runs.keys() - after.runs.keys())
+        self._has_cancelled |= any(run.status == "CANCELLED" for run in after.runs.values())
+        for run, _ in before.steps.keys() - after.steps.keys():
+            if run not in after.runs or after.runs[run].restarts == before.runs[run].restarts:
+                self._repeated.add(run)
+        if all(process.is_worker for process in writers):
+            yield from self._writes_without_a_claim(before, after, {process.name for process in writers})
+        yield from _unrecorded_effects(before, after)
+        yield from self._exceeded_limits(before, after)
+        for run in after.runs.values():
+            if run.status in FINAL and (
+                run.id not in before.runs or before.runs[run.id].status != run.status
+            ):
+                yield from self._wrong_outcome(run, has_just_ended=True)
+
+    def _writes_without_a_claim(self, before: State, after: State, writers: set[str]) -> Iterator[str]:
+        written = {run for (run, _), _ in after.steps.items() - before.steps.items()}
+        written |= {run for run, *_ in after.events - before.events}
+        for run in after.runs.values():
+            old = before.runs.get(run.id)
+            if old is None or (old.status == "ERROR" and run.status != "ERROR"):  # retried with its parent
+                continue
+            is_outcome = run.status != old.status and run.status in ("SUCCESS", "ERROR", "WAITING", "DELAYED")
+            is_revived = old.status in FINAL and run.status != old.status
+            if run.id in written or is_outcome or is_revived or run.input != old.input:
+                new_results = after.results(run.id).items() - before.results(run.id).items()
+                is_owner = old.status == "PENDING" and self._workers.get(old.executor) in writers
+                if not is_owner or any(token != old.token for _, token in new_results):
+                    yield f"{' or '.join(sorted(writers))} wrote to {run.id} without holding its claim"
+
+    def _exceeded_limits(self, before: State, after: State) -> Iterator[str]:
+        self._loosest = {
+            name: None if None in (limit, self._loosest.get(name)) else max(limit, self._loosest[name])
+            for name, limit in after.limits.items()
+        }
+        for name, limit in self._loosest.items():
+            holders, former = (
+                {
+                    run.id
+                    for run in state.runs.values()
+                    if run.holds_slot and name in (run.queue, run.limit_key)
+                }
+                for state in (after, before)
+            )
+            if limit is not None and len(holders) > limit and holders - former:
+                yield f"{sorted(holders)} are in flight, but {name} allows {limit}"
+
+    def _wrong_outcome(self, run: Run, *, has_just_ended: bool = False) -> Iterator[str]:
+        if run.status == "SUCCESS":
+            yield from self._wrong_success(run)
+        elif not has_just_ended:
+            return
+        elif run.status == "CANCELLED":
+            if not (run.is_overdue or any(run.id.startswith(each) for each in self.cancelled)):
+                yield f"{run.id} is cancelled for no reason"
+        elif run.status != "ERROR" or not run.error.endswith(tuple(self._expected_errors(run))):
+            yield f"{run.id} ended as {run.status} with {run.error}"
+
+    def _expected_errors(self, run: Run) -> Iterator[str]:
+        if any(kind == "fail" for kind, *_ in operations(run.program, of_children=True)):
+            yield "Planned"
+        if self._has_cancelled:
+            yield "ChildCancelled"
+        if self._has_deleted:
+            yield "WorkflowNotFound"
+
+    def _wrong_success(self, run: Run) -> Iterator[str]:
+        program, results = run.program, serializer.decode(run.output, "json")
+        if not matches(program, results, children_may_end=self._has_cancelled):
+            yield f"{run.id} returned {results}"
+        restart = max(
+            (index + 1 for index, (kind, *_) in enumerate(program) if kind == "continue"), default=0
+        )
+        recorded = self.state.results(run.id)
+        for kind, label, *_ in operations(program[restart:]):
+            if kind in STEPS and label not in recorded:
+                yield f"{run.id} succeeded without a record of {label}"
+        for kind, label, *_ in operations(program):
+            if kind == "atomic":
+                yield from self._not_exactly_once(run, label)
+
+    def _not_exactly_once(self, run: Run, label: str) -> Iterator[str]:
+        rows = [owner for owner, each, _ in self.state.ledger.elements() if each == label]
+        times = rows.count(run.id)
+        if (times > 1 and run.id not in self._repeated) or not (rows if run.forked_from else times):
+            yield f"{run.id} succeeded, and {label} took effect {times} times"
+
+
+def _unrecorded_effects(before: State, after: State) -> Iterator[str]:
+    """An atomic step's row, and the receipt of a message, must commit with their record."""
+    for run, label, token in after.ledger - before.ledger:
+        if after.results(run).get(label) != token or label in before.results(run):
+            yield f"{label} of {run} took effect without a new record"
+    for (run, number), (name, output) in sorted(after.steps.items() - before.steps.items(), key=str):
+        topic = serializer.decode(output, "json") if name == "durable.recv" and output else None
+        if topic and run in before.runs and (run, topic, number) not in after.messages:
+            yield f"{run} recorded message {topic} without consuming it"
+
+
+def _changes(before: State, after: State) -> Iterator[str]:
+    for run in before.runs | after.runs:
+        old, new = (getattr(state.runs.get(run), "status", "absent") for state in (before, after))
+        if old != new:
+            yield f"{run}: {old} -> {new}"
+    for sign, one, other in (("+", after, before), ("-", before, after)):
+        for (run, number), (name, _) in one.steps.items():
+            if (run, number) not in other.steps:
+                yield f"{run}: {sign}step {number} {name.rpartition('programs.')[2]}"
+    yield from (f"{run}: event {key}" for run, key, _ in sorted(after.events - before.events))
+    yield from (f"{run}: message {topic}" for run, topic, _ in after.messages[len(before.messages) :])

@@ -1,0 +1,264 @@
+"""Carries each statement to the server when it is its sender's turn, and loses connections and answers.
+
+A statement that needs a lock really waits in the server while others act. Two such statements would race when
+the lock is released, so only one waits at a time. Another fails with a deadlock or a lock timeout.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+import select
+from collections.abc import Callable
+from functools import lru_cache
+from typing import Any
+from weakref import proxy
+
+import psycopg
+from psycopg import errors, pq
+from psycopg.adapt import AdaptersMap
+from psycopg.waiting import Wait
+
+from django_durable.database import prepared_statements
+from tests.sent import BY_PLAN
+from tests.simulation.scheduler import Killed, Process, Scheduler
+from tests.simulation.server import AlwaysRepeated, Server, Session
+
+CLOCK_LAG = 0.002  # seconds by which the server's clock may be behind
+LOCK_TIMEOUT = 10.0
+READS = ("select_", "set_", "notify_", "SELECT", "SAVEPOINT", "RELEASE", "COMMIT", "ROLLBACK")
+LEASES = ("INSERT durable_executor", "UPDATE durable_executor")
+BLOCKERS = """
+    SELECT json_build_array(
+        blockers, (SELECT application_name FROM pg_stat_get_activity({pid}))
+    ) FROM pg_blocking_pids({pid}) AS blockers WHERE blockers <> '{{}}'
+"""
+NO_SESSION = pq.PGconn.connect_start(b"invalid")
+NO_SESSION.finish()
+
+
+@lru_cache(maxsize=1000)
+def describe(query: str) -> tuple[str, bool]:
+    """Return a short name for a query, and whether it may write more than a lease."""
+    names = [name for name in BY_PLAN.findall(query) if name not in prepared_statements.SETTINGS]
+    if not names:
+        names = [" ".join([query.split()[0], *re.findall(r'(?:FROM|INTO|UPDATE) "?(\w+)', query)[:1]])]
+    return " + ".join(names), not all(name.startswith(READS) or name in LEASES for name in names)
+
+
+class Connection(psycopg.Connection):
+    """A connection of the engine, on a session that it has borrowed."""
+
+    def __init__(self, network: Network, session: Session, params: dict[str, Any]) -> None:
+        super().__init__(session.pgconn)
+        self._adapters = AdaptersMap(params["context"].adapters)
+        self.cursor_factory = params["cursor_factory"]
+        self.prepare_threshold = None
+        self.network = network
+        self.session = session
+        self.process = network.scheduler.current.process
+        self.is_cut = False  # the engine notices that at its next statement
+        self.has_written = False
+        self.notices: list[str] = []
+        self.add_notice_handler(lambda notice: self.notices.append(notice.message_primary))
+        if session.plans is None:
+            session.plans = prepared_statements.PreparedStatements(self)
+            session.plans._since = AlwaysRepeated()
+        session.plans._raw = proxy(self)
+        session.plans.keeps_settings = session.plans.has_settings = False
+        prepared_statements._of[self] = session.plans
+
+    def send(self, query: str, execute: Callable[[], Any]) -> Any:
+        return self.network.send(self, query, execute)
+
+    def commit(self) -> None:
+        self.send("COMMIT", super().commit)
+
+    def rollback(self) -> None:
+        self.send("ROLLBACK", super().rollback)
+
+    def close(self) -> None:
+        self._closed = True
+        self.network.disconnect(self)
+
+    def wait(self, gen, *args: Any, **kwargs: Any) -> Any:
+        if all(other is self or other.session.is_idle for other in self.network.connections):
+            return super().wait(gen, *args, **kwargs)
+        try:
+            wanted = next(gen)
+            while True:
+                if wanted == Wait.R:
+                    self.network.await_answer(self)
+                wanted = gen.send(wanted)
+        except StopIteration as end:
+            return end.value
+
+    def __del__(self) -> None:
+        """The session outlives this object."""
+
+
+class Network:
+    """The connections of one seed. `on_commit` gets the processes that may just have committed a write."""
+
+    active: Network | None = None
+
+    def __init__(
+        self, scheduler: Scheduler, server: Server, on_commit: Callable[[list[Process]], None]
+    ) -> None:
+        Network.active = self
+        self.scheduler = scheduler
+        self.server = server
+        self.on_commit = on_commit
+        self.connections: list[Connection] = []
+        self.statements = 0
+        self.down_until = 0.0
+        self.answers_to_lose = 0
+        self._delays = scheduler.rng.choice([0.0, 0.02, 0.08])  # the chance that a statement is held up
+        self._clock = 0.0
+        self._waiter: Connection | None = None  # the one whose statement waits for a lock
+        self._blockers: list[int] = []
+
+    def connect(self, params: dict[str, Any]) -> Connection:
+        if self.scheduler.current.process.is_dead:
+            raise Killed
+        if self.scheduler.now < self.down_until:
+            self.scheduler.log("cannot connect")
+            raise psycopg.OperationalError("connection refused")
+        self.connections.append(Connection(self, self.server.take_session(), params))
+        return self.connections[-1]
+
+    def cut(self, connections: list[Connection]) -> None:
+        """Roll back these connections' transactions, and fail their next statements."""
+        if self._waiter in connections:
+            session = self._waiter.session
+            self._cancel()
+            while session.pgconn.get_result() is not None:
+                pass
+        for connection in connections:
+            if connection.pgconn is NO_SESSION:
+                continue
+            connection.is_cut, connection.has_written = True, False
+            if not connection.session.is_idle:
+                connection.session.ask("ROLLBACK")
+                self._settle(connection)
+
+    def disconnect(self, connection: Connection) -> None:
+        if connection.pgconn is not NO_SESSION:
+            self.cut([connection])
+            self.connections.remove(connection)
+            self.server.return_session(connection.session)
+            connection.pgconn = NO_SESSION
+
+    def close(self) -> None:
+        self.on_commit = lambda processes: None
+        self.cut(self.connections)
+        for connection in list(self.connections):
+            self.disconnect(connection)
+
+    def send(self, connection: Connection, query: str, execute: Callable[[], Any]) -> Any:
+        scheduler, rng = self.scheduler, self.scheduler.rng
+        name, may_write = describe(query)
+        is_held_up = rng.random() < self._delays * (3 if name == "COMMIT" else 1)
+        scheduler.sleep(rng.choice([0.002, 0.03, 0.2]) if is_held_up else 0)
+        self._raise_if_cut(connection, name)
+        if scheduler.now > self._clock + CLOCK_LAG:
+            self._clock = scheduler.now
+            self.server.set_clock(scheduler.now)
+        self.statements += 1
+        scheduler.log(name)
+        connection.has_written = (connection.has_written or may_write) and name != "ROLLBACK"
+        try:
+            result = execute()
+        except errors.QueryCanceled:
+            raise self._gave_up_waiting(connection) from None
+        except psycopg.Error as error:
+            if not connection.is_cut:
+                scheduler.log(f"{name} fails: {type(error).__name__}")
+                self._settle(connection)
+            self._raise_if_cut(connection, name)
+            raise
+        has_committed = self._settle(connection)
+        if connection.notices:
+            self.cut(
+                [each for each in self.connections if f"terminate {each.session.pid}" in connection.notices]
+            )
+            connection.notices.clear()
+        if has_committed and self.answers_to_lose:
+            self.answers_to_lose -= 1
+            scheduler.log("FAULT: the answer is lost")
+            self.cut([connection])
+        if rng.random() < 0.2:
+            scheduler.sleep(0)
+        self._raise_if_cut(connection, name)
+        return result
+
+    def await_answer(self, connection: Connection) -> None:
+        """Wait for the server's answer. Others act only while the statement is blocked by a lock."""
+        while blocked := self._blocked(connection):
+            blockers, timeout = blocked
+            if self._waiter is not None:
+                self._is_deadlock = (
+                    self._waiter.session.pid in blockers and connection.session.pid in self._blockers
+                )
+                self._is_second = not timeout < LOCK_TIMEOUT
+                self.server.control.ask(f"SELECT pg_cancel_backend({connection.session.pid})")
+                select.select([connection.session.pgconn.socket], [], [])
+                return
+            self.scheduler.log("waits for a lock")
+            self._waiter, self._blockers = connection, blockers
+            self._settle_after_wait(connection, timeout)
+
+    def _settle_after_wait(self, connection: Connection, timeout: float) -> None:
+        if not self.scheduler.wait(lambda: self._waiter is not connection, timeout):
+            self._is_deadlock = self._is_second = False
+            self._cancel()
+        if connection.is_cut:
+            raise psycopg.OperationalError("the connection is lost")
+
+    def _gave_up_waiting(self, connection: Connection) -> psycopg.Error:
+        is_deadlock, is_second = self._is_deadlock, self._is_second
+        self.scheduler.log("is the victim of a deadlock" if is_deadlock else "stops waiting for a lock")
+        self._settle(connection)
+        if is_deadlock:
+            return errors.DeadlockDetected("deadlock detected")
+        if is_second:
+            self.scheduler.wait(lambda: self._waiter is None, LOCK_TIMEOUT)
+        return errors.LockNotAvailable("canceling statement due to lock timeout")
+
+    def _blocked(self, connection: Connection) -> tuple[list[int], float] | None:
+        """Wait until a statement is answered or blocked. If blocked, return its blockers and lock timeout."""
+        session = connection.session
+        while not select.select([session.pgconn.socket], [], [], 0.002)[0]:
+            if found := self.server.control.ask(BLOCKERS.format(pid=session.pid)):
+                blockers, timeout = json.loads(found)
+                number, unit = re.fullmatch(r"([\d.]*) ?(\w*)", timeout).groups()
+                return blockers, float(number or 0) / (1 if unit == "s" else 1000) or math.inf
+        return None
+
+    def _cancel(self) -> None:
+        session, self._waiter = self._waiter.session, None
+        self.server.control.ask(f"SELECT pg_cancel_backend({session.pid})")
+        select.select([session.pgconn.socket], [], [])
+
+    def _settle(self, connection: Connection) -> bool:
+        """Let a statement that waited for this connection end, and report commits. Returns if it made one."""
+        has_committed = connection.has_written and connection.session.is_idle
+        writers = [connection.process] * has_committed
+        connection.has_written &= not has_committed
+        waiter = self._waiter
+        if waiter is not None and connection.session.pid in self._blockers:
+            if blocked := self._blocked(waiter):
+                self._blockers = blocked[0]
+            else:
+                self._waiter = None
+                writers.append(waiter.process)
+        if writers:
+            self.on_commit(writers)
+        return has_committed
+
+    def _raise_if_cut(self, connection: Connection, name: str) -> None:
+        if connection.is_cut:
+            self.scheduler.log(f"{name} fails: the connection is lost")
+            self.disconnect(connection)
+            raise psycopg.OperationalError("the connection is lost")

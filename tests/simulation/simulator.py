@@ -1,0 +1,73 @@
+"""Runs seeds one after the other in this process."""
+
+from __future__ import annotations
+
+import gc
+import hashlib
+import logging
+import math
+import random
+import sys
+import warnings
+from typing import NamedTuple
+
+from django_durable.worker import background_loop
+from django_durable.worker.maintenance_timer import Prune
+from django_durable.worker.stuck_work import ReportUnservedQueues
+from tests.simulation import model
+from tests.simulation.runtime import Runtime
+from tests.simulation.scheduler import Scheduler
+from tests.simulation.server import Server
+from tests.simulation.world import World
+
+Line = tuple[float, str, str]  # when, who, what
+
+
+class Result(NamedTuple):
+    seed: int
+    failure: BaseException | None
+    trace: list[Line]
+    logged: list[Line]
+    statements: int
+
+    @property
+    def digest(self) -> str:
+        """A fingerprint of all that happened, and of its order and times."""
+        return hashlib.sha256(repr(self.trace).encode()).hexdigest()[:12]
+
+
+class Simulator:
+    """Takes over the engine's modules for the life of the process."""
+
+    def __init__(self, server: Server) -> None:
+        self.server = server
+        self.runtime = Runtime((background_loop.cut, lambda connection: connection.network.cut([connection])))
+        for job in (Prune, ReportUnservedQueues):  # they take time, and change nothing in so short a life
+            job.tick = lambda self: math.inf
+        model.prepare(server.control)
+        self._logger = logging.getLogger("django_durable")
+        self._logger.propagate = False
+        # a killed worker leaves tasks and coroutines behind, which complain when they are collected
+        logging.getLogger("asyncio").disabled = True
+        warnings.filterwarnings("ignore", "coroutine .* was never awaited")
+        sys.unraisablehook = lambda unraisable: None
+        gc.disable()  # finalizers must not run at moments that the seed does not choose
+        gc.collect()
+        gc.freeze()
+
+    def run(self, seed: int) -> Result:
+        scheduler = Scheduler(random.Random(seed))
+        self.runtime.reset(seed)
+        self.server.reset()
+        world = World(seed, self.server, scheduler)
+        self._logger.handlers = [world]
+        failure = None
+        try:
+            world.run()
+        except Exception as error:
+            failure = error
+        result = Result(seed, failure, scheduler.trace.copy(), world.logged, world.network.statements)
+        world.network.close()
+        scheduler.close()
+        gc.collect()
+        return result

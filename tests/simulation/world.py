@@ -1,0 +1,382 @@
+"""One seed: its workers, runs, commands and faults."""
+
+from __future__ import annotations
+
+import logging
+from collections import Counter
+from collections.abc import Callable, Collection
+from contextlib import nullcontext
+from functools import partial
+from itertools import count
+
+from django.conf import settings as django_settings
+from django.db import OperationalError, connection, transaction
+
+from django_durable import conf, control, send
+from django_durable.exceptions import TransitionRefused, WorkflowNotFound
+from django_durable.maintenance.retention import Pruner
+from django_durable.models import Limit, Queue
+from django_durable.statuses import ACTIVE, FINAL
+from django_durable.worker.command_line import WorkerOptions
+from django_durable.worker.stop_signals import StopRequests
+from django_durable.worker.worker import Worker
+from tests.simulation import programs
+from tests.simulation.model import Model
+from tests.simulation.network import Network
+from tests.simulation.scheduler import Actor, Failure, Process, Scheduler
+from tests.simulation.server import Server
+
+LEASE = 2.0
+LONG_LEASE = 15.0  # saves heartbeats in seeds that need no recovery
+STUCK_AFTER = 60.0
+QUEUE, KEY = "default", "key"
+COMMANDS = ("cancel", "retry", "resume", "rewind", "fork", "debounce", "pause", "limit", "prune", "delete")
+FAULTS = ("kill", "freeze", "stop", "cut", "lose_answer", "fail_over")
+
+
+class World(logging.Handler):
+    """Draws everything from the seed. `run` raises Failure if the engine breaks a promise."""
+
+    def __init__(self, seed: int, server: Server, scheduler: Scheduler) -> None:
+        super().__init__()
+        self.rng = scheduler.rng
+        self.server = server
+        self.scheduler = scheduler
+        self.model = Model(server.control)
+        self.network = Network(scheduler, server, self._observe)
+        self.generator = programs.Generator(self.rng)
+        self.changes = 0  # commits that changed a run; commands and faults are timed by them
+        self.logged: list[tuple[float, str, str]] = []
+        self._changed_at = 0.0
+        self._span = 0  # about how many changes the runs will make
+        self._workers: dict[Process, StopRequests] = {}
+        self._numbers = count(1)
+        self._pending: list[Actor] = []  # the end waits for them
+        self._calls: Counter[tuple[str, str]] = Counter()
+        self._expected: set[tuple[str, str]] = set()
+        self._promised: list[programs.Program] = []  # whose enqueue was acknowledged
+        self._inputs: set[str] = set()
+        programs.outside = self
+
+    def run(self) -> None:
+        rng, scheduler = self.rng, self.scheduler
+        commands, faults = self._draw(COMMANDS), self._draw(FAULTS)
+        self._configure(LEASE if {"kill", "freeze", "fail_over"} & set(faults) else LONG_LEASE)
+        for number in range(rng.choice([1, 1, 1, 2, 2, 3])):
+            self._plan_run(f"run{'ABC'[number]}" + "x" * rng.randint(0, 1))
+        self._later("setup", partial(self._set_up, commands + faults))
+        scheduler.wait(self._is_over, STUCK_AFTER)
+        while scheduler.failure is None and not self._is_over():
+            if scheduler.now >= self._changed_at + STUCK_AFTER:
+                runs = self.model.state.runs.values()
+                stuck = [
+                    f"{run.id} is {run.status}" for run in runs if run.status in ACTIVE or run.holds_slot
+                ]
+                raise Failure(f"nothing has moved for {STUCK_AFTER:g} s: {', '.join(stuck)}")
+            scheduler.wait(self._is_over, self._changed_at + STUCK_AFTER - scheduler.now)
+        if scheduler.failure is not None:
+            raise scheduler.failure
+        self.model.check_end()
+        for program in self._promised:
+            if not any(f'"{program[0][1]}"' in text for text in self._inputs):
+                raise Failure(f"no run has executed the enqueued program {program}")
+
+    # What workflows see
+
+    def step_begins(self, run: str, token: str, label: str) -> int:
+        if not self.scheduler.current.process.is_dead:
+            self.scheduler.log(f"calls {label} of {run}")
+            self._checking(self.model.check_step, run, token, label)
+        self._calls[run, label] += 1
+        return self._calls[run, label]
+
+    def expects_message(self, run: str, topic: str, delay: float) -> None:
+        if (run, topic) not in self._expected and not self.scheduler.current.process.is_dead:
+            self._expected.add((run, topic))
+            self.scheduler.spawn("sender", partial(self._deliver, run, topic, delay))
+
+    def pause(self, seconds: float) -> None:
+        self.scheduler.sleep(seconds)
+
+    def handle(self, record: logging.LogRecord) -> bool:
+        """Keep the engine's log. An error that no fault explains fails the seed."""
+        scheduler = self.scheduler
+        if not scheduler.current.process.is_dead:
+            self.logged.append((scheduler.now, scheduler.current.name, f"logs: {record.getMessage()}"))
+            error = record.exc_info[1] if record.exc_info else None
+            is_of_worker = record.name == "django_durable.worker"
+            is_unexplained = is_of_worker and error is not None and not isinstance(error, OperationalError)
+            if record.levelno >= logging.CRITICAL or is_unexplained:
+                failure = Failure(f"the worker logged: {record.getMessage()}")
+                failure.__cause__ = error
+                scheduler.failure = scheduler.failure or failure
+        return True
+
+    # The plan
+
+    def _draw(self, kinds: tuple[str, ...]) -> list[str]:
+        return self.rng.choices(self.rng.choices(kinds, k=2), k=self.rng.choice([0, 1, 1, 2, 3]))
+
+    def _configure(self, lease: float) -> None:
+        self.scheduler.most_late = lease / 10
+        django_settings.DURABLE = {
+            "LEASE": lease,
+            "SUSPEND_AFTER": 2 * programs.SHORT,
+            "NOTIFY": False,
+            "CURSORS": self.rng.choice(["never"] * 7 + ["always"]),
+        }
+        conf.settings.cache_clear()
+        self._runs: list[Callable[[], None]] = []
+
+    def _plan_run(self, name: str) -> None:
+        rng = self.rng
+        program = self.generator.program(rng.randint(1, 3))
+        options = {
+            "id": name,
+            "limit_key": rng.choice([None, KEY]),
+            "max_attempts": rng.choice([1, 2]),
+            "delay": rng.choice([None] * 9 + [programs.LONG]),
+            "timeout": rng.choice([None] * 19 + [programs.LONG]),
+        }
+        enqueuer = programs.workflow_for(program, is_async=rng.random() < 0.15).using(**options)
+        self._span += 3 + 2 * len(list(programs.operations(program, of_children=True)))
+        self._runs.append(partial(self._enqueue, enqueuer, program))
+
+    def _set_up(self, events: list[str]) -> None:
+        rng = self.rng
+        is_limited = rng.random() < 0.3
+        limits = {
+            "concurrency": rng.choice([None, 1, 2]),
+            "worker_concurrency": rng.choice([None, None, 1]),
+            "fair": rng.random() < 0.2,
+            "waiting_holds_slot": rng.random() < 0.5,
+        }
+        Queue.objects.bulk_create([Queue(QUEUE, **limits if is_limited else {}), Queue(programs.CHILD_QUEUE)])
+        if rng.random() < 0.2:
+            Limit.objects.bulk_create([Limit(KEY, max_running=1)])
+        for enqueue in self._runs:
+            enqueue()
+        for _ in range(rng.choice([1, 1, 2])):
+            self._start_worker()
+        for kind in events:
+            self._later(kind, getattr(self, f"_{kind}"), after=self.changes + rng.randint(1, self._span))
+
+    def _later(self, name: str, act: Callable[[], object], after: int = 0) -> None:
+        """Do something in a process of its own, once `after` changes are committed or all runs have ended."""
+
+        def wait_and_act() -> None:
+            self.scheduler.wait(lambda: self.changes >= after or self.model.state.is_at_rest)
+            for _ in range(self.rng.randrange(4)):
+                self.scheduler.sleep(0)
+            self._attempt(act)
+
+        self._pending.append(self.scheduler.spawn(name, wait_and_act))
+
+    def _attempt(self, act: Callable[[], object]) -> bool:
+        """Call `act` as an operator would. Returns False if it was rejected or the database failed."""
+        try:
+            act()
+        except (OperationalError, TransitionRefused, WorkflowNotFound) as error:
+            self.scheduler.log(f"gets {type(error).__name__}")
+            return False
+        finally:
+            connection.close()
+        return True
+
+    def _insist(self, act: Callable[[], object]) -> None:
+        while not self._attempt(act):
+            self.scheduler.sleep(programs.LONG)
+
+    def _is_over(self) -> bool:
+        return self.model.state.is_at_rest and all(actor.is_done for actor in self._pending)
+
+    def _observe(self, writers: list[Process]) -> None:
+        is_quiet = all(each.session.is_idle for each in self.network.connections)
+        if changes := self._checking(self.model.observe, writers, is_quiet=is_quiet):
+            self.scheduler.log(f"    => {', '.join(changes)}")
+            self.scheduler.made_progress()
+            self.changes += 1
+            self._changed_at = self.scheduler.now
+            self._inputs.update(run.input for run in self.model.state.runs.values() if run.status in FINAL)
+
+    def _checking(self, check: Callable, *args: object, **kwargs: object):
+        try:
+            return check(*args, **kwargs)
+        except Exception as failure:
+            self.scheduler.fail(failure)
+
+    # Commands
+
+    def _enqueue(self, enqueuer, program: programs.Program) -> None:
+        self.scheduler.log(f"enqueues {program}")
+        enqueuer.enqueue(program)
+        self._promised.append(program)
+
+    def _deliver(self, run: str, topic: str, delay: float) -> None:
+        """Send a message whenever the run lacks it, as a failover may drop it."""
+
+        def is_needed() -> bool:
+            state = self.model.state
+            is_active = run in state.runs and state.runs[run].status in ACTIVE
+            return is_active and not any(message[:2] == (run, topic) for message in state.messages)
+
+        def send_it() -> None:
+            with transaction.atomic() if self.rng.random() < 0.3 else nullcontext():
+                send(run, topic, topic, idempotency_key=self.rng.choice([None, topic]))
+
+        while self.scheduler.wait(is_needed):
+            self.scheduler.sleep(delay or self.rng.choice([0, 0, 0.01, 2 * programs.LONG]))
+            if is_needed() and not self._attempt(send_it):
+                self.scheduler.sleep(programs.LONG)
+
+    def _command(self, command: Callable, statuses: Collection[str], **options: object) -> None:
+        """Wait for a run in one of these statuses, and apply a command to it."""
+
+        def found() -> list[str]:
+            return [run.id for run in self.model.state.runs.values() if run.status in statuses]
+
+        self.scheduler.wait(lambda: found() or self.model.state.is_at_rest)
+        if runs := found():
+            run = self.rng.choice(runs)
+            self.scheduler.log(f"COMMAND: {command.__name__} {run} {options or ''}")
+            if command is control.cancel:
+                self.model.cancelled.add(run)
+            command(run, **options)
+
+    def _cancel(self) -> None:
+        self._command(control.cancel, ACTIVE, cascade=self.rng.random() < 0.5)
+
+    def _resume(self) -> None:
+        self._cancel()
+        self.scheduler.sleep(self.rng.choice([0, programs.LONG]))
+        self._command(control.resume, ["CANCELLED"])
+
+    def _retry(self) -> None:
+        self._command(control.retry, ["ERROR"])
+
+    def _rewind(self) -> None:
+        if self.rng.random() < 0.3:
+            self._cancel()
+        self._command(control.rewind, FINAL, to_step=self.rng.choice([None, 1, 2, 3]))
+
+    def _fork(self) -> None:
+        options = {"from_step": self.rng.choice([None, 1, 2, 3]), "new_id": f"fork{next(self._numbers)}"}
+        self._command(control.fork, ACTIVE | FINAL, **options)
+
+    def _delete(self) -> None:
+        self._command(control.delete, FINAL)
+
+    def _prune(self) -> None:
+        self.scheduler.wait(lambda: any(run.status in FINAL for run in self.model.state.runs.values()), LEASE)
+        self.scheduler.log("COMMAND: prune")
+        Pruner("default", dict.fromkeys(self.rng.sample(sorted(FINAL), 3), 0)).run_once()
+
+    def _debounce(self) -> None:
+        debounced = programs.run_sync.debounce(f"key{next(self._numbers)}", period=programs.LONG)
+        self.scheduler.log("COMMAND: debounce")
+        debounced.enqueue(self.generator.program(1, programs.STEPS))
+        self.scheduler.sleep(self.rng.choice([0, programs.LONG, 2 * programs.LONG]))
+        self._enqueue(debounced, self.generator.program(1, programs.STEPS))
+
+    def _pause(self) -> None:
+        queue = self.rng.choice([QUEUE, programs.CHILD_QUEUE])
+        self.scheduler.log(f"COMMAND: pause {queue}")
+        self._attempt(lambda: control.pause(queue))
+        self.scheduler.sleep(self.rng.choice([0.01, 1.0]))
+        self._insist(lambda: control.unpause(queue))
+        failovers = self.server.failovers
+        self.scheduler.spawn("unpause", lambda: self._unpause_again(queue, failovers))
+
+    def _unpause_again(self, queue: str, failovers: int) -> None:
+        while self.scheduler.wait(lambda: self.server.failovers > failovers):  # noqa: B023
+            failovers = self.server.failovers
+            self._insist(lambda: control.unpause(queue))
+
+    def _limit(self) -> None:
+        most, of_key = self.rng.choice([None, 1, 2]), self.rng.random() < 0.5
+        self.scheduler.log(f"COMMAND: limit {KEY if of_key else QUEUE} to {most}")
+        self.model.has_changed_limits = True
+        if not of_key:
+            Queue.objects.set(QUEUE, concurrency=most)
+        elif most is None:
+            Limit.objects.clear(KEY)
+        else:
+            Limit.objects.set(KEY, max_running=most)
+
+    # Workers and faults
+
+    def _start_worker(self) -> None:
+        process = Process(f"worker{next(self._numbers)}", is_worker=True)
+        options = WorkerOptions(
+            using="default",
+            slots=self.rng.choice([1, 2, 3]),
+            poll_interval=0.5,
+            shutdown_timeout=self.rng.choice([0, programs.LONG]),
+            listens=False,
+            schedules=False,
+            worker_id=process.name,
+        )
+        requests = self._workers[process] = StopRequests()
+
+        def serve() -> None:
+            Worker(options, requests).run()
+            self._end(process)
+
+        self.scheduler.spawn(process.name, serve, process)
+
+    def _end(self, process: Process) -> None:
+        process.is_dead = True
+        self.network.cut([each for each in self.network.connections if each.process is process])
+
+    def _victim(self, fault: str) -> Process:
+        """Choose a worker, if possible one that has a run."""
+        state = self.model.state
+        busy = {state.workers.get(run.executor) for run in state.runs.values()}
+        process = self.rng.choice(
+            [each for each in self._workers if each.name in busy] or list(self._workers)
+        )
+        self.scheduler.log(f"FAULT: {fault} {process.name}")
+        return process
+
+    def _kill(self) -> None:
+        del self._workers[process := self._victim("kill")]
+        self._end(process)
+        if not self._workers:
+            self._start_worker()
+
+    def _stop(self) -> None:
+        self._workers.pop(self._victim("stop")).stop()
+        if not self._workers:
+            self._start_worker()
+
+    def _freeze(self) -> None:
+        seconds = self.rng.choice([0.5, 2, 2]) * LEASE
+        self._victim(f"freeze for {seconds} s:").frozen_until = self.scheduler.now + seconds
+        if len(self._workers) == 1:
+            self._start_worker()
+        self.scheduler.sleep(seconds + programs.LONG)
+
+    def _cut(self) -> None:
+        process = self._victim("cut connections of")
+        self.network.cut(
+            [c for c in self.network.connections if c.process is process and self.rng.random() < 0.7]
+        )
+
+    def _lose_answer(self) -> None:
+        self.network.answers_to_lose += 1
+
+    def _fail_over(self) -> None:
+        self.scheduler.log("FAULT: the replica falls behind")
+        replica, failovers = self.server.replicate(), self.server.failovers
+        until = self.changes + self.rng.choice([0, 1, 1, 2, 3])
+        self.scheduler.wait(lambda: self.changes >= until, 1.0)
+        if self.server.failovers == failovers:
+            self.scheduler.log("FAULT: the replica is promoted")
+            self.network.cut(self.network.connections)
+            self.network.down_until = self.scheduler.now + self.rng.choice([0, 0, 0.2, LEASE])
+            self.server.promote(replica)
+            self.model.fail_over()
+            self._promised = [each for each in self._promised if self._is_stored(each)]
+
+    def _is_stored(self, program: programs.Program) -> bool:
+        return any(run.program == program for run in self.model.state.runs.values())
