@@ -51,7 +51,7 @@ def test_a_new_schedule_is_offered_the_projects_time_zone(admin_client, settings
 
 
 def test_typed_arguments_cannot_name_a_class(admin_client):
-    arguments = serializer.encode({"shop": Status.SUCCESS}, "arguments")
+    arguments = serializer.encode({"shop": Status.SUCCESS}, "arguments", "json")
     response = admin_client.post(f"{LIST}add/", {**FORM, "arguments": arguments})
     assert "arguments" in response.context["adminform"].form.errors
     assert not Schedule.objects.exists()
