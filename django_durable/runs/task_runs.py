@@ -50,25 +50,26 @@ def find_task(name: str) -> BaseTaskDeclaration | None:
     return declaration if isinstance(declaration, BaseTaskDeclaration) else None
 
 
-def send_finished(ids: Sequence[str], using: str, cause: BaseException | None = None) -> None:
-    """Send `task_finished` for the tasks among these runs, whose end has been committed.
+def send_finished_for_row(row: WorkflowStatus, cause: BaseException | None = None) -> None:
+    """Send `task_finished` if the run is a task that has ended. Errors are logged, as its end is stored."""
+    try:
+        if row.status in FINAL and (task := find_task(row.name)) is not None:
+            task.send_finished(row, cause)
+    except Exception:
+        logger.exception("Could not send task_finished for task %s %s", row.name, row.id)
 
-    Errors are logged, because the caller's own work has succeeded.
-    """
+
+def send_finished(ids: Sequence[str], using: str) -> None:
+    """Send `task_finished` for the tasks among these runs, which were cancelled or parked."""
     if not ids or not getattr(settings, "TASKS", None):
         return
-    runs = WorkflowStatus.objects.using(using).filter(pk__in=ids, headers__has_key=HEADER)
     try:
-        rows = list(runs)
+        rows = list(WorkflowStatus.objects.using(using).filter(pk__in=ids, headers__has_key=HEADER))
     except Error:
         logger.exception("Could not read %d finished runs, so task_finished is not sent for them", len(ids))
         return
     for row in rows:
-        try:
-            if row.status in FINAL and (task := find_task(row.name)) is not None:
-                task.send_finished(row, cause)
-        except Exception:
-            logger.exception("Could not send task_finished for task %s %s", row.name, row.id)
+        send_finished_for_row(row)
 
 
 def send_finished_on_commit(ids: Sequence[str], using: str) -> None:

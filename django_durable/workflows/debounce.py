@@ -31,10 +31,11 @@ class Debounce:
 
     def __init__(self, key: str, period: timedelta | float, max_wait: timedelta | float | None) -> None:
         self.key = check_identifier("debounce key", key)
-        self.period = duration("period", period)
+        length = duration("period", period)
         self.max_wait = duration("max_wait", max_wait)
-        if not self.period:
+        if not length:
             raise InvalidOption("period must be longer than zero")
+        self.period = length
 
     def deduplication_id(self, name: str) -> str:
         """Build the deduplication id from the workflow name and the key; hash it if it is too long."""
@@ -65,7 +66,8 @@ def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Hand
         "period": debounce.period,
         "input": enqueue_runs.encoded(name, call),
     }
-    own = options.changed(deduplication_id=held, delay=debounce.period, on_duplicate="reject")
+    delay = min(debounce.period, debounce.max_wait or debounce.period)
+    own = options.changed(deduplication_id=held, delay=delay, on_duplicate="reject")
     for attempt in range(1, TRIES + 1):
         moved = statements.fetch("update_debounced", params, using)
         if moved:

@@ -10,8 +10,10 @@ from concurrent.futures import Future
 from functools import partial
 
 from django_durable.claimed_run import Cancelled, Completed, Failed, Outcome, Parked
+from django_durable.database.outages import through_outages
+from django_durable.models import WorkflowStatus
 from django_durable.runs.checkpoints import Ending, Recorder
-from django_durable.runs.task_runs import find_task, send_finished
+from django_durable.runs.task_runs import find_task, send_finished_for_row
 from django_durable.workflows.active_executions import Execution
 from django_durable.workflows.blocking_calls import in_thread
 
@@ -61,9 +63,10 @@ def _write(execution: Execution, outcome: Outcome, recorder: Recorder) -> Future
 
 def _notify(execution: Execution, held: bool, using: str) -> None:
     """Send the signal before reporting the run as done, so that a worker that exits waits for receivers."""
+    stored = WorkflowStatus.objects.using(using).filter(pk=execution.run.id)
     try:
-        if held:
+        if held and (row := through_outages(stored.first, using)) is not None:
             cause = execution.outcome.cause if isinstance(execution.outcome, Failed) else None
-            send_finished([execution.run.id], using, cause)
+            send_finished_for_row(row, cause)
     finally:
         execution.written(held)

@@ -8,7 +8,7 @@ import threading
 
 import pytest
 
-from django_durable import control
+from django_durable import control, enqueue_by_name
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
@@ -51,6 +51,19 @@ def test_a_success_is_stored_before_the_signal(jobs, heard, name):
     getattr(jobs, name).enqueue("return")
     drain()
     assert heard == [SUCCESS]
+
+
+def test_a_task_that_was_enqueued_by_its_name_sends_the_signal(jobs):
+    statuses = []
+
+    def receive(task_result, **kwargs):
+        statuses.append(task_result.status)
+
+    enqueue_by_name(jobs.end.module_path, "return")
+    contract.task_finished.connect(receive)
+    drain()
+    contract.task_finished.disconnect(receive)
+    assert statuses == ["SUCCESSFUL"]
 
 
 def test_only_the_last_attempt_sends_the_signal_and_receivers_see_its_error(jobs, heard):
