@@ -16,7 +16,7 @@ from django_durable import sql
 from django_durable.database.prepared_statements import SETTINGS
 from tests.sent import plan_of
 
-OF_THE_FIRST = re.compile(r"%\(0_")  # of several statements sent together, the parameters of the first
+POSITION = re.compile(r"%\(\d+_")  # prefixes the parameters of statements that are sent together
 NAMES = {sql.load(name): name for name in sql.statements()}  # read now: a test may break one later
 PATIENCE = 5.0  # seconds after which an actor that does not come back is taken to wait for a lock
 
@@ -116,8 +116,13 @@ class Stage:
 
 def statement_name(text: str) -> str:
     """Which statement of the package this is, the first of several; others keep their text."""
-    names = [plan_of(part) or NAMES.get(OF_THE_FIRST.sub("%(", part), part) for part in text.split(";\n")]
-    return next(name for name in names if name not in SETTINGS)
+    return statement_names(text)[0]
+
+
+def statement_names(text: str) -> list[str]:
+    """The names of the package's statements in a query, without those that only change settings."""
+    names = [plan_of(part) or NAMES.get(POSITION.sub("%(", part), part) for part in text.split(";\n")]
+    return [name for name in names if name not in SETTINGS]
 
 
 @contextmanager

@@ -21,7 +21,7 @@ from psycopg.adapt import AdaptersMap
 from psycopg.waiting import Wait
 
 from django_durable.database import prepared_statements
-from tests.sent import BY_PLAN
+from tests.races.stage import statement_names
 from tests.simulation.scheduler import Killed, Process, Scheduler
 from tests.simulation.server import AlwaysRepeated, Server, Session
 
@@ -41,8 +41,8 @@ NO_SESSION.finish()
 @lru_cache(maxsize=1000)
 def describe(query: str) -> tuple[str, bool]:
     """Return a short name for a query, and whether it may write more than a lease."""
-    names = [name for name in BY_PLAN.findall(query) if name not in prepared_statements.SETTINGS]
-    if not names:
+    names = statement_names(query)
+    if names == [query]:  # not from the package's SQL files
         names = [" ".join([query.split()[0], *re.findall(r'(?:FROM|INTO|UPDATE) "?(\w+)', query)[:1]])]
     return " + ".join(names), not all(name.startswith(READS) or name in LEASES for name in names)
 
