@@ -1,0 +1,65 @@
+"""The previous release and this one take turns on an agent whose provider repeats the ids of tool calls."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from tests.releases import old_code
+
+pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
+
+WORKFLOWS = """
+from pydantic_ai import Agent, RunContext
+from pydantic_ai.messages import ModelResponse, TextPart, ToolCallPart
+from pydantic_ai.models.function import FunctionModel
+from django_durable import workflow
+from django_durable.agents import Approvals, DjangoDurability
+
+def respond(messages, info):
+    calls = [ToolCallPart(tool, {}, tool_call_id="call") for tool in ("research", *["refund"] * 3)]
+    return ModelResponse(parts=[[*calls, TextPart("done")][len(messages) // 2]])
+
+agent = Agent(FunctionModel(respond), name="support", capabilities=[Approvals(), DjangoDurability()])
+researcher = Agent(FunctionModel(lambda messages, info: ModelResponse(parts=[TextPart("found")])))
+
+@agent.tool
+async def research(ctx: RunContext) -> str:
+    return (await researcher.run("Find it", usage=ctx.usage)).output
+
+@agent.tool_plain(requires_approval=True)
+async def refund() -> str:
+    return "refunded"
+
+@workflow(name="support")
+async def support():
+    return (await agent.run("It is broken")).output
+"""
+TURN = """
+from django_durable import __version__, get_event, send
+from django_durable.testing import drain
+from app.workflows import support
+
+run = support.using(id="run").enqueue()
+for _ in range({approvals}):
+    send(run, True, f"approval {{get_event(run, 'approval')[0]['id']}}")
+    drain()
+drain()
+print(__version__, run.result_now, *(call["id"] for call in get_event(run, "approval")))
+"""
+
+
+def test_an_agent_continues_under_either_release(project, tmp_path_factory):
+    old = old_code.extract(old_code.PREVIOUS, tmp_path_factory.mktemp("previous"))
+    old_path = os.pathsep.join([str(old), project.environment["PYTHONPATH"]])
+    project.write("app/workflows.py", WORKFLOWS)
+    project.manage("migrate")
+
+    def take_turn(approvals, **environment):
+        return project.python(TURN.format(approvals=approvals), **environment).splitlines()[-1].split()
+
+    assert take_turn(0)[1:] == ["None", "call"]
+    assert take_turn(1, PYTHONPATH=old_path) == [old_code.PREVIOUS, "None", "call"]
+    assert take_turn(1)[1:] == ["None", "call#2"]  # it still listens on the id that was published
+    assert take_turn(1)[1:] == ["done"]
