@@ -101,6 +101,7 @@ CLAIM = {
         {**MINE, "rank": 0, "line": "cursor", "most": 40, "slots": 20}, 700, sorts=True
     ),
     "update_adopted": Wanted({"executor": ME, "ids": IDS, "tokens": TOKENS}, 9000, walks_graves=True),
+    "lock_unstarted_run": Wanted({"id": IDS[0]}, 50),
     "lock_executor_mark": Wanted({"ids": IDS, "tokens": TOKENS}, 200),
     "update_claimed_woken": Wanted({"slots": 20, **MINE}, sorts=True),
     "update_claimed_planned": Wanted({"ids": IDS, **MINE}, 900),

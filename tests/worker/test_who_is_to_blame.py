@@ -1,0 +1,129 @@
+"""Lost connections, crashes and stalls are charged only to whoever caused them."""
+
+from __future__ import annotations
+
+import threading
+import time
+from contextlib import suppress
+
+import pytest
+from django.db import DatabaseError, connection
+
+from django_durable import Status, set_event, step, workflow
+from django_durable.models import WorkflowStatus
+from django_durable.worker import crash_suspects, stop_lost_runs, watchdog
+from django_durable.worker.background_loop import Job, JobThread
+from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.workflows import lost_connections
+from tests.lifecycle.workers import until
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture
+def worker(transactional_db):
+    worker = BackgroundWorker(slots=4, poll_interval=0.05)
+    yield worker
+    worker.stop()
+
+
+def query(statement):
+    with connection.cursor() as cursor:
+        cursor.execute(statement)
+        return cursor.fetchall()
+
+
+@pytest.mark.parametrize("call", [lambda: set_event("a", 1), lambda: echo.enqueue(1)], ids=["event", "child"])
+def test_a_connection_that_a_step_lost_in_silence_does_not_fail_the_next_call(worker, call):
+    @step
+    def best_effort():
+        with suppress(DatabaseError):
+            query("SELECT pg_terminate_backend(pg_backend_pid())")
+
+    @workflow(name="test.order")
+    def order():
+        best_effort()
+        call()
+        return "done"
+
+    run = order.enqueue()
+    worker.start()
+    assert run.result(timeout=30) == "done"
+
+
+@pytest.mark.parametrize(("ends_all", "status"), [(True, Status.SUCCESS), (False, Status.ERROR)])
+def test_a_step_is_blamed_for_lost_connections_only_if_it_alone_loses_them(
+    worker, monkeypatch, ends_all, status
+):
+    monkeypatch.setattr(lost_connections, "FIRST_PAUSE", 0.02)
+    monkeypatch.setattr(stop_lost_runs, "INTERVAL", 0.01)
+    tries = []
+
+    @step
+    def copy():
+        tries.append(1)
+        if len(tries) > lost_connections.MOST_LOSSES:
+            return
+        if ends_all:
+            query(
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity "
+                f"WHERE datname = current_database() AND pid NOT IN (pg_backend_pid(), {spared})"
+            )
+        query("SELECT pg_terminate_backend(pg_backend_pid())")
+
+    @workflow(name="test.copy")
+    def body():
+        copy()
+
+    ((spared,),) = query("SELECT pg_backend_pid()")
+    run = body.enqueue()
+    worker.start()
+    until(lambda: run.status in (Status.SUCCESS, Status.ERROR))
+    assert run.status == status
+
+
+def test_runs_on_their_last_attempt_are_executed_one_at_a_time(worker, settings, monkeypatch):
+    settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
+    monkeypatch.setattr(crash_suspects, "DELAY", (0.05, 0.1))
+    alone = threading.Lock()
+
+    @workflow(name="test.suspect")
+    def suspect():
+        if not alone.acquire(blocking=False):
+            return "in company"
+        time.sleep(0.05)
+        alone.release()
+        return "alone"
+
+    runs = [suspect.enqueue() for _ in range(3)]
+    WorkflowStatus.objects.update(claims=3)
+    worker.start()
+    assert [run.result(timeout=30) for run in runs] == ["alone"] * 3
+
+
+def test_a_stall_of_the_process_is_not_taken_for_a_database_that_does_not_answer(monkeypatch):
+    class Waits(Job):
+        def tick(self):
+            query("SELECT pg_advisory_xact_lock(7)")
+            return 60.0
+
+    now, cuts = [time.monotonic()], []
+    monkeypatch.setattr(watchdog, "time", type("Clock", (), {"monotonic": lambda: now[0]}))
+    monkeypatch.setattr(JobThread, "stuck_for", 100.0)
+    thread = JobThread("poller", Waits(), using="default")
+    dog = watchdog.Watchdog({"poller": thread}, 10, on_cut=lambda: cuts.append(1), on_heartbeat_waiting=list)
+    query("SELECT pg_advisory_lock(7)")
+    thread.start()
+    try:
+        until(lambda: query("SELECT FROM pg_locks WHERE locktype = 'advisory' AND objid = 7 AND NOT granted"))
+        now[0] += 100
+        dog.check()
+        assert not cuts
+        for _ in range(11):
+            now[0] += 1
+            dog.check()
+        assert cuts
+    finally:
+        query("SELECT pg_advisory_unlock(7)")
+        thread.stop()
