@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import sys
-from datetime import datetime
+from datetime import MAXYEAR, MINYEAR, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -14,10 +14,11 @@ from django.db import DataError, IntegrityError, models, transaction
 from django.utils import timezone
 
 from django_durable.database.aware_datetimes import aware
+from django_durable.durations import LONGEST_DURATION
 from django_durable.ids_and_keys import check_identifier
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.statuses import FINAL, Status
-from django_durable.text import first_line
+from django_durable.text import first_line, quoted
 
 VERSION = 1
 PARTS: dict[str, type[models.Model]] = {
@@ -27,6 +28,8 @@ PARTS: dict[str, type[models.Model]] = {
     "messages": Message,
     "streams": StreamEntry,
 }
+BAD_VALUE = (OverflowError, RecursionError, TypeError, ValueError)
+KEYS_OF_PARTS = {"id", "workflow_id"}
 # Columns that tie a run to its queue position, its worker and its wait; they mean nothing elsewhere.
 OF_THIS_PLACE = {
     *(
@@ -50,8 +53,7 @@ def run_document(run: WorkflowStatus) -> dict[str, Any]:
     using = run._state.db
     recorded = {
         name: [
-            _columns(row, {"id", "workflow_id"})
-            for row in model._default_manager.using(using).filter(workflow=run)
+            _columns(row, KEYS_OF_PARTS) for row in model._default_manager.using(using).filter(workflow=run)
         ]
         for name, model in PARTS.items()
     }
@@ -67,7 +69,7 @@ def read_document(path: str) -> dict[str, Any]:
         raise CommandError(f"{path} cannot be read: {error.strerror}") from None
     except UnicodeDecodeError:
         raise CommandError(f"{path} is neither in UTF-8 nor in UTF-16 or UTF-32: save it as UTF-8") from None
-    except ValueError as error:
+    except (RecursionError, ValueError) as error:
         raise CommandError(f"{path} is not a JSON document: {error}") from None
     if not isinstance(document, dict) or "django_durable_run" not in document:
         raise CommandError(f"{path} is not an exported run")
@@ -79,17 +81,19 @@ def read_document(path: str) -> dict[str, Any]:
 def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None) -> WorkflowStatus:
     """Insert an exported run atomically. An unfinished run is imported as cancelled and can be resumed."""
     try:
-        run: WorkflowStatus = _row(WorkflowStatus, document["run"])
+        run: WorkflowStatus = _row(WorkflowStatus, document["run"], OF_THIS_PLACE)
         run.pk = check_identifier("workflow id", new_id or run.pk)
         if run.status not in FINAL:
             run.status, run.completed_at = Status.CANCELLED, timezone.now()
         rows = [
-            _row(model, row, workflow_id=run.pk) for name, model in PARTS.items() for row in document[name]
+            _row(model, row, KEYS_OF_PARTS, workflow_id=run.pk)
+            for name, model in PARTS.items()
+            for row in document[name]
         ]
     except KeyError as error:
         raise CommandError(f"the document is incomplete: it lacks {error}") from None
-    except (TypeError, AttributeError, ValidationError) as error:
-        raise CommandError(f"the document cannot be read: {error!r}") from None
+    except (*BAD_VALUE, AttributeError, ValidationError) as error:
+        raise CommandError(f"the document cannot be read: {quoted(error, 300)}") from None
     with transaction.atomic(using=using):
         if WorkflowStatus.objects.using(using).filter(pk=run.pk).exists():
             raise CommandError(f"there is a run {run.pk!r} already; give another id by --id")
@@ -97,7 +101,7 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
             run.save(using=using, force_insert=True)
             for row in rows:
                 row.save(using=using, force_insert=True)
-        except (DataError, IntegrityError) as error:
+        except (*BAD_VALUE, DataError, IntegrityError) as error:
             raise CommandError(f"the document does not fit: {first_line(error)}") from None
     return run
 
@@ -116,11 +120,19 @@ def _plain(row: models.Model, field: Any) -> Any:
     return field.value_to_string(row)
 
 
-def _row(model: type[models.Model], columns: dict[str, Any], **more: Any) -> Any:
-    fields = {field.attname: field for field in model._meta.concrete_fields}
-    known = {name: value for name, value in columns.items() if name in fields}
-    read = {
-        name: value if isinstance(fields[name], models.JSONField) else fields[name].to_python(value)
-        for name, value in known.items()
-    }
+def _row(model: type[models.Model], columns: dict[str, Any], without: set[str], **more: Any) -> Any:
+    fields = {field.attname: field for field in model._meta.concrete_fields if field.attname not in without}
+    read = {name: _read(fields[name], value) for name, value in columns.items() if name in fields}
     return model(**read, **more)
+
+
+def _read(field: Any, given: Any) -> Any:
+    """Convert a column, and reject values that PostgreSQL accepts but that would break the row's readers."""
+    value = given if isinstance(field, models.JSONField) else field.to_python(given)
+    if field.default is dict and not isinstance(value, dict):
+        raise ValueError(f"{field.name} must be a JSON object")
+    if isinstance(value, datetime) and not MINYEAR < value.year < MAXYEAR:
+        raise ValueError(f"{field.name} is out of range")
+    if isinstance(value, timedelta) and abs(value) > LONGEST_DURATION:
+        raise ValueError(f"{field.name} is longer than {LONGEST_DURATION.days} days")
+    return value

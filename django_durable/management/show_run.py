@@ -43,7 +43,7 @@ def describe(run: WorkflowStatus) -> Iterator[str]:
         f"{name} {shown(getattr(run, column))}" for name, column in MOMENTS.items() if getattr(run, column)
     )
     if run.schedule_name is not None and (occurrence := run.headers.get("occurrence")):
-        yield f"schedule {printable(run.schedule_name)}, for {shown(datetime.fromisoformat(occurrence))}"
+        yield printable(f"schedule {run.schedule_name}, for {_occurrence(occurrence)}")
     for reason in control.why_waiting(run.pk):
         yield printable(str(reason))
     for what in ("input", "output"):
@@ -62,6 +62,13 @@ def failure(error: str, workflow: str) -> list[str]:
     """Return the redacted traceback of a recorded error as lines."""
     found = redacted_failure(summary(error), workflow)
     return [printable(line) for line in (found.traceback or found.message).rstrip().splitlines()]
+
+
+def _occurrence(stored: Any) -> str | None:
+    try:
+        return shown(datetime.fromisoformat(stored))
+    except (OverflowError, TypeError, ValueError):  # an imported run can have any headers
+        return f"{stored}"
 
 
 def _steps(run: WorkflowStatus) -> Iterator[str]:
