@@ -12,10 +12,14 @@ from django_durable.payloads.dataclasses_and_enums import (
     is_importable,
     native_base,
     path_of,
+    set_attribute,
 )
 
 # "obj" is the object on which an AttributeError occurred.
 NOT_STATE = {"__notes__", "__durable_traceback__", "__durable_message__", "__dict__", "__weakref__", "obj"}
+# To suggest a spelling, the traceback module imports the module that an ImportError names (Python 3.12), and
+# reads the file that a SyntaxError names (3.14), if these attributes are set.
+SUGGESTION_HINTS = {ImportError: "name_from", SyntaxError: "_metadata"}
 # Maps a module that creates its exception classes lazily to a function that makes it create them.
 MAKERS_OF_CLASSES: dict[str, Callable[[], None]] = {}
 
@@ -78,6 +82,13 @@ def attributes_of(error: BaseException) -> dict[str, Any]:
                 if value is not None or (base.__flags__ & HEAP_TYPE and hasattr(error, name)):
                     own.setdefault(name, value)
     return own
+
+
+def drop_suggestion_hints(error: BaseException) -> None:
+    """Make sure that printing a restored error does not open a file or import a module."""
+    for kind, name in SUGGESTION_HINTS.items():
+        if isinstance(error, kind) and hasattr(error, name):
+            set_attribute(error, name, None)
 
 
 def made(kind: type, args: tuple[Any, ...] = ()) -> Any:

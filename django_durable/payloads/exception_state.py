@@ -20,7 +20,7 @@ from django_durable.payloads.dataclasses_and_enums import (
     set_attribute,
     type_name,
 )
-from django_durable.payloads.exception_classes import attributes_of, made
+from django_durable.payloads.exception_classes import attributes_of, drop_suggestion_hints, made
 from django_durable.payloads.held_objects import Parts, StandIn
 from django_durable.payloads.json_fast_path import ENCODER, from_json, to_json
 from django_durable.payloads.mask_credentials import masked, may_name_a_header
@@ -235,6 +235,7 @@ class ObjectReader:
             vars(BaseException)["args"].__set__(error, args)
         for name, part in written["state"].items():
             set_attribute(error, name, self.read(part))
+        drop_suggestion_hints(error)
         return error
 
     def _all(self, parts: list[Any]) -> list[Any]:

@@ -31,20 +31,27 @@ class ErrorLog(list[SimpleNamespace]):
         return self[-1] if self else None
 
 
+def _exactly(kind: type, value: Any) -> Any:
+    """Check the type of stored data before using it: any other object would have its methods called."""
+    if type(value) is not kind:
+        raise TypeError(f"expected a {kind.__name__}")
+    return value
+
+
 def _write_log(log: Any) -> list[dict[str, Any]]:
     return [{name: getattr(entry, name) for name in LOG_ENTRY} for entry in log]
 
 
 def _read_log(entries: list[dict[str, Any]]) -> ErrorLog:
-    return ErrorLog(SimpleNamespace(**entry) for entry in entries)
+    return ErrorLog(SimpleNamespace(**_exactly(dict, entry)) for entry in _exactly(list, entries))
 
 
 def _read_pydantic(parts: tuple[Any, ...]) -> Any:
-    return import_module("pydantic_core").ValidationError.from_exception_data(*parts)
+    return import_module("pydantic_core").ValidationError.from_exception_data(*_exactly(tuple, parts))
 
 
 def _read_pydantic_custom(parts: tuple[Any, ...]) -> Any:
-    return import_module("pydantic_core").PydanticCustomError(*parts)
+    return import_module("pydantic_core").PydanticCustomError(*_exactly(tuple, parts))
 
 
 def _write_type_checker(checker: Any) -> str:
@@ -72,9 +79,9 @@ def _write_response(error: Any) -> tuple[Any, ...]:
 
 
 def _read_response(parts: tuple[Any, ...]) -> HTTPError:
-    url, code, message, given, body = parts
+    url, code, message, given, body = _exactly(tuple, parts)
     headers = HTTPMessage()
-    for name, value in given.items():
+    for name, value in _exactly(dict, given).items():
         headers[name] = value
     return HTTPError(url, code, message, headers, BytesIO(body))
 

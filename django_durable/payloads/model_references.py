@@ -14,7 +14,9 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, NoReturn
 
 from django.apps import apps
+from django.core.exceptions import ValidationError
 from django.db import models
+from django.utils.connection import ConnectionDoesNotExist
 from django.utils.functional import Promise, SimpleLazyObject, empty
 from django.utils.safestring import SafeString, mark_safe
 
@@ -117,6 +119,6 @@ def _miss(lost: ReferenceLost) -> NoReturn:
 def _fetch(label: str, key: Any, using: str) -> models.Model:
     try:
         found: models.Model = apps.get_model(label)._base_manager.using(using).get(pk=key)
-    except (LookupError, models.ObjectDoesNotExist) as missing:
+    except (LookupError, ConnectionDoesNotExist, ValidationError, models.ObjectDoesNotExist) as missing:
         raise ReferenceLost(label, key) from missing
     return found

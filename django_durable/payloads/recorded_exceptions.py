@@ -27,7 +27,7 @@ from django_durable.payloads.dataclasses_and_enums import (
     shown,
     type_name,
 )
-from django_durable.payloads.exception_classes import bases_of, class_of, made
+from django_durable.payloads.exception_classes import bases_of, class_of, drop_suggestion_hints, made
 from django_durable.payloads.exception_state import Data, ObjectReader, ObjectWriter
 from django_durable.payloads.json_fast_path import ENCODER, from_json, storable
 from django_durable.payloads.supported_types import Codec, add_codec
@@ -216,6 +216,7 @@ def _from_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
         _imitate_constructor(error, args, f"{data['message']}")
     for name, text in data["state"].items():
         set_attribute(error, name, from_json(text))
+    drop_suggestion_hints(error)
     if isinstance(error, ValidationError):
         _join(error)
     return error
@@ -241,12 +242,18 @@ def _imitate_constructor(error: Any, args: Sequence[Any], message: str) -> None:
 def _join(error: Any) -> None:
     """Rebuild the errors inside a Django ValidationError from their message, code and parameters."""
     if hasattr(error, "error_dict"):
-        lists = error.error_dict.items()
-        error.error_dict = {field: [ValidationError(*row) for row in rows] for field, rows in lists}
+        lists = dict.items(error.error_dict)
+        error.error_dict = {field: _joined(rows) for field, rows in lists}
     elif hasattr(error, "message"):
         error.error_list = [error]
     else:
-        error.error_list = [ValidationError(*row) for row in error.error_list]
+        error.error_list = _joined(error.error_list)
+
+
+def _joined(rows: Any) -> list[ValidationError]:
+    if type(rows) not in (list, tuple) or any(type(row) not in (list, tuple) for row in rows):
+        raise TypeError("expected a message, a code and parameters for each error")
+    return [ValidationError(*row) for row in rows]
 
 
 def text_of(error: BaseException) -> str:

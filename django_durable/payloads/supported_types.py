@@ -20,6 +20,7 @@ from zoneinfo import ZoneInfo
 from django_durable.exceptions import InvalidOption
 from django_durable.payloads import dataclasses_and_enums
 from django_durable.payloads.dataclasses_and_enums import path_of
+from django_durable.text import quoted
 
 Moment = TypeVar("Moment", datetime, time)
 StoredMoment = str | dict[str, str | int]
@@ -76,11 +77,18 @@ def _load(kind: type[Moment], data: dict[str, str | int]) -> Moment:
     written = kind.fromisoformat(str(data["iso"]))
     zone: tzinfo | None = written.tzinfo
     if "zone" in data:
-        zone = ZoneInfo(str(data["zone"]))  # keeps the wall-clock time, not the stored UTC offset
+        zone = _load_zone(str(data["zone"]))  # keeps the wall-clock time, not the stored UTC offset
     elif "offset" in data:
         offset = timedelta(microseconds=int(data["offset"]))
         zone = timezone(offset, str(data["name"])) if "name" in data else timezone(offset)
     return written.replace(tzinfo=zone, fold=int(data.get("fold", 0)))
+
+
+def _load_zone(key: str) -> ZoneInfo:
+    try:
+        return ZoneInfo(key)
+    except OSError:  # the key names a folder, or is too long for a path
+        raise LookupError(f"there is no time zone {quoted(key)}") from None
 
 
 class Codec(NamedTuple):

@@ -202,3 +202,18 @@ def test_the_admin_form_adds_only_plain_types(admin_client, value, is_accepted):
     admin_client.post(page, {"arguments": json.dumps({"args": [value]})})
     new = [decode(row.input, "json")["args"] for row in WorkflowStatus.objects.exclude(pk=run.id)]
     assert new == ([[decode(json.dumps(value), "json")]] if is_accepted else [])
+
+
+@pytest.mark.django_db
+def test_a_body_fails_with_a_deeply_nested_exception_group():
+    @workflow(name="data.nested")
+    def body():
+        errors = ConnectionError(0)
+        for number in range(1, 1500):
+            errors = ExceptionGroup("no address answers", [errors, ConnectionError(number)])
+        raise errors
+
+    run = body.enqueue()
+    drain()
+    assert run.status == Status.ERROR
+    assert "no address answers" in run.record.error
