@@ -1,0 +1,63 @@
+"""No input makes a reader open a file, start a process, import a script or raise an undocumented error."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from django.core.management import CommandError, call_command
+
+from django_durable import workflow
+from django_durable.exceptions import PayloadUnreadable
+from django_durable.management.export_and_import import run_document
+from django_durable.payloads.serializer import decode
+from tests.lifecycle.workers import database_url
+from tests.sizes import size
+
+INPUTS = {"payloads": 2000, "errors": 1000, "durations": 1000, "cron": 300, "exports": 20}
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_readers_survive_seeded_inputs():
+    counts = [f"{reader}={count * size(1, thorough=10)}" for reader, count in INPUTS.items()]
+    done = subprocess.run(
+        [sys.executable, "-m", "tests.fuzz", *counts],
+        cwd=Path(__file__).parents[2],
+        env={**os.environ, "DATABASE_URL": database_url()},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("zone", ["Europe", "x" * 5000], ids=["folder", "too long"])
+def test_a_time_zone_that_is_no_file_is_unreadable(zone):
+    with pytest.raises(PayloadUnreadable, match="zone"):
+        decode(json.dumps({"$": "datetime", "v": {"iso": "2027-01-01T00:00", "zone": zone}}), "json")
+
+
+@workflow(name="fuzz.nothing")
+def nothing():
+    pass
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    "column",
+    [
+        *('"name": "\\ud800"', '"name": "\\u0000"', '"headers": []', '"timeout": "999999999 00:00:00"'),
+        *('"created_at": "9999-12-31T23:59:59-23:00"', f'"attributes": {"[" * 100_000}'),
+    ],
+    ids=["surrogate", "NUL", "headers", "timeout", "year 10000", "nested"],
+)
+def test_an_export_with_a_bad_column_is_rejected(tmp_path, column):
+    document = run_document(nothing.enqueue().record)
+    document["run"]["last"] = None
+    (tmp_path / "run.json").write_text(json.dumps(document).replace('"last": null', column))
+    with pytest.raises(CommandError, match="document"):
+        call_command("durable_runs", "import", tmp_path / "run.json", "--id", "copy")
