@@ -37,7 +37,7 @@ class Endpoint:
         """Execute a statement on a new connection and return its rows."""
         with psycopg.connect(self.url(dbname, user), autocommit=True) as connection:
             cursor = connection.execute(statement, params or None)
-            return cursor.fetchall() if cursor.description else []
+            return cursor.fetchall() if cursor.description is not None else []
 
     def value(self, statement, *params, **options):
         """Return the first column of the only row."""
