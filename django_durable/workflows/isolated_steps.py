@@ -90,7 +90,7 @@ async def _call_in_process(step: StepDeclaration, pickled: bytes) -> IsolatedRes
     Nothing here waits for the database threads, which other steps may hold for long.
     """
     with ExitStack() as sockets:
-        process = StepProcess(sockets)
+        process, is_late = StepProcess(sockets), False
         try:
             await process.start(pickled)
             async with asyncio.timeout(step.timeout):
@@ -98,12 +98,14 @@ async def _call_in_process(step: StepDeclaration, pickled: bytes) -> IsolatedRes
             await process.wait_for(process.has_result)
             await process.wait_for_exit()
         except TimeoutError:
-            raise StepTimeout(step.name, step.timeout or 0) from None
+            is_late = True  # The worker may be the late one, with the result waiting behind log records.
         finally:
             await process.kill()
-    if not process.has_result():
-        raise StepProcessDied(step.name, process.exit_code)
-    return await asyncio.to_thread(process.load_result)
+    if process.has_result():
+        return await asyncio.to_thread(process.load_result)
+    if is_late:
+        raise StepTimeout(step.name, step.timeout or 0)
+    raise StepProcessDied(step.name, process.exit_code)
 
 
 def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> bytes:

@@ -418,3 +418,17 @@ def test_it_is_refused_on_a_system_without_fork(monkeypatch):
     monkeypatch.delattr(os, "fork")
     with pytest.raises(InvalidOption, match="POSIX"):
         takes(1)
+
+
+@step(isolated=True, timeout=1)
+def logs_and_returns():
+    logging.getLogger("tests.isolated").warning("almost done")
+    time.sleep(0.05)
+    return "done"
+
+
+def test_a_slow_log_handler_of_the_worker_does_not_make_it_time_out(monkeypatch):
+    handler = logging.Handler()
+    handler.emit = lambda record: time.sleep(1.1)
+    monkeypatch.setattr(logging.getLogger("tests.isolated"), "handlers", [handler])
+    assert logs_and_returns() == "done"
