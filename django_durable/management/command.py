@@ -22,7 +22,7 @@ class EscapedOutput(OutputWrapper):
         super().__init__(output._out, output.ending)
         self.style_func = output.style_func
 
-    def write(  # type: ignore[override]
+    def write(
         self, msg: str = "", style_func: Callable[[str], str] | None = None, ending: str | None = None
     ) -> None:
         super().write(escape_controls(msg, newline="\n"), style_func, ending)

@@ -51,8 +51,8 @@ def describe(run: WorkflowStatus) -> Iterator[str]:
             yield f"{what}: {_payload(run, what)}"
     yield from _steps(run)
     if run.error is not None and run.status == Status.CANCELLED:
-        reason = getattr(restore(run.error), "reason", "") or "none was given"
-        yield printable(f"reason: {reason}")
+        given = getattr(restore(run.error), "reason", "") or "none was given"
+        yield printable(f"reason: {given}")
     elif run.error is not None:
         yield ""
         yield from failure(run.error, run.name)

@@ -66,7 +66,7 @@ def set_attribute(instance: Any, name: str, value: Any) -> None:
     """
     inherited = getattr_static(type(instance), name, None)
     if type(inherited) in (MemberDescriptorType, GetSetDescriptorType) and not name.endswith("__"):
-        inherited.__set__(instance, value)  # type: ignore[union-attr]
+        inherited.__set__(instance, value)
     elif not (callable(value) and hasattr(type(inherited), "__get__")):
         if not type(instance).__dictoffset__:
             raise AttributeError(f"{type_name(type(instance))} has no attribute {name!r}")

@@ -125,7 +125,7 @@ def fill(value: Any, parts: Parts) -> None:
         set_attribute(value, name, part)
     if isinstance(value, StandIn) or type(value) in CONSTRUCTORS:
         if isinstance(value, list | deque):
-            value += parts.items
+            value.extend(parts.items)
         if isinstance(value, dict):
             for key, part in parts.pairs:
                 value[key] = part

@@ -8,6 +8,7 @@ subclasses.
 from __future__ import annotations
 
 import base64
+import builtins
 import math
 from collections.abc import Callable
 from datetime import date, datetime, time, timedelta, timezone, tzinfo
@@ -97,7 +98,7 @@ class Codec(NamedTuple):
     dump: Callable[[Any], Any]
     load: Callable[[Any], Any]
     # The exact types that `load` accepts, if it would call methods of any other object. Empty means all.
-    stored_as: tuple[type, ...] = ()
+    stored_as: tuple[builtins.type, ...] = ()
 
 
 def register_codec(tag: str, type: type, dump: Callable[[Any], Any], load: Callable[[Any], Any]) -> None:
