@@ -25,7 +25,7 @@ from django_durable.worker.background_loop import LONGEST_PAUSE, Job, JobThread
 from django_durable.worker.blocked_loop import ReportBlockedLoop
 from django_durable.worker.capacity_notices import CapacityNotices
 from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.crash_suspects import admit_suspects, is_suspect
+from django_durable.worker.crash_suspects import Suspects
 from django_durable.worker.lease import Heartbeat, Registration
 from django_durable.worker.listener import Listener
 from django_durable.worker.maintenance_timer import (
@@ -70,12 +70,13 @@ class WorkerThreads:
         self.held_slots = ReportHeldSlots(self.slots, self.using)
         self.heartbeat = self._heartbeat()
         self.served_queues = self._served_queues()
+        self.suspects = Suspects(self.using, lambda: self.slots.owned, self._suspects_turned_away)
         self.poller = Poller(
             self.served_queues,
             self.slots,
             self.heartbeat,
             wake=self._wake_poller,
-            admit=self._admit,
+            admit=self.suspects.admit,
             on_claimed=self._claimed,
             on_lost_answer=lambda: self.stray_runs.search_soon(),
             may_begin=self._may_begin,
@@ -228,6 +229,8 @@ class WorkerThreads:
         self.write_and_claim.request_tick()
 
     def _may_begin(self) -> bool:
+        if not self.suspects.allow_claims:
+            return False
         maintenance = self.job_threads.get("maintenance")
         return maintenance is None or maintenance.rounds > 0 or time.monotonic() > self._opens_at
 
@@ -237,14 +240,9 @@ class WorkerThreads:
         # others it is not hit by an idle timeout, which may be the very thing that a step keeps exceeding.
         note_disruption(self.using)
 
-    def _admit(self, runs: list[Run]) -> list[Run]:
-        if not any(map(is_suspect, runs)):
-            return runs
-        try:
-            return admit_suspects(runs, self.slots.owned, self.using)
-        finally:
-            self.maintenance_timer.wake()
-            self.stray_runs.search_soon()  # for runs that were locked, or all of them after an error
+    def _suspects_turned_away(self) -> None:
+        self.maintenance_timer.wake()
+        self.stray_runs.search_soon()  # for runs whose rows were locked, or all of them after an error
 
     def _claimed(self, runs: list[Run]) -> None:
         self.capacity_notices.note_claimed(runs)

@@ -83,9 +83,10 @@ def test_a_step_is_blamed_for_lost_connections_only_if_it_alone_loses_them(
     assert run.status == status
 
 
-def test_runs_on_their_last_attempt_are_executed_one_at_a_time(worker, settings, monkeypatch):
+@pytest.mark.parametrize("patience", [30, 0.02], ids=["quick", "slow"])
+def test_runs_on_their_last_attempt_are_executed_one_at_a_time(worker, settings, monkeypatch, patience):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
-    monkeypatch.setattr(crash_suspects, "DELAY", (0.05, 0.1))
+    monkeypatch.setattr(crash_suspects, "PATIENCE", patience)
     alone = threading.Lock()
 
     @workflow(name="test.suspect")
