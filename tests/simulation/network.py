@@ -60,6 +60,7 @@ class Connection(psycopg.Connection):
         self.process = network.scheduler.current.process
         self.is_cut = False  # the engine notices that at its next statement
         self.has_written = False
+        self.cancelled_for: tuple[type[psycopg.Error], float] = errors.QueryCanceled, 0.0
         self.notices: list[str] = []
         self.add_notice_handler(lambda notice: self.notices.append(notice.message_primary))
         if session.plans is None:
@@ -132,7 +133,7 @@ class Network:
         """Roll back these connections' transactions, and fail their next statements."""
         if self._waiter in connections:
             session = self._waiter.session
-            self._cancel()
+            self._cancel(self._waiter, psycopg.OperationalError)
             while session.pgconn.get_result() is not None:
                 pass
         for connection in connections:
@@ -198,33 +199,24 @@ class Network:
         while blocked := self._blocked(connection):
             blockers, timeout = blocked
             if self._waiter is not None:
-                self._is_deadlock = (
-                    self._waiter.session.pid in blockers and connection.session.pid in self._blockers
-                )
-                self._is_second = not timeout < LOCK_TIMEOUT
-                self.server.control.ask(f"SELECT pg_cancel_backend({connection.session.pid})")
-                select.select([connection.session.pgconn.socket], [], [])
+                if self._waiter.session.pid in blockers and connection.session.pid in self._blockers:
+                    self._cancel(connection, errors.DeadlockDetected)
+                else:
+                    self._cancel(connection, errors.LockNotAvailable, pause=min(timeout, LOCK_TIMEOUT))
                 return
             self.scheduler.log("waits for a lock")
             self._waiter, self._blockers = connection, blockers
-            self._settle_after_wait(connection, timeout)
-
-    def _settle_after_wait(self, connection: Connection, timeout: float) -> None:
-        if not self.scheduler.wait(lambda: self._waiter is not connection, timeout):
-            self._is_deadlock = self._is_second = False
-            self._cancel()
-        if connection.is_cut:
-            raise psycopg.OperationalError("the connection is lost")
+            if not self.scheduler.wait(lambda: self._waiter is not connection, timeout):
+                self._cancel(connection, errors.LockNotAvailable)
+            if connection.is_cut:
+                raise psycopg.OperationalError("the connection is lost")
 
     def _gave_up_waiting(self, connection: Connection) -> psycopg.Error:
-        is_deadlock, is_second = self._is_deadlock, self._is_second
-        self.scheduler.log("is the victim of a deadlock" if is_deadlock else "stops waiting for a lock")
+        error, pause = connection.cancelled_for
+        self.scheduler.log(f"stops waiting for a lock: {error.__name__}")
         self._settle(connection)
-        if is_deadlock:
-            return errors.DeadlockDetected("deadlock detected")
-        if is_second:
-            self.scheduler.wait(lambda: self._waiter is None, LOCK_TIMEOUT)
-        return errors.LockNotAvailable("canceling statement due to lock timeout")
+        self.scheduler.wait(lambda: self._waiter is None, pause)  # an immediate retry would fail again
+        return error("gave up waiting for a lock")
 
     def _blocked(self, connection: Connection) -> tuple[list[int], float] | None:
         """Wait until a statement is answered or blocked. If blocked, return its blockers and lock timeout."""
@@ -236,13 +228,19 @@ class Network:
                 return blockers, float(number or 0) / (1 if unit == "s" else 1000) or math.inf
         return None
 
-    def _cancel(self) -> None:
-        session, self._waiter = self._waiter.session, None
-        self.server.control.ask(f"SELECT pg_cancel_backend({session.pid})")
-        select.select([session.pgconn.socket], [], [])
+    def _cancel(self, connection: Connection, error: type[psycopg.Error], pause: float = 0.0) -> None:
+        """Cancel a blocked statement. Its sender gets `error`, after up to `pause` seconds."""
+        connection.cancelled_for = error, pause
+        if self._waiter is connection:
+            self._waiter = None
+        self.server.control.ask(f"SELECT pg_cancel_backend({connection.session.pid})")
+        select.select([connection.session.pgconn.socket], [], [])
 
     def _settle(self, connection: Connection) -> bool:
-        """Let a statement that waited for this connection end, and report commits. Returns if it made one."""
+        """Let a statement that waited for this connection end, and report commits.
+
+        Returns whether this connection has committed a write.
+        """
         has_committed = connection.has_written and connection.session.is_idle
         writers = [connection.process] * has_committed
         connection.has_written &= not has_committed

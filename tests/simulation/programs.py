@@ -47,11 +47,12 @@ outside: Outside | None = None  # set for each seed
 class Generator:
     """Makes programs from a few kinds of operation, which differ from seed to seed."""
 
-    def __init__(self, rng: random.Random) -> None:
+    def __init__(self, rng: random.Random, *, fails: bool) -> None:
         self.rng = rng
         self._kinds = rng.sample(SIMPLE + NESTED, rng.randint(1, 4)) + rng.sample(
             STEPS[:2], rng.randint(1, 2)
         )
+        self._kinds += ["fail", "fail"] * fails
         self._labels = count(1)
 
     def program(self, length: int, kinds: tuple[str, ...] = SIMPLE + NESTED) -> Program:
@@ -119,7 +120,7 @@ def atomic(label):
 @step(max_attempts=3, interval=SHORT, backoff=LONG / SHORT)
 def flaky(label):
     result, calls = _begin(label)
-    if calls <= 1 + len(durable.workflow_id()) % 2:
+    if calls <= 1 + int(label[-1]) % 2:  # The second failure suspends the run.
         raise ConnectionError(label)
     return result
 

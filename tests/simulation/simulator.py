@@ -59,7 +59,7 @@ class Simulator:
         scheduler = Scheduler(random.Random(seed))
         self.runtime.reset(seed)
         self.server.reset()
-        world = World(seed, self.server, scheduler)
+        world = World(self.server, scheduler)
         self._logger.handlers = [world]
         failure = None
         try:

@@ -37,14 +37,15 @@ FAULTS = ("kill", "freeze", "stop", "cut", "lose_answer", "fail_over")
 class World(logging.Handler):
     """Draws everything from the seed. `run` raises Failure if the engine breaks a promise."""
 
-    def __init__(self, seed: int, server: Server, scheduler: Scheduler) -> None:
+    def __init__(self, server: Server, scheduler: Scheduler) -> None:
         super().__init__()
         self.rng = scheduler.rng
         self.server = server
         self.scheduler = scheduler
         self.model = Model(server.control)
         self.network = Network(scheduler, server, self._observe)
-        self.generator = programs.Generator(self.rng)
+        self.events = self._draw(COMMANDS) + self._draw(FAULTS)
+        self.generator = programs.Generator(self.rng, fails="retry" in self.events)
         self.changes = 0  # commits that changed a run; commands and faults are timed by them
         self.logged: list[tuple[float, str, str]] = []
         self._changed_at = 0.0
@@ -59,13 +60,9 @@ class World(logging.Handler):
         programs.outside = self
 
     def run(self) -> None:
-        rng, scheduler = self.rng, self.scheduler
-        commands, faults = self._draw(COMMANDS), self._draw(FAULTS)
-        self._configure(LEASE if {"kill", "freeze", "fail_over"} & set(faults) else LONG_LEASE)
-        for number in range(rng.choice([1, 1, 1, 2, 2, 3])):
-            self._plan_run(f"run{'ABC'[number]}" + "x" * rng.randint(0, 1))
-        self._later("setup", partial(self._set_up, commands + faults))
-        scheduler.wait(self._is_over, STUCK_AFTER)
+        scheduler = self.scheduler
+        self._configure(LEASE if {"kill", "freeze", "fail_over"} & set(self.events) else LONG_LEASE)
+        self._later("setup", self._set_up)
         while scheduler.failure is None and not self._is_over():
             if scheduler.now >= self._changed_at + STUCK_AFTER:
                 runs = self.model.state.runs.values()
@@ -126,39 +123,41 @@ class World(logging.Handler):
             "CURSORS": self.rng.choice(["never"] * 7 + ["always"]),
         }
         conf.settings.cache_clear()
-        self._runs: list[Callable[[], None]] = []
 
-    def _plan_run(self, name: str) -> None:
+    def _enqueue_run(self, name: str) -> None:
         rng = self.rng
         program = self.generator.program(rng.randint(1, 3))
         options = {
             "id": name,
             "limit_key": rng.choice([None, KEY]),
+            "partition_key": rng.choice([None, "tenant"]),
             "max_attempts": rng.choice([1, 2]),
             "delay": rng.choice([None] * 9 + [programs.LONG]),
             "timeout": rng.choice([None] * 19 + [programs.LONG]),
         }
         enqueuer = programs.workflow_for(program, is_async=rng.random() < 0.15).using(**options)
         self._span += 3 + 2 * len(list(programs.operations(program, of_children=True)))
-        self._runs.append(partial(self._enqueue, enqueuer, program))
+        self._enqueue(enqueuer, program)
 
-    def _set_up(self, events: list[str]) -> None:
+    def _set_up(self) -> None:
         rng = self.rng
-        is_limited = rng.random() < 0.3
+        is_limited = rng.random() < 0.2
         limits = {
             "concurrency": rng.choice([None, 1, 2]),
             "worker_concurrency": rng.choice([None, None, 1]),
+            "partition_concurrency": rng.choice([None, None, 1]),
             "fair": rng.random() < 0.2,
             "waiting_holds_slot": rng.random() < 0.5,
         }
         Queue.objects.bulk_create([Queue(QUEUE, **limits if is_limited else {}), Queue(programs.CHILD_QUEUE)])
         if rng.random() < 0.2:
             Limit.objects.bulk_create([Limit(KEY, max_running=1)])
-        for enqueue in self._runs:
-            enqueue()
+        has_limits = is_limited or "limit" in self.events
+        for name in "ABC"[: rng.choice([2, 3] if has_limits else [1, 1, 1, 2, 2, 3])]:
+            self._enqueue_run(f"run{name}")
         for _ in range(rng.choice([1, 1, 2])):
             self._start_worker()
-        for kind in events:
+        for kind in self.events:
             self._later(kind, getattr(self, f"_{kind}"), after=self.changes + rng.randint(1, self._span))
 
     def _later(self, name: str, act: Callable[[], object], after: int = 0) -> None:
