@@ -1,25 +1,18 @@
-"""What the pages show runs: the python blocks of each, one after the other, in one namespace."""
+"""Every Python block of the pages is executed, and their tables and links match the code."""
 
 from __future__ import annotations
 
 import ast
 import re
-import sys
-import time
 from argparse import ArgumentParser
-from pathlib import Path
-from types import ModuleType
 
 import pytest
 
-from django_durable import conf, schedules
-from django_durable.schedules.sync_with_code import sync
+from django_durable import conf
 from django_durable.statuses import LABELS, TRANSITIONS, Status
-from django_durable.testing import drain
 from django_durable.worker.command_line import add_arguments
-from tests.docs.check_types import BLOCK
+from tests.docs.page import DOCS, find_snippet, path_of_tests, snippets
 
-DOCS = Path(__file__).resolve().parents[2] / "docs"
 GUIDES = sorted(f"guides/{path.name}" for path in (DOCS / "guides").glob("*.md"))
 PAGES_AT_TOP = (
     "agents",
@@ -28,53 +21,30 @@ PAGES_AT_TOP = (
     "django-tasks",
     "guarantees",
     "monitoring",
-    "quickstart",
     "schedules",
     "workers",
 )
 PAGES = [*(f"{name}.md" for name in PAGES_AT_TOP), *GUIDES]
 
 
-@pytest.mark.django_db
-@pytest.mark.parametrize("page", PAGES)
-def test_the_blocks_of_a_page_run(page, settings, monkeypatch):
-    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
-    monkeypatch.setattr("django.setup", lambda **options: None)  # it would configure logging anew
-    if page == "agents.md":
-        pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
-    text = (DOCS / page).read_text()
-    blocks = list(BLOCK.finditer(text))
-    assert blocks
-    module = ModuleType(f"docs.{Path(page).stem}")
-    monkeypatch.setitem(sys.modules, module.__name__, module)  # tasks are found by their path
-    for block in blocks:
-        line = text.count("\n", 0, block.start()) + 1
-        exec(compile("\n" * line + block[1], str(DOCS / page), "exec"), vars(module))
+@pytest.mark.parametrize("name", [name for name in PAGES if not path_of_tests(name).exists()])
+def test_the_blocks_of_a_page_without_its_own_tests_run_in_order(name, load_page, monkeypatch):
+    monkeypatch.setattr("django.setup", lambda **options: None)  # it would configure logging again
+    page = load_page(name)
+    for snippet in snippets(name):
+        page.run_snippet(snippet)
 
 
-@pytest.mark.django_db
-def test_the_first_workflow_of_the_readme_runs(monkeypatch, capsys):
-    monkeypatch.setattr(time, "sleep", lambda seconds: None)
-    block, _ = BLOCK.findall((DOCS.parent / "README.md").read_text())
-    namespace = {"__name__": "shop.workflows"}
-    exec(compile(block, "README.md", "exec"), namespace)
-    run = namespace["fulfil"].enqueue(["tea", "cup", "pot"])
-    drain()
-    assert run.result() == ["TEA", "CUP", "POT"]
-    assert capsys.readouterr().out.split("\n")[:3] == ["packed tea", "packed cup", "packed pot"]
-
-
-@pytest.mark.django_db
-def test_the_nightly_job_of_the_readme_runs(settings, monkeypatch):
-    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
-    _, block = BLOCK.findall((DOCS.parent / "README.md").read_text())
-    module = ModuleType("docs.nightly")
-    monkeypatch.setitem(sys.modules, module.__name__, module)
-    exec(compile(block, "README.md", "exec"), vars(module))
-    sync("default")
-    run = schedules.run_now("docs.nightly.clean_up")
-    drain()
-    assert run.status == "SUCCESS"
+@pytest.mark.parametrize("name", [name for name in PAGES if path_of_tests(name).exists()])
+def test_the_tests_of_a_page_load_it_and_run_each_snippet(name):
+    source = path_of_tests(name).read_text()
+    texts = [
+        node.args[0].value
+        for node in ast.walk(ast.parse(source))
+        if isinstance(node, ast.Call) and getattr(node.func, "attr", None) == "run_snippet"
+    ]
+    assert f'load_page("{name}"' in source
+    assert {find_snippet(name, text) for text in texts} == set(snippets(name))
 
 
 def test_the_page_of_concepts_has_each_status_and_each_change():

@@ -1,0 +1,12 @@
+from __future__ import annotations
+
+import pytest
+
+from tests.docs.page import Page
+
+
+@pytest.fixture
+def load_page(db, settings, monkeypatch):
+    """Return a function that loads a page, in a project that has the package's backend for tasks."""
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    return lambda name, **modules: Page(name, monkeypatch, **modules)
