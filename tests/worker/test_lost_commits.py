@@ -130,6 +130,34 @@ def test_an_async_body_repeats_the_lost_steps_of_its_branches():
     assert len(begun) == 2
 
 
+def test_a_record_that_an_older_snapshot_cannot_see_is_not_taken_for_lost():
+    has_snapshot, is_recorded, begun = threading.Event(), threading.Event(), []
+
+    @step(atomic=True)
+    def read_twice():
+        with connection.cursor() as cursor:
+            cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
+        Ledger.objects.count()
+        has_snapshot.set()
+        return is_recorded.wait(10)
+
+    @step
+    async def follow():
+        await asyncio.to_thread(has_snapshot.wait, 10)
+
+    async def other_branch():
+        await follow()
+        is_recorded.set()
+
+    @workflow(name="test.snapshots")
+    async def snapshots():
+        begun.append(1)
+        return await asyncio.gather(read_twice.acall(), other_branch())
+
+    assert snapshots.enqueue().result(timeout=30) == [True, None]
+    assert len(begun) == 1
+
+
 def test_a_run_whose_outcome_was_lost_runs_again_while_others_of_its_claim_are_running():
     may_end, claims = threading.Event(), {}
 
