@@ -81,9 +81,8 @@ def register() -> None:
     add_codec(Codec("model", models.Model, _dump_instance, _load_reference, (list,)))
     add_codec(Codec("model.lazy", SimpleLazyObject, _dump_lazy, _load_reference, (list,)))
     add_codec(Codec("text.safe", SafeString, str.__str__, mark_safe, (str,)))
-    add_codec(
-        Codec("text.lazy", Promise, str, str, (str,))
-    )  # in the language that is active when it is stored
+    # A lazy string is stored in the language that is active, and may turn out to be a safe one.
+    add_codec(Codec("text.lazy", Promise, str, str, (str, SafeString)))
 
 
 def _dump_instance(instance: models.Model) -> list[Any]:

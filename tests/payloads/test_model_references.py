@@ -70,6 +70,7 @@ def test_a_workflow_takes_and_returns_instances(drain) -> None:
 def test_safe_text_stays_safe_and_lazy_text_becomes_text() -> None:
     assert isinstance(passed(mark_safe("<b>")), SafeString)
     assert passed(lazystr("x")) == "x"
+    assert isinstance(passed(mark_safe(gettext_lazy("<b>"))), SafeString)
     with override("de"):
         stored = encode(gettext_lazy("Yes"), "value", "json")
     assert decode(stored, "json") == "Ja"
