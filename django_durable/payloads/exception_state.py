@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from itertools import islice
 from typing import Any, NamedTuple
 
@@ -24,10 +25,11 @@ from django_durable.payloads.exception_classes import attributes_of, drop_sugges
 from django_durable.payloads.held_objects import Parts, StandIn
 from django_durable.payloads.json_fast_path import ENCODER, from_json, to_json
 from django_durable.payloads.mask_credentials import masked, may_name_a_header
-from django_durable.text import excerpt, quoted
+from django_durable.text import excerpt, legible, quoted
 
 ARGUMENT = 16 * 1024  # characters of a text argument; a longer one loses its middle
 TEXT = 64 * 1024  # length of a nested string or bytes value; a longer one is shortened
+SHOWN = 2_000  # the longest str() or repr() of a held object that is stored
 MOST_OBJECTS = 5_000
 DEEPEST = 40
 # A lock belongs to one process, so a restored object gets a new one.
@@ -72,6 +74,7 @@ class ObjectWriter:
         self.budget = budget
         self.lost: list[str] = []
         self._is_cut = False
+        self._has_masked = False
         self._objects: list[object] = []  # keeps the objects alive, so that their ids are not reused
         self._numbers: dict[int, int] = {}
 
@@ -89,7 +92,7 @@ class ObjectWriter:
             raise Unwritable("it holds too much")
         if kind is list or kind is tuple:
             if len(value) > 1 and may_name_a_header(value[0]):
-                value = masked(value[0], value)
+                value = self._masked(value[0], value)
             return {kind.__name__: self._parts(value, depth)}
         if kind is dict:
             return {"dict": self._pairs(value.items(), depth)}
@@ -147,7 +150,12 @@ class ObjectWriter:
 
     def _pairs(self, pairs: Iterable[tuple[Any, Any]], depth: int) -> list[Any]:
         few = islice(pairs, MOST_OBJECTS)
-        return [self._parts((key, masked(key, value)), depth) for key, value in few]
+        return [self._parts((key, self._masked(key, value)), depth) for key, value in few]
+
+    def _masked(self, key: Any, value: Any) -> Any:
+        shown = masked(key, value)
+        self._has_masked = self._has_masked or shown is not value
+        return shown
 
     def _forget(self, count: int) -> None:
         """Forget all but the first `count` objects, because the value that held them is dropped."""
@@ -180,6 +188,9 @@ class ObjectWriter:
         written["state"] = self._part(parts.state, depth)
         written["items"] = self._parts(parts.items, depth)
         written["pairs"] = self._pairs(parts.pairs, depth)
+        # A message often formats what the error holds directly. The text would reveal a masked credential.
+        if depth == 1 and not self._has_masked:
+            written["texts"] = parts.texts if isinstance(value, StandIn) else _texts_of(value)
         return written
 
     def _begun(self, value: object, depth: int) -> Data:
@@ -247,6 +258,7 @@ class ObjectReader:
         number = len(self._objects)
         self._objects.append(None)
         parts, kind = Parts(path, bool(written["call"]), self._all(written["new"])), find_class(path)
+        parts.texts = {name: f"{text}" for name, text in written.get("texts", {}).items()}
         value = held_objects.create(parts, is_registered=kind is not None and bool(_registered_as(kind)))
         self._objects[number] = value
         parts.state, parts.items = self.read(written["state"]), self._all(written["items"])
@@ -261,6 +273,16 @@ def _registered_as(kind: type) -> str | None:
 
 def _text(value: Any) -> Data:
     return {"value": to_json(value)}
+
+
+def _texts_of(value: Any) -> dict[str, str]:
+    """Return the results of str() and repr() for a stand-in, unless they only name the object's address."""
+    kind, texts = type(value), {}
+    for name, show in (("str", str), ("repr", repr)):
+        if getattr(kind, f"__{name}__") is not getattr(object, f"__{name}__"):
+            with suppress(Exception):  # the object is still worth recording
+                texts[name] = legible(show(value))
+    return {name: text for name, text in texts.items() if len(text) <= SHOWN}
 
 
 def _is_storable(value: Any) -> bool:

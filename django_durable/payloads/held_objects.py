@@ -7,7 +7,8 @@ other object becomes a StandIn, which has the object's data and none of its meth
 
 from __future__ import annotations
 
-from collections import Counter, OrderedDict, deque
+from array import array
+from collections import Counter, OrderedDict, UserDict, UserList, deque
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field, fields
@@ -15,10 +16,14 @@ from datetime import timezone
 from fractions import Fraction
 from functools import lru_cache
 from importlib import import_module
-from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
+from ipaddress import IPv4Address, IPv4Interface, IPv4Network, IPv6Address, IPv6Interface, IPv6Network
 from pathlib import Path, PurePosixPath, PureWindowsPath
+from time import struct_time
 from types import SimpleNamespace
 from typing import Any
+
+from django.forms.renderers import get_default_renderer
+from django.forms.utils import ErrorDict, ErrorList
 
 from django_durable.payloads.dataclasses_and_enums import (
     find_class,
@@ -34,13 +39,21 @@ PLAIN = {*BUILT_IN, *EXACT, type(None)}
 # Containers and values of the standard library. Their constructors only store plain arguments.
 CONSTRUCTORS: dict[type, Callable[..., Any]] = {
     **{kind: kind for kind in (set, frozenset, range, slice, deque, Counter, OrderedDict, SimpleNamespace)},
-    **{kind: kind for kind in (type(Path()), PurePosixPath, PureWindowsPath, timezone)},
-    **{kind: kind for kind in (IPv4Address, IPv4Network, IPv6Address, IPv6Network)},
+    **{kind: kind for kind in (type(Path()), PurePosixPath, PureWindowsPath, timezone, struct_time)},
+    **{
+        kind: kind
+        for kind in (IPv4Address, IPv4Interface, IPv4Network, IPv6Address, IPv6Interface, IPv6Network)
+    },
+    **{kind: kind for kind in (array, complex)},
     Fraction: lambda numerator, denominator: Fraction(numerator, denominator),  # "1e999999999" takes hours
 }
 # Classes that only hold data and whose methods `except` blocks use, as in `error.response.json()`. They are
 # created empty, and filled by their own `__setstate__` if they have one.
 DATA_CLASSES = {
+    *(f"collections:{name}" for name in ("ChainMap", "UserDict", "UserList", "UserString")),
+    "django.forms.utils:ErrorDict",
+    "django.forms.utils:ErrorList",
+    "django.utils.datastructures:CaseInsensitiveMapping",
     "email._policybase:Compat32",
     "email.message:Message",
     "http.client:HTTPMessage",
@@ -62,6 +75,8 @@ DATA_CLASSES = {
     "yaml.error:Mark",
     "yarl:URL",
 }
+# Containers that keep their members in the attribute `data`, and the type that their stand-ins extend.
+WRAPPERS = {UserDict: dict, UserList: list}
 
 
 @dataclass
@@ -74,10 +89,11 @@ class Parts:
     state: Any = None
     items: list[Any] = field(default_factory=list)
     pairs: list[tuple[Any, Any]] = field(default_factory=list)
+    texts: dict[str, str] = field(default_factory=dict)  # what "str" and "repr" returned, if known
 
 
 class StandIn:
-    """Replaces an object whose class a record may not instantiate. It has the same class name and attributes.
+    """Replaces an object whose class a record may not instantiate. It has the same name, attributes and text.
 
     If the object was a kind of dict, list, string or number, so is its stand-in.
     """
@@ -92,7 +108,12 @@ class StandIn:
             "attributes; to get the real class back, register it with register_exception()"
         )
 
+    def __str__(self) -> str:
+        return self.__parts__.texts.get("str") or super().__str__()
+
     def __repr__(self) -> str:
+        if "repr" in self.__parts__.texts:
+            return self.__parts__.texts["repr"]
         if isinstance(self, BUILT_IN):
             return super().__repr__()
         return f"<{type(self).__name__} of a recorded error>"
@@ -113,7 +134,10 @@ def create(parts: Parts, *, is_registered: bool) -> Any:
     content = [argument for argument in parts.new[:1] if type(argument) is stored_as]
     if kind is not None and parts.path in DATA_CLASSES:
         return base.__new__(kind, *content)
-    return _stand_in_class(parts.path, base)(*content)
+    base = next((WRAPPERS[each] for each in WRAPPERS if kind is not None and issubclass(kind, each)), base)
+    stand_in = _stand_in_class(parts.path, base)(*content)
+    stand_in.__parts__ = parts
+    return stand_in
 
 
 def fill(value: Any, parts: Parts) -> None:
@@ -121,16 +145,24 @@ def fill(value: Any, parts: Parts) -> None:
     if parts.path in DATA_CLASSES and not isinstance(value, StandIn) and hasattr(value, "__setstate__"):
         value.__setstate__(parts.state)
         return
-    for name, part in _attributes(value, parts.state).items():
+    attributes = _attributes(value, parts.state)
+    if type(value) in (ErrorDict, ErrorList):  # a record must not choose the templates that render them
+        attributes = {name: part for name, part in attributes.items() if not name.startswith("template_name")}
+        attributes["renderer"] = get_default_renderer()
+    for name, part in attributes.items():
         set_attribute(value, name, part)
-    if isinstance(value, StandIn) or type(value) in CONSTRUCTORS:
+    if isinstance(value, StandIn) or type(value) in (*CONSTRUCTORS, ErrorDict):
         if isinstance(value, list | deque):
-            value.extend(parts.items)
+            value.extend(parts.items or _wrapped(parts, attributes, list))
         if isinstance(value, dict):
-            for key, part in parts.pairs:
+            for key, part in parts.pairs or _wrapped(parts, attributes, dict).items():
                 value[key] = part
-    if isinstance(value, StandIn):
-        value.__parts__ = parts
+
+
+def _wrapped(parts: Parts, attributes: dict[str, Any], base: type) -> Any:
+    """Return the members of an object that extends one of WRAPPERS; any other object has none."""
+    kind, data = _find(parts.path), attributes.get("data")
+    return data if kind is not None and issubclass(kind, (*WRAPPERS,)) and type(data) is base else base()
 
 
 def _find(path: str) -> type | None:
@@ -163,4 +195,6 @@ def _attributes(value: Any, state: Any) -> dict[str, Any]:
             found |= part if type(part) in (dict, OrderedDict) else {}
     if type(found.get("__dict__")) is dict:
         found |= found.pop("__dict__")
-    return {name: part for name, part in found.items() if type(name) is str}
+    if isinstance(value, StandIn) and type(found.get("__pydantic_extra__")) is dict:
+        found |= found["__pydantic_extra__"]
+    return {name: part for name, part in found.items() if type(name) is str and name != "__parts__"}

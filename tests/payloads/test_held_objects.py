@@ -1,0 +1,112 @@
+"""What an `except` block can read of the objects that a recorded error holds."""
+
+from __future__ import annotations
+
+import json
+import time
+from array import array
+from collections import ChainMap, UserDict, UserList
+from ipaddress import ip_interface
+
+import pydantic
+import pytest
+from django import forms
+
+from django_durable import step, workflow
+from django_durable.payloads.serializer import decode_error, encode_error
+from django_durable.testing import drain
+
+
+class SignUp(forms.Form):
+    email = forms.EmailField()
+
+
+class Money:
+    def __init__(self, euros):
+        self.euros = euros
+
+    def __str__(self):
+        return f"{self.euros} EUR"
+
+    def __repr__(self):
+        return f"Money({self.euros})"
+
+
+class Client:
+    def __init__(self, name, value):
+        self.headers = {name: value}
+
+    def __repr__(self):
+        return f"Client({self.headers})"
+
+
+class Row(UserDict):
+    pass
+
+
+class Rows(UserList):
+    pass
+
+
+class Reply(pydantic.BaseModel, extra="allow"):
+    code: int
+
+
+def recorded(error):
+    return decode_error(encode_error(error), in_body=True)
+
+
+@pytest.mark.django_db
+def test_a_body_reads_the_errors_of_a_form():
+    @step
+    def validate():
+        raise ValueError(SignUp({}).errors)
+
+    @workflow(name="held.form")
+    def body():
+        try:
+            validate()
+        except ValueError as error:
+            return [list(error.args[0]["email"]), error.args[0].get_json_data(), str(error)]
+
+    run = body.enqueue()
+    drain()
+    errors = SignUp({}).errors
+    assert run.result() == [list(errors["email"]), errors.get_json_data(), str(errors)]
+
+
+def test_a_record_cannot_choose_the_template_of_form_errors():
+    errors = SignUp({}).errors
+    expected = str(errors)
+    errors.template_name = "admin/login.html"
+    assert str(recorded(ValueError(errors))) == expected
+
+
+@pytest.mark.parametrize(
+    "value",
+    [
+        *(UserDict(a=1), UserList([1]), ChainMap({"a": 1}), array("i", [1])),
+        *(time.gmtime(0), ip_interface("10.0.0.1/8"), 1 + 2j),
+    ],
+    ids=lambda value: type(value).__name__,
+)
+def test_standard_values_keep_their_type(value):
+    (back,) = recorded(ValueError(value)).args
+    assert (type(back), back) == (type(value), value)
+
+
+def test_stand_ins_keep_their_members():
+    row, rows, reply = recorded(recorded(ValueError(Row(a=1), Rows([1]), Reply(code=1, hint="wait")))).args
+    assert (row["a"], list(rows), reply.code, reply.hint) == (1, [1], 1, "wait")
+
+
+@pytest.mark.parametrize("error", [ValueError(Money(3)), ValueError("short by", Money(3))], ids=str)
+def test_an_error_that_shows_a_stand_in_keeps_its_message(error):
+    assert str(recorded(error)) == str(recorded(recorded(error))) == str(error)
+
+
+@pytest.mark.parametrize("name", ["Authorization", "_cookies"])
+def test_the_text_of_an_object_does_not_reveal_a_masked_credential(name):
+    error = ValueError("refused")
+    error.client = Client(name, {"session": "hunter2"} if name == "_cookies" else "hunter2")
+    assert "hunter2" not in json.dumps(json.loads(encode_error(error))["whole"])
