@@ -75,9 +75,9 @@ def hold_until_commit(workflow_id: str, using: str) -> None:
 
     The run stands in for a new one, so it must see what the caller has written.
     """
-    if connections[using].in_atomic_block and statements.fetch(
-        "lock_unstarted_run", {"id": workflow_id}, using
-    ):
+    if connections[using].get_autocommit():
+        return
+    if statements.fetch("lock_unstarted_run", {"id": workflow_id}, using):
         give_notice(using)  # workers skip the run while it is locked
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from datetime import timedelta
 
 import pytest
@@ -10,6 +11,7 @@ from django.db import connections, transaction
 from django.utils import timezone, translation
 
 from django_durable import workflow
+from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 
 pytestmark = pytest.mark.django_db
@@ -45,6 +47,36 @@ def test_an_existing_run_does_not_start_before_the_caller_commits(options):
         assert elsewhere(transaction.atomic(once.enqueue)) == run  # other callers do not wait
         assert elsewhere(drain) == 0
     assert drain() == 1
+
+
+@contextmanager
+def open_enqueue(enqueuer):
+    """Enqueue on another connection, in a manual transaction that commits when the block ends."""
+
+    def begin():
+        transaction.set_autocommit(False)
+        enqueuer.enqueue()
+
+    with ThreadPoolExecutor(1) as pool:
+        try:
+            pool.submit(begin).result()
+            yield
+            pool.submit(transaction.commit).result()
+        finally:
+            pool.submit(connections.close_all).result()
+
+
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("is_overdue", [False, True])
+def test_overlapping_callers_hold_a_run_only_until_it_is_overdue(is_overdue):
+    once = language.using(id="a")
+    once.enqueue()
+    WorkflowStatus.objects.update(updated_at=timezone.now() + timedelta(hours=-1 if is_overdue else 1))
+    with transaction.atomic():
+        with open_enqueue(once):
+            assert elsewhere(drain) == 0
+            once.enqueue()
+        assert elsewhere(drain) == (1 if is_overdue else 0)
 
 
 def test_a_debounced_run_has_the_options_and_context_of_the_last_call(settings):
