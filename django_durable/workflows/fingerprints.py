@@ -29,16 +29,16 @@ class Fingerprints:
     keys: list[str] | None = None
     # Only for tasks: the runs that earlier attempts enqueued at this step, by key.
     earlier: dict[str, str] = field(default_factory=dict)
-    # Only for tasks: the attempt in which the run was suspended after this step.
-    suspended_in: int | None = None
+    # Only for tasks: the run's `seq` when it was suspended after this step. Every retry gets a new one.
+    suspended_seq: int | None = None
 
     @classmethod
     def loads(cls, text: str | None) -> Fingerprints:
         data = json.loads(text or "{}")
-        return cls(data.get("keys"), data.get("earlier", {}), data.get("suspended_in"))
+        return cls(data.get("keys"), data.get("earlier", {}), data.get("suspended_seq"))
 
     def dumps(self) -> str:
-        data = {"keys": self.keys, "earlier": self.earlier or None, "suspended_in": self.suspended_in}
+        data = {"keys": self.keys, "earlier": self.earlier or None, "suspended_seq": self.suspended_seq}
         return json.dumps({name: value for name, value in data.items() if value is not None})
 
 

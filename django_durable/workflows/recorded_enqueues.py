@@ -11,6 +11,7 @@ enqueues as a workflow does.
 
 from __future__ import annotations
 
+import threading
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
@@ -24,7 +25,7 @@ from django_durable.claimed_run import Run
 from django_durable.database.outages import through_outages
 from django_durable.database.transactions import in_transaction
 from django_durable.exceptions import NotSerializable, Superseded
-from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.models import Message, StepOutput, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
@@ -47,6 +48,7 @@ from django_durable.workflows.replay import DEBOUNCE, ENQUEUE_MANY, ENQUEUES, re
 from django_durable.workflows.run_warnings import warn_once
 from django_durable.workflows.sync_and_async import wants_coroutine
 
+WAITS = ("durable.sleep", "durable.recv", "durable.get_event", "durable.result", "durable.wait_first")
 OTHER_ARGUMENTS = (
     "Run %s %s replayed call %d, an enqueue of %s, with other arguments than the recorded ones. The call "
     "returned the recorded run and enqueued nothing, so a job may be lost. Read tables, clocks and random "
@@ -113,7 +115,7 @@ def mark_suspended(context: WorkflowContext) -> None:
 
     def write() -> None:
         fingerprints = Fingerprints.loads(row.values_list("fingerprints", flat=True).first())
-        fingerprints.suspended_in = context.run.attempt
+        fingerprints.suspended_seq = context.run.seq
         lock_own_run(context.fence, context.using)
         row.update(fingerprints=fingerprints.dumps())
 
@@ -139,17 +141,16 @@ def _enqueue_in_task(
     context: WorkflowContext, enqueue: Enqueue, number: int, recorded: StoredCheckpoint | None
 ) -> Any:
     state = _task_states.get(context)
-    if state is None:
-        state = _task_states[context] = TaskState(context.run, context.history, context.using)
+    if state is None:  # concurrent enqueues of an async task must all get the same one
+        state = _task_states.setdefault(context, TaskState(context.run, context.history, context.using))
     fingerprints = enqueue.fingerprint()
     if fingerprints is None:
         return _enqueue_in_workflow(context, enqueue, number, recorded)
-    keys = number_repeats(fingerprints, state.seen)
-    state.last_step = max(state.last_step, number)
+    keys = state.add_enqueue(number, fingerprints)
     if recorded is not None:
         recorded_keys = state.fingerprints[number].keys
-        is_fixed = enqueue.is_awaited or context.is_dry_run or state.is_fixed(recorded)
-        if is_fixed or recorded_keys in (None, keys):
+        is_same = recorded_keys in (None, keys)
+        if is_same or enqueue.is_awaited or context.is_dry_run or state.is_fixed(recorded):
             return _replay(context, enqueue, recorded, recorded_keys, keys)
     known = state.runs
 
@@ -212,21 +213,30 @@ class TaskState:
     """What one execution of a task knows about its own enqueues and those of earlier executions."""
 
     def __init__(self, run: Run, history: dict[int, StoredCheckpoint], using: str) -> None:
-        self.seen: Counter[str] = Counter()
         self.last_step = 0  # of this execution's enqueues
+        self._seen: Counter[str] = Counter()
+        self._lock = threading.Lock()
         self._run = run
         self._using = using
         self._rows = {step: row for step, row in sorted(history.items()) if step > 0 and row.name in ENQUEUES}
         self._awaited = {row.child for row in history.values() if row.child and row.name not in ENQUEUES}
+        # A negative step holds the failed attempts of a step, which waits between them.
+        self._has_recorded_wait = any(step < 0 or row.name.startswith(WAITS) for step, row in history.items())
         self.fingerprints = {step: Fingerprints.loads(row.fingerprints) for step, row in self._rows.items()}
-        marked = [step for step, each in self.fingerprints.items() if each.suspended_in == run.attempt]
+        marked = [step for step, each in self.fingerprints.items() if each.suspended_seq == run.seq]
         self.suspended_after = max(marked, default=0)
         through_outages(self._add_missing_keys, using)
 
+    def add_enqueue(self, step: int, fingerprints: list[str]) -> list[str]:
+        """Count an enqueue of this execution, and return the keys of its calls."""
+        with self._lock:
+            self.last_step = max(self.last_step, step)
+            return number_repeats(fingerprints, self._seen)
+
     def is_fixed(self, row: StoredCheckpoint) -> bool:
         """Whether the task has built on this enqueue: it waited after it, or has the result of its run."""
-        if row.fingerprints is None and self._run.attempt == 0 and self._run.claims <= 1:
-            return True  # earlier releases do not mark their waits, and nothing suggests a retry
+        if row.fingerprints is None and self._seems_woken:
+            return True
         return row.step <= self.suspended_after or not self._awaited.isdisjoint(self._ids[row.step])
 
     def runs_at(self, step: int) -> dict[str, str]:
@@ -238,6 +248,22 @@ class TaskState:
     def runs(self) -> dict[str, str]:
         """The ids of all runs that earlier executions enqueued, by key."""
         return {key: run for step in self._rows for key, run in self.runs_at(step).items()}
+
+    @cached_property
+    def _seems_woken(self) -> bool:
+        """Whether the task resumes after a wait that an earlier release began, and so did not mark.
+
+        The counters show errors and crashes. A deploy, a Snooze and a manual retry leave none, so there must
+        also be a trace of a wait: its record, a message, or a child that was awaited.
+        """
+        if self._run.attempt or self._run.claims > 1:
+            return False
+        if self._has_recorded_wait:
+            return True
+        messages = Message.objects.using(self._using).filter(workflow_id=self._run.id)
+        ids = [run for runs in self._ids.values() for run in runs]
+        awaited = WorkflowStatus.objects.using(self._using).filter(pk__in=ids, awaited=True)
+        return through_outages(lambda: messages.exists() or awaited.exists(), self._using)
 
     @cached_property
     def _ids(self) -> dict[int, list[str]]:

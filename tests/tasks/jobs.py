@@ -51,6 +51,20 @@ async def hand_out_async(context, attempts, how):
 
 
 @task
+def hand_out_once(waits):
+    deliver.enqueue(next(clock))
+    if waits:
+        sleep(60)
+    raise ConnectionError
+
+
+@task
+def wait_for(what):
+    child = deliver.using(delay=30).enqueue(next(clock))
+    return {"message": recv, "time": lambda: sleep(60), "child": child.result}[what]()
+
+
+@task
 def ask():
     child = deliver.enqueue(next(clock))
     return [recv(), child.result()]

@@ -8,7 +8,7 @@ import pytest
 
 from django_durable import control, send
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.testing import drain
+from django_durable.testing import drain, shift
 from django_durable.testing.draining import EndlessDrain
 from tests.tasks.delivery import deliver, done
 
@@ -71,6 +71,38 @@ def test_a_task_that_wakes_keeps_the_job_that_it_enqueued_before_the_wait(jobs, 
     result.refresh()
     assert (result.return_value, done) == (["yes", 0], [0])
     assert "other arguments" in caplog.text
+
+
+def test_a_manual_retry_of_a_task_that_has_waited_enqueues_its_new_job(jobs):
+    result = jobs.hand_out_once.enqueue(waits=True)
+    drain()
+    shift(61)
+    drain()
+    control.retry(result.id)
+    drain()
+    assert done == [0, 2]  # the execution that woke returned the recorded job
+
+
+def test_a_task_of_an_earlier_release_that_starts_over_enqueues_its_new_job(jobs):
+    result = jobs.hand_out_once.enqueue(waits=False)
+    drain()
+    assert StepOutput.objects.update(fingerprints=None)
+    control.retry(result.id)  # like a deploy, it leaves no trace in the run's counters
+    drain()
+    assert done == [0, 1]
+
+
+@pytest.mark.parametrize("what", ["message", "time", "child"])
+def test_a_task_of_an_earlier_release_that_wakes_keeps_its_job(jobs, what):
+    result = jobs.wait_for.enqueue(what)
+    drain()
+    assert StepOutput.objects.update(fingerprints=None)
+    if what == "message":
+        send(result.id, "yes")
+    shift(61)
+    drain()
+    result.refresh()
+    assert (result.status, done) == ("SUCCESSFUL", [0])
 
 
 def test_a_retry_keeps_the_job_whose_result_is_recorded(jobs):
