@@ -27,7 +27,10 @@ WHERE w.completed_at IS NOT NULL AND w.status = %(status)s AND w.executor_id IS 
                     SELECT e.value, e.serialization FROM durable_event AS e WHERE e.workflow_id = starter.id
                 ) AS known (payload, serialization)
                 WHERE known.serialization <> 'json' OR strpos(known.payload, to_json(w.id)::text) > 0
-            ) OR EXISTS (SELECT FROM durable_step_output AS s WHERE s.workflow_id = starter.id AND s.child = w.id)
+            ) OR (
+                -- not EXISTS, for which a plan made while the table was small reads all of it
+                SELECT true FROM durable_step_output AS s WHERE s.workflow_id = starter.id AND s.child = w.id LIMIT 1
+            ) IS NOT NULL
             ELSE true
         END
     )
