@@ -150,7 +150,14 @@ LINE = {
         50,
     ),
     "update_revoked_claims": Wanted(
-        {"ids": IDS, "tokens": TOKENS, "steps": [99] * 20, "servers": [None] * 20, "ages": [1.0] * 20},
+        {
+            "ids": IDS,
+            "tokens": TOKENS,
+            "steps": [99] * 20,
+            "servers": [None] * 20,
+            "xids": [None] * 20,
+            "ages": [1.0] * 20,
+        },
         900,
         sorts=True,
     ),

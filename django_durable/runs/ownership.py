@@ -59,12 +59,13 @@ def _build_check(writes: Mapping[Fence, Sequence[int]]) -> list[Statement]:
     ]
     if not expected:
         return []
-    ids, tokens, numbers, servers, ages = zip(*expected, strict=True)
+    ids, tokens, numbers, servers, xids, ages = zip(*expected, strict=True)
     params = {
         "ids": text_array(ids),
         "tokens": uuid_array(tokens),
         "steps": plain_array(numbers),
         "servers": plain_array(servers),
+        "xids": plain_array(xids),
         "ages": plain_array(ages),
     }
     return [("update_revoked_claims", params)]
@@ -76,15 +77,15 @@ def fetch_as_owner(fence: Fence, statement: str, using: str, **values: object) -
     return fetch_checked([(statement, params)], [fence], using)[0]
 
 
-def lock_own_run(fence: Fence, using: str) -> int:
+def lock_own_run(fence: Fence, using: str) -> tuple[int, int]:
     """Lock the run's row for the rest of the transaction, or raise Superseded.
 
-    Return the server's start time, which is the witness of a transaction that writes no checkpoint.
+    Return the server's start time and the transaction's id, which witness a write without a checkpoint.
     """
     rows = fetch_as_owner(fence, "lock_own_run", using)
     if not rows:
         raise Superseded(fence)
-    return int(rows[0][0])
+    return int(rows[0][0]), int(rows[0][1])
 
 
 def still_owned(fences: Set[Fence], using: str) -> Set[Fence]:

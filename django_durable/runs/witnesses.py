@@ -9,8 +9,11 @@ transaction and round trip. If one is missing, the claim is revoked. The write t
 superseded execution, and the worker replays the run from the records that are left.
 
 The witness of a checkpoint is its row. A write that leaves no checkpoint, such as an event that a step sets,
-is witnessed by the start time of the server that committed it. A new checkpoint replaces the witnesses that
-it checked, because a server that has a commit also has all earlier ones.
+is witnessed by the start time of the server that committed it. A plain restart changes that time too, so the
+write also counts as present if its transaction is still the last one to have locked the run's row.
+
+A new checkpoint replaces the witnesses that it checked, because a server that has a commit also has all
+earlier ones.
 """
 
 from __future__ import annotations
@@ -30,6 +33,7 @@ class Witness(NamedTuple):
 
     step: int | None = None
     server: int | None = None
+    xid: int | None = None  # the latest transaction on that server, if known
 
 
 class Witnesses:
@@ -58,10 +62,12 @@ class Witnesses:
                     self._confirmed_at.popitem(last=False)
             self._add(Witness(step=step))
 
-    def confirm_write(self, server: int) -> None:
-        """Add a committed write that left no checkpoint."""
+    def confirm_write(self, server: int, xid: int | None = None) -> None:
+        """Add a committed write that left no checkpoint, in place of earlier ones on the same server."""
         with self._lock:
-            self._add(Witness(server=server))
+            for earlier in [witness for witness in self._confirmed_at if witness.server == server]:
+                del self._confirmed_at[earlier]
+            self._add(Witness(server=server, xid=xid))
 
     def confirm_deletion(self, server: int) -> None:
         """Add a committed write that deleted checkpoints, which therefore witness nothing any more."""

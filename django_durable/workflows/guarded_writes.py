@@ -56,14 +56,14 @@ def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
 
 
 def _while_owned(context: WorkflowContext, act: Callable[[], R], *, own_row_first: bool) -> R:
-    def transact() -> tuple[R, int]:
+    def transact() -> tuple[R, tuple[int, int]]:
         with read_committed(context.using), transaction.atomic(using=context.using):
             if own_row_first:
-                server = lock_own_run(context.fence, context.using)
-                return act(), server
+                witness = lock_own_run(context.fence, context.using)
+                return act(), witness
             return act(), lock_own_run(context.fence, context.using)
 
-    value, server = through_conflicts(transact, context.using, waits_for_locks=True)
+    value, witness = through_conflicts(transact, context.using, waits_for_locks=True)
     if current() is None:  # No record depends on the progress that a body reports.
-        context.witnesses.confirm_write(server)
+        context.witnesses.confirm_write(*witness)
     return value

@@ -117,6 +117,6 @@ def _retried(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -
 
 def _drop(context: WorkflowContext, origin: FailureOrigin, delay: timedelta) -> None:
     with read_committed(context.using), transaction.atomic(using=context.using):
-        server = lock_own_run(context.fence, context.using)
+        server, _ = lock_own_run(context.fence, context.using)
         go_on({context.run.id: origin}, context.using, delay=delay)
     context.witnesses.confirm_deletion(server)

@@ -7,10 +7,18 @@
 WITH lost AS MATERIALIZED (
     SELECT witness.id, witness.token
     FROM unnest(
-        %(ids)s::text[], %(tokens)s::uuid[], %(steps)s::int[], %(servers)s::bigint[], %(ages)s::float8[]
-    ) AS witness (id, token, step, server, age)
+        %(ids)s::text[], %(tokens)s::uuid[], %(steps)s::int[], %(servers)s::bigint[], %(xids)s::xid8[],
+        %(ages)s::float8[]
+    ) AS witness (id, token, step, server, xid, age)
     WHERE CASE
-        WHEN witness.step IS NULL THEN witness.server <> {{server_start}}
+        WHEN witness.server = {{server_start}} THEN false
+        -- A row's xmax names the last transaction that locked it. pg_xact_status() fails for one in the future.
+        WHEN witness.xid < pg_snapshot_xmax(pg_current_snapshot()) THEN (
+            SELECT w.xmax = witness.xid::xid AND pg_xact_status(witness.xid) = 'committed'
+            FROM durable_workflow_status AS w
+            WHERE w.id = witness.id
+        ) IS NOT TRUE
+        WHEN witness.step IS NULL THEN true
         -- not EXISTS, for which the planner may read the whole table
         WHEN (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = witness.id AND s.step = witness.step)
             THEN false
