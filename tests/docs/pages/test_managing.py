@@ -1,0 +1,123 @@
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import pytest
+
+from django_durable import control, step, workflow
+from django_durable.exceptions import TransitionRefused
+from django_durable.testing import drain, fail_step
+
+
+@pytest.fixture
+def page(load_page):
+    suppliers, catalog = Mock(), Mock()
+    suppliers.price_list.return_value, catalog.update.return_value = "prices", "saved"
+    page = load_page("guides/managing.md", suppliers=suppliers, catalog=catalog)
+    page.run_snippet("limit=1000")  # imports control
+    return page
+
+
+@pytest.fixture
+def finished(page):
+    run = page.import_prices.enqueue("acme")
+    drain()
+    return run
+
+
+@pytest.fixture
+def failed(page):
+    with fail_step(page.save, OSError("disk full")):
+        run = page.import_prices.enqueue("acme")
+        drain()
+    assert run.status == "ERROR"
+    return run
+
+
+def calls(page):
+    return page.suppliers.price_list.call_count, page.catalog.update.call_count
+
+
+def test_a_retry_repeats_only_the_failed_step(page, failed):
+    page.run_snippet("run.retry()", run_id=failed.id)
+    drain()
+    assert (failed.result(), calls(page)) == ("saved", (1, 1))
+
+
+def test_a_cancelled_run_can_be_resumed(page):
+    page.run_snippet("run.cancel(", run=page.import_prices.enqueue("acme"))
+    assert (page.run.status, drain()) == ("CANCELLED", 0)
+    page.run_snippet("run.resume()")
+    drain()
+    assert page.run.result() == "saved"
+
+
+def test_a_rewind_repeats_the_steps_from_the_chosen_one(page, finished):
+    page.catalog.update.return_value = "fixed"
+    page.run_snippet("run.rewind(", run=finished)
+    drain()
+    assert (finished.result(), calls(page)) == ("fixed", (1, 2))
+
+
+def test_a_fork_leaves_the_original_alone_and_starts_at_the_first_step_by_default(page, finished):
+    page.catalog.update.return_value = "fixed"
+    page.run_snippet("run.fork(", run=finished)
+    drain()
+    assert (finished.result(), page.copy.result(), calls(page)) == ("saved", "fixed", (1, 2))
+    finished.fork()
+    drain()
+    assert calls(page) == (2, 3)
+
+
+def test_a_rewind_keeps_the_idempotency_key_and_a_fork_does_not(db):
+    keys = []
+
+    @step
+    def charge(*, idempotency_key):
+        keys.append(idempotency_key)
+
+    @workflow
+    def pay():
+        charge()
+
+    run = pay.enqueue()
+    drain()
+    run.rewind(to_step=1)
+    drain()
+    run.fork()
+    drain()
+    assert keys[0] == keys[1] != keys[2]
+
+
+def test_a_list_skips_runs_whose_status_forbids_the_change(page, finished, failed):
+    page.run_snippet("limit=1000")
+    assert page.retried == [failed.id]
+    assert control.cancel([finished.id, failed.id]) == [failed.id]
+    with pytest.raises(TransitionRefused):
+        finished.cancel()
+
+
+def test_the_steps_are_listed(page, failed, capsys):
+    page.run_snippet("run.steps()", run=failed)
+    assert capsys.readouterr().out == "1 download prices\n2 save failed\n"
+    assert [call.number for call in control.steps(failed.id)] == [1, 2]
+    assert control.events(failed.id) == {}
+
+
+def test_runs_are_found_and_counted(page, finished):
+    page.import_prices.using(attributes={"country": "fr"}).enqueue("other")
+    page.run_snippet("attributes=")
+    page.run_snippet("control.counts")
+    assert [run.attributes for run in page.pending] == [{"country": "de"}]
+    assert page.by_status == {"ENQUEUED": 2, "SUCCESS": 1}
+    assert list(page.by_hour.values()) == [1]
+    assert control.counts(status="ENQUEUED", by="queue") == {"default": 2}
+
+
+def test_a_paused_queue_starts_nothing(page):
+    page.run_snippet("control.pause")
+    page.import_prices.enqueue("acme")
+    (queue,) = control.queues()
+    assert (queue.name, queue.waiting, queue.is_paused, drain()) == ("default", 1, True, 0)
+    page.run_snippet("control.unpause")
+    assert drain() == 1

@@ -1,0 +1,117 @@
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import pytest
+
+from django_durable import control, workflow
+from django_durable.exceptions import StepRetriesExhausted
+from django_durable.testing import drain, fail_step, shift
+
+
+@pytest.fixture
+def page(load_page):
+    payments, warehouse = Mock(), Mock()
+    payments.charge.return_value, payments.invoice.return_value = "charged", "invoiced"
+    warehouse.ship.return_value = "shipped"
+    return load_page("guides/retries.md", payments=payments, warehouse=warehouse)
+
+
+def drain_after(*delays):
+    drain()
+    for delay in delays:
+        shift(delay)
+        drain()
+
+
+def test_a_step_waits_between_attempts_and_keeps_its_key(page):
+    page.payments.charge.side_effect = [ConnectionError, ConnectionError, "charged"]
+    run = page.pay.enqueue(7)
+    drain()
+    assert run.status == "WAITING"
+    drain_after(10, 20)
+    assert (run.result(), run.steps()[0].attempts) == ("charged", 3)
+    (key,) = {call.kwargs["idempotency_key"] for call in page.payments.charge.call_args_list}
+    assert key
+
+
+def test_other_errors_are_not_retried(page):
+    page.payments.charge.side_effect = ValueError
+    run = page.pay.enqueue(7)
+    drain()
+    assert (run.status, page.payments.charge.call_count) == ("ERROR", 1)
+
+
+def test_a_workflow_can_catch_the_end_of_the_attempts(page):
+    page.payments.charge.side_effect = ConnectionError
+    failed, handled = page.pay.enqueue(7), page.pay_or_invoice.enqueue(8)
+    drain_after(10, 20, 40)
+    with pytest.raises(StepRetriesExhausted) as raised:
+        failed.result()
+    assert (raised.value.attempts, len(raised.value.errors)) == (4, 4)
+    assert handled.result() == "invoiced"
+
+
+def test_a_run_continues_from_the_failed_step_automatically_and_by_hand(page):
+    with fail_step(page.ship, OSError, times=3):
+        run = page.fulfil.enqueue(7)
+        drain()
+        assert run.status == "DELAYED"
+        drain_after(60, 60)
+    assert run.status == "ERROR"
+    run.retry()
+    drain()
+    assert (run.result(), page.warehouse.reserve.call_count) == ("shipped", 1)
+
+
+def test_a_handled_failure_stays_recorded(page):
+    @workflow
+    def sell():
+        return page.pay_or_invoice.call(7), page.ship(7)
+
+    page.payments.charge.side_effect = ConnectionError
+    with fail_step(page.ship, OSError):
+        run = sell.enqueue()
+        drain_after(10, 20, 40)
+    run.retry()
+    drain()
+    assert run.result() == ("invoiced", "shipped")
+    assert (page.payments.charge.call_count, page.payments.invoice.call_count) == (4, 1)
+
+
+def test_a_retry_starts_a_new_child_and_keeps_the_old_one(page):
+    @workflow(max_attempts=2, backoff=lambda attempt, error: 0)
+    def sell():
+        try:
+            page.ship(7)
+        finally:
+            page.pay(7)
+
+    with fail_step(page.ship, OSError):
+        sell.using(id="order-7").enqueue()
+        drain()
+    assert {child.id for child in control.list_workflows(parent="order-7")} == {"order-7-2", "order-7-2.2"}
+    assert page.payments.charge.call_count == 2
+
+
+def test_a_compensated_run_fails_and_a_rewind_reserves_again(page):
+    with fail_step(page.charge, ConnectionError, times=4):
+        run = page.buy.enqueue(7)
+        drain_after(10, 20, 40)
+    assert (run.status, page.warehouse.release.call_count) == ("ERROR", 1)
+    run.rewind(to_step=1)
+    drain()
+    assert (run.result(), page.warehouse.reserve.call_count) == ("shipped", 2)
+
+
+def test_a_step_that_snoozes_is_called_again(page):
+    @workflow
+    def track():
+        page.wait_until_delivered(7)
+
+    page.warehouse.is_delivered.side_effect = [False, False, True]
+    run = track.enqueue()
+    drain_after(3600)
+    assert run.status == "DELAYED"
+    drain_after(3600)
+    assert run.status == "SUCCESS"

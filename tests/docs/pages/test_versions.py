@@ -1,0 +1,67 @@
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import pytest
+
+from django_durable import send
+from django_durable.testing import drain
+from tests.declarations import undeclare
+
+
+@pytest.fixture
+def page(load_page):
+    return load_page("guides/versions.md", payments=Mock(), fraud=Mock())
+
+
+@pytest.fixture
+def old_run(page):
+    """A run of the first version, which is waiting for its message."""
+    run = page.fulfil.enqueue(1)
+    drain()
+    return run
+
+
+def finish(*runs):
+    for run in runs:
+        send(run.id, None, "packed")
+    drain()
+    return {run.status for run in runs}
+
+
+def test_a_replay_finds_the_added_step(page, old_run, capsys):
+    page.run_snippet("control.replay", run_id=old_run.id)
+    assert page.replay.fits
+    page.run_snippet("# Breaks", __name__="shop.workflows")
+    page.run_snippet("control.replay")
+    report = capsys.readouterr().out
+    assert "check_fraud" in report
+    assert "charge" in report
+    assert finish(old_run) == {"ERROR"}
+
+
+def test_a_patch_applies_to_new_runs_only(page, old_run):
+    page.run_snippet("# Breaks", __name__="shop.workflows")
+    page.run_snippet("if patch(")
+    page.run_snippet("control.replay", run_id=old_run.id)
+    assert page.replay.fits
+    assert finish(old_run, page.fulfil.enqueue(2)) == {"SUCCESS"}
+    page.fraud.check.assert_called_once_with(2)
+
+
+def test_a_run_waits_for_its_version_until_it_is_forked_to_another(page, old_run):
+    finish(old_run)
+    page.run_snippet("control.replay", run_id=old_run.id)  # imports control
+    run = page.fulfil.using(app_version="1.4").enqueue(2)
+    drain()
+    page.run_snippet("control.counts")
+    assert page.unfinished == {"1.4": 1}
+    page.run_snippet("control.fork", run_id=run.id)
+    page.run_snippet("control.counts")
+    assert page.unfinished == {"1.5": 1}
+
+
+def test_an_alias_continues_the_runs_of_the_old_name(page, old_run):
+    undeclare("shop.workflows.fulfil")
+    page.run_snippet("aliases=", __name__="shop.workflows")
+    assert finish(old_run) == {"SUCCESS"}

@@ -1,0 +1,48 @@
+from __future__ import annotations
+
+from datetime import timedelta
+from unittest.mock import Mock
+
+import pytest
+
+from django_durable import send
+from django_durable.testing import drain, shift
+
+
+@pytest.fixture
+def page(load_page):
+    return load_page("guides/waiting.md", warehouse=Mock(pick=str.upper))
+
+
+def test_a_run_sleeps_for_three_days(page, mailoutbox):
+    run = page.onboard.enqueue("ada@example.org")
+    drain()
+    assert (run.status, len(mailoutbox)) == ("WAITING", 0)
+    shift(timedelta(days=3))
+    drain()
+    assert (run.status, len(mailoutbox)) == ("SUCCESS", 1)
+
+
+def test_a_parent_gets_the_results_of_its_children(page):
+    run = page.pack_order.enqueue(["cup", "plate"])
+    drain()
+    assert run.result() == ["BOX", "CUP", "PLATE"]
+
+
+def test_a_wait_ends_with_the_message_or_the_timeout(page):
+    early, _ = page.deliver.enqueue(1), page.deliver.enqueue(2)
+    drain()
+    send(early.id, "parcel 1", "packed")
+    shift(timedelta(days=2))
+    drain()
+    page.warehouse.ship.assert_called_once_with("parcel 1")
+    page.warehouse.escalate.assert_called_once_with(2)
+
+
+def test_a_new_round_keeps_the_messages_and_drops_the_history(page, monkeypatch):
+    monkeypatch.setattr("shop.workflows.range", lambda stop: range(2), raising=False)  # short rounds
+    run = page.count_points.enqueue()
+    for points in (1, 2, 3, "close account"):
+        send(run, points, "points")
+    drain()
+    assert (run.result(), len(run.steps())) == (6, 2)
