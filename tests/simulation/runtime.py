@@ -26,6 +26,8 @@ from importlib import import_module
 from types import ModuleType, SimpleNamespace
 from typing import Any
 
+from django.db.backends.signals import connection_created
+
 from tests.simulation.scheduler import Scheduler
 
 ENGINE = ("claims", "database", "maintenance", "runs", "worker", "workflows")
@@ -186,6 +188,10 @@ class Runtime:
                 initial.seed(random.random())
             else:
                 setattr(module, name, copy(initial))
+        # A killed worker never disconnects its receivers. Those of modules have a dispatch_uid.
+        connection_created.receivers = [
+            each for each in connection_created.receivers if isinstance(each[0][0], str)
+        ]
         notices = import_module("django_durable.database.notices")
         notices._throttle = notices.Throttle(notices.PER_SECOND)
         import_module("django_durable.runs.parents_waiting_forever")._counting_those_that_wait.cache_clear()
