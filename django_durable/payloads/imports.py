@@ -113,7 +113,8 @@ def _defines(module: ast.Module, name: str) -> bool:
     for statement in _top_level(module):
         match statement:
             case ast.ClassDef() | ast.FunctionDef() | ast.AsyncFunctionDef() if statement.name == name:
-                if isinstance(statement, ast.ClassDef) or statement.decorator_list:  # tasks are decorated
+                # Tasks and dataclasses are decorated; enums, named tuples and errors have a base class.
+                if statement.decorator_list or (isinstance(statement, ast.ClassDef) and statement.bases):
                     return True
             case ast.Assign([ast.Name(target)], ast.Call(args=[ast.Constant(given), *_])):
                 if target == given == name:  # Colour = Enum("Colour", ...)

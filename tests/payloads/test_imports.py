@@ -56,12 +56,13 @@ def test_a_class_outside_installed_apps_is_imported(project, module, files):
         ("late", {"late.py": ACTS}),
         ("late", {"late.py": ENUM + ACTS}),
         ("late", {"late.py": "from os import getpid as Colour\npid = Colour()\n"}),
+        ("late", {"late.py": "class Colour: ...\nprinted = print('running')\n"}),
         ("late.types", {"late.py": ACTS}),
         ("late.types", {"late/__init__.py": ACTS, "late/types.py": ENUM}),
         ("late.script", {"late/script.py": ENUM + ACTS}),
         ("late.__main__", {"late/__init__.py": "", "late/__main__.py": ENUM}),
     ],
-    ids=["script", "with the class", "imported name", "as a package", "parent", "folder", "main"],
+    ids=["script", "with the class", "imported name", "no base", "as a package", "parent", "folder", "main"],
 )
 def test_a_script_is_not_imported(project, module, files):
     project(files)
