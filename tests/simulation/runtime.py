@@ -28,9 +28,10 @@ from typing import Any
 
 from django.db.backends.signals import connection_created
 
+import django_durable
 from tests.simulation.scheduler import Scheduler
 
-ENGINE = ("claims", "database", "maintenance", "runs", "worker", "workflows")
+NOT_ENGINE = {"admin", "agents", "management", "migrations", "tasks", "templatetags", "testing"}
 EPOCH = 4_000_000_000  # the Unix time at which each simulation begins
 UPTIME = 1000.0
 TICK = 1e-6  # reading the clock takes time, or a loop that waits for it would never end
@@ -166,15 +167,20 @@ _STAND_INS = [
 ]
 
 
+def _import_engine() -> None:
+    """Import all modules that a worker may import later, so that none keeps the real clock or threads."""
+    for folder in pkgutil.iter_modules(django_durable.__path__):
+        if folder.ispkg and folder.name not in NOT_ENGINE:
+            package = import_module(f"django_durable.{folder.name}")
+            for found in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
+                import_module(found.name)
+
+
 class Runtime:
     """Installs the stand-ins, and resets the state of the engine's modules before each seed."""
 
     def __init__(self, *more_stand_ins: tuple[object, object]) -> None:
-        for folder in ENGINE:
-            package = import_module(f"django_durable.{folder}")
-            for found in pkgutil.iter_modules(package.__path__):
-                if not found.name.startswith("isolated_"):
-                    import_module(f"{package.__name__}.{found.name}")
+        _import_engine()
         self._stand_ins = {id(real): stand_in for real, stand_in in (*_STAND_INS, *more_stand_ins)}
         self._state: list[tuple[ModuleType, str, Any]] = []
         for name, module in sorted(sys.modules.items()):
@@ -197,13 +203,12 @@ class Runtime:
         import_module("django_durable.runs.parents_waiting_forever")._counting_those_that_wait.cache_clear()
 
     def _install(self, module: ModuleType) -> None:
-        is_engine = module.__name__.split(".")[1] in ENGINE
         for name, value in list(vars(module).items()):
             if id(value) in self._stand_ins:
                 setattr(module, name, self._stand_ins[id(value)])
             elif isinstance(value, type) and value.__module__ == module.__name__:
                 self._replace_defaults(value.__init__)
-            elif is_engine and name.startswith("_") and name.islower() and not name.startswith("__"):
+            elif name.startswith("_") and name.islower() and not name.startswith("__"):
                 if isinstance(value, type(threading.Lock())):
                     self._state.append((module, name, Lock()))
                 elif isinstance(value, MutableMapping | list | set | random.Random):
