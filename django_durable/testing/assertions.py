@@ -41,7 +41,8 @@ def enqueued(workflow: Any = None, *, queue: str | None = None) -> list[Enqueued
 def assert_enqueued(workflow: Any, *args: Any, **kwargs: Any) -> Enqueued:
     """Assert that a run with exactly these arguments waits to start, and return the first match.
 
-    If the function is registered here, positional, keyword and default arguments compare as equal.
+    For a workflow that is registered here, positional, keyword and default arguments compare as equal.
+    The arguments of a task are compared as they were written.
     """
     found = enqueued(workflow)
     wanted = _call(workflow, args, kwargs)
@@ -63,11 +64,14 @@ def assert_not_enqueued(workflow: Any) -> None:
 
 def _call(workflow: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     try:
-        declaration = workflows.get(workflow) if isinstance(workflow, str) else workflow.declaration
+        declaration = getattr(workflow, "declaration", None) or workflows.get(_name(workflow))
         return declaration.arguments(args, kwargs)
     except (UnknownWorkflow, TypeError):  # not registered, or the arguments do not fit
         return args, kwargs
 
 
 def _name(workflow: Any) -> str:
-    return workflow if isinstance(workflow, str) else str(workflow.name)
+    """Return the name that the runs of a workflow or task have. A task's own `name` lacks its module."""
+    if isinstance(workflow, str):
+        return workflow
+    return str(getattr(workflow, "module_path", None) or workflow.name)
