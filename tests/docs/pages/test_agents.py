@@ -1,0 +1,103 @@
+from __future__ import annotations
+
+from datetime import timedelta
+from unittest.mock import AsyncMock, Mock
+
+import pytest
+from django.http import Http404
+
+from django_durable import get_event, workflow
+from django_durable.models import Limit
+from django_durable.testing import drain, freeze
+
+pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
+
+from pydantic_ai import Agent
+from pydantic_ai.messages import ModelResponse, TextPart, ToolCallPart, ToolReturnPart
+from pydantic_ai.models.function import FunctionModel
+from pydantic_ai.models.test import TestModel
+
+
+def script(messages, info):
+    """Look the order up, refund it, and tell the customer."""
+    results = [part for message in messages for part in message.parts if isinstance(part, ToolReturnPart)]
+    if len(results) == 2:
+        return ModelResponse(parts=[TextPart(f"Done: {results[-1].content}")])
+    return ModelResponse(parts=[ToolCallPart("refund" if results else "look_up", {"order": 7})])
+
+
+@pytest.fixture
+def page(load_page, settings):
+    settings.SUPPORT_MODEL = FunctionModel(script)
+    orders = Mock(describe=AsyncMock(return_value="one cup"), refund=AsyncMock(return_value="refunded"))
+    return load_page("agents.md", orders=orders)
+
+
+@pytest.fixture
+def run(page):
+    """A run that is waiting for the approval of its refund."""
+    Limit.objects.set("function", max_starts=500, per=timedelta(minutes=1))
+    page.run_snippet("answer_customer.enqueue")
+    drain()
+    assert page.run.status == "WAITING"
+    return page.run
+
+
+def test_the_view_lists_and_approves_the_refund(page, run, rf):
+    get = rf.get("/")
+    get.user = Mock()
+    (call,) = page.approvals(get, run.id).context_data["calls"]
+    assert (call["tool"], call["arguments"]) == ("refund", {"order": 7})
+    page.orders.refund.assert_not_called()
+
+    post = rf.post("/", {"decision": "approve", "call": call["id"]})
+    post.user = Mock()
+    page.approvals(post, run.id)
+    drain()
+    assert (run.result(), get_event(run.id, "approval")) == ("Done: refunded", [])
+
+
+def test_requests_are_counted_and_a_fork_repeats_only_the_last(page, run):
+    page.run_snippet('["usage"]')
+    assert page.usage.keys() == {"requests", "tool_calls", "input_tokens", "output_tokens"}
+    assert Limit.objects.in_use()[0].starts == 2
+    page.run_snippet("run.fork")
+    drain()
+    assert (len(page.requests), page.second_opinion.status) == (2, "WAITING")
+    assert (Limit.objects.in_use()[0].starts, page.orders.describe.await_count) == (3, 1)
+
+
+def ask(page, *tools):
+    """Run an agent that has the capability of the last snippet."""
+    agent = Agent(TestModel(), name="helper", tools=tools, capabilities=[page.durability])
+
+    @workflow
+    async def ask_helper():
+        return (await agent.run("Hello")).output
+
+    run = ask_helper.enqueue()
+    drain()
+    return run
+
+
+def test_a_tool_gets_its_own_attempts(page):
+    answers = Mock(side_effect=[ConnectionError, "one cup"])
+
+    async def look_up() -> str:
+        return answers()
+
+    page.run_snippet("StepOptions")
+    with freeze() as clock:
+        run = ask(page, look_up)
+        clock.shift(60)
+        drain()
+    assert "one cup" in run.result()
+
+
+def test_the_view_streams_only_the_runs_of_the_session(page):
+    page.run_snippet("write_to")
+    run = ask(page)
+    response = page.agent_events(Mock(session={"runs": [run.id]}), run.id)
+    assert b"".join(response.streaming_content).startswith(b'data: {"request": 1}\n\ndata: {"text": ')
+    with pytest.raises(Http404):
+        page.agent_events(Mock(session={}), run.id)

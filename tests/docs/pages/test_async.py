@@ -1,0 +1,52 @@
+from __future__ import annotations
+
+from unittest.mock import AsyncMock, Mock
+
+import pytest
+
+from django_durable import get_event, send, workflow
+from django_durable.testing import drain
+
+PRICES = {"dhl": 7, "ups": 5}
+
+
+@pytest.fixture
+def page(load_page):
+    quote = AsyncMock(side_effect=lambda carrier, parcel: PRICES[carrier])
+    return load_page("guides/async.md", carriers=Mock(quote=quote))
+
+
+def test_a_task_group_calls_steps(page):
+    run = page.lowest_quote.enqueue("parcel")
+    drain()
+    assert run.result() == 5
+
+
+def test_two_tasks_wait_for_messages(page):
+    run = page.get_signatures.enqueue()
+    drain()
+    assert run.status == "WAITING"
+    send(run.id, "Grace", "seller")
+    send(run.id, "Ada", "buyer")
+    drain()
+    assert run.result() == ["Ada", "Grace"]
+
+
+def test_keyed_calls_are_replayed_in_another_order(page, monkeypatch):
+    monkeypatch.setattr("shop.workflows.set", list, raising=False)
+    run = page.compare_carriers.enqueue(["dhl", "ups"], "parcel")
+    drain()
+    monkeypatch.setattr("shop.workflows.set", reversed)
+    send(run.id, "dhl", "choice")
+    drain()
+    assert (run.result(), page.carriers.quote.await_count) == (7, 2)
+
+
+def test_a_step_that_is_not_cancelled_reports_its_progress_to_the_end(page):
+    @workflow
+    def dispatch():
+        page.print_labels(["a", "b"])
+
+    run = dispatch.enqueue()
+    drain()
+    assert (get_event(run.id, "progress"), page.carriers.print_label.call_count) == (1, 2)

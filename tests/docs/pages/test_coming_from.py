@@ -1,0 +1,64 @@
+from __future__ import annotations
+
+from dataclasses import replace
+from unittest.mock import Mock
+
+import pytest
+
+from django_durable import control, workflow
+from django_durable.testing import assert_enqueued, drain, shift
+
+
+@pytest.fixture
+def page(load_page):
+    return load_page("coming-from.md", crm=Mock())
+
+
+def test_a_ported_task_is_retried(page):
+    page.crm.sync.side_effect = [ConnectionError, None]
+    result = page.sync_customer.enqueue(7)
+    assert_enqueued(page.sync_customer, 7)
+    drain()
+    shift(60)
+    drain()
+    result.refresh()
+    assert (result.status, page.crm.sync.call_count) == ("SUCCESSFUL", 2)
+
+
+def test_a_chord_continues_after_all_its_children(page):
+    page.crm.stale_customer_ids.return_value = [1, 2]
+    page.sync_all.enqueue()
+    drain()
+    assert [call[0] for call in page.crm.method_calls] == ["stale_customer_ids", "sync", "sync", "report"]
+    page.crm.report.assert_called_once_with(2)
+
+
+def deadlines():
+    return [run.deadline for run in control.list_workflows()]
+
+
+def test_a_workflow_that_enqueues_itself_shares_its_deadline(db):
+    @workflow(timeout=60)
+    def repeat(left):
+        if left:
+            repeat.using(timeout=600).enqueue(left - 1)
+
+    repeat.enqueue(1)
+    drain()
+    first, second = deadlines()
+    assert first == second
+
+
+def test_batches_that_a_step_enqueues_have_their_own_deadlines(page):
+    page.crm.archive.side_effect = [1000, 1000, 0]
+    page.archive.enqueue()
+    assert drain() == 3
+    assert len(set(deadlines())) == 3
+
+
+def test_tasks_that_enqueue_tasks_have_their_own_deadlines(page):
+    limited = replace(page.sync_customer, timeout=60)
+    page.crm.sync.side_effect = lambda left: left and limited.enqueue(left - 1)
+    limited.enqueue(1)
+    drain()
+    assert len(set(deadlines())) == 2
