@@ -136,6 +136,24 @@ def check_listen_alias(**_: Any) -> list[CheckMessage]:
     ]
 
 
+@register(TAG, deploy=True)
+def check_retention(**_: Any) -> list[CheckMessage]:
+    """W007: successful runs are never deleted.
+
+    Failed runs are few, and a project may well keep them until somebody has looked at them.
+    """
+    if _fault(settings) or settings().retention.get("SUCCESS") is not None:
+        return []
+    return [
+        Warning(
+            "Successful runs are kept forever, so the tables of django_durable will grow without limit.",
+            hint="Set DURABLE['RETENTION'], for example to {'SUCCESS': 7 * 86_400} for a week. To keep all "
+            "runs, or if you delete them with durable_prune, add durable.W007 to SILENCED_SYSTEM_CHECKS.",
+            id="durable.W007",
+        )
+    ]
+
+
 def _fault(attempt: Callable[[], object]) -> Fault | None:
     try:
         attempt()

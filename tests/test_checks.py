@@ -136,6 +136,24 @@ def test_values_that_do_not_fit_together_are_warned_of(settings, durable, warned
     assert ids() == warned
 
 
+@pytest.mark.parametrize(
+    ("retention", "reported"),
+    [
+        ({}, ["durable.W007"]),
+        ({"SUCCESS": None}, ["durable.W007"]),
+        ({"ERROR": 60}, ["durable.W007"]),
+        ({"SUCCESS": 60}, []),
+        ({"SUCCESS": 0}, []),
+        ("a week", ["durable.E003"]),
+    ],
+    ids=str,
+)
+def test_the_deployment_checks_warn_if_successful_runs_are_kept_forever(settings, retention, reported):
+    settings.DURABLE = {"RETENTION": retention}
+    messages = run_checks(tags=[checks.TAG], include_deployment_checks=True)
+    assert [message.id for message in messages] == reported
+
+
 @pytest.mark.django_db
 class TestTheServer:
     def test_a_supported_server_version_gets_no_message(self):
