@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
+
+from tests.docs.project_files import write_file
 
 ROOT = Path(__file__).resolve().parents[2]
 BLOCK = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -16,10 +19,11 @@ PAGES = ("README.md", "docs/quickstart.md")
 def main() -> int:
     with TemporaryDirectory() as folder:
         for page in PAGES:
-            text = (ROOT / page).read_text()
-            code = "".join(block[1] for block in BLOCK.finditer(text))
-            Path(folder, f"{Path(page).stem.lower()}.py").write_text(code)
-        return subprocess.run([sys.executable, "-m", "mypy", *Path(folder).iterdir()], cwd=ROOT).returncode
+            app = f"{Path(page).stem.lower()}_shop"  # the example project also has an app called shop
+            for code in BLOCK.findall((ROOT / page).read_text()):
+                write_file(Path(folder), re.sub(r"\bshop\b", app, code))
+        command = [sys.executable, "-m", "mypy", *Path(folder).iterdir()]
+        return subprocess.run(command, cwd=ROOT, env=os.environ | {"MYPYPATH": folder}).returncode
 
 
 if __name__ == "__main__":

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import re
 import shlex
-import shutil
 import subprocess
 import sys
 import time
@@ -20,27 +19,26 @@ from pathlib import Path
 import psycopg
 import pytest
 import yaml
-from django.core.management import call_command, load_command_class
+from django.core.management import CommandError, call_command, load_command_class
 from django.db import connection, connections
 
-from django_durable import conf, control, workflow
+from django_durable import conf, control, step, workflow
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.models.limit import RateStart
 from django_durable.statuses import Status
+from django_durable.testing import drain
 from django_durable.worker.child_processes import GRACE
 from django_durable.worker.in_web_server import BackgroundWorker
 from example_project.database import database
 from tests.benchmarks.__main__ import arguments as benchmark_arguments
 from tests.benchmarks.data_sets import DATA_SETS
 from tests.docs.blocks import NOT_RUN, blocks, commands, commands_to_run
+from tests.docs.project_files import PROGRAMS, PYTHONPATH, write_file
 from tests.factories import WorkflowFactory
 from tests.meta.tree import ROOT
+from tests.simulation.__main__ import parse_arguments as simulation_arguments
 from tests.testapp.workflows import echo
-
-# -S and this path hide the example project of an editable install: its app is called shop, too.
-PROGRAMS = {"python": [sys.executable, "-S"], "django-admin": [sys.executable, "-S", "-m", "django"]}
-PYTHONPATH = os.pathsep.join(folder for folder in sys.path if Path(folder).name != "example_project")
 
 
 @pytest.fixture(autouse=True)
@@ -66,13 +64,13 @@ def manage(line):
     return "" if file else output.getvalue()
 
 
-def spawn(line, folder="."):
+def spawn(line):
     """Run a line as a process that knows nothing of the tests' settings, and return its output."""
     program, *arguments = words_of(line)
     environment = {**os.environ, "PYTHONPATH": PYTHONPATH}
     del environment["DJANGO_SETTINGS_MODULE"]
     command = [*PROGRAMS[Path(program).name], *arguments]
-    done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True)
+    done = subprocess.run(command, env=environment, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
     return done.stdout
 
@@ -84,48 +82,22 @@ def transcript(page):
     return [part.split("\n", 1) for part in parts]
 
 
-@pytest.fixture(scope="session")
-def empty_project(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("quickstart")
-    for line in commands_to_run("docs/quickstart.md"):
-        spawn(line, folder)
-    return folder
-
-
 @pytest.fixture
-def make_project(empty_project, transactional_db):
-    """Make the quickstart's project with a page's settings, the test database and the README's workflow."""
-
-    def make_project(page):
-        shutil.copytree(empty_project, ".", dirs_exist_ok=True)
-        address = {**database(os.environ["DATABASE_URL"]), "NAME": connection.settings_dict["NAME"]}
-        del address["ENGINE"]
-        lines = [*blocks("py", page), f"DATABASES['default'] |= {address!r}"]
-        with open("mysite/settings.py", "a") as settings:
-            settings.write("\n".join(lines))
-        code = blocks("python", "README.md")[0]
-        Path("shop/workflows.py").write_text(re.sub(r"time\.sleep\(\d+\)", "pass", code))
-
-    return make_project
+def project_of_the_readme(transactional_db):
+    """A new project on the test database, with the README's settings and workflow."""
+    for line in commands_to_run("docs/quickstart.md")[:2]:
+        spawn(line)
+    address = {**database(os.environ["DATABASE_URL"]), "NAME": connection.settings_dict["NAME"]}
+    del address["ENGINE"]
+    (settings,), (workflows,) = blocks("py", "README.md"), blocks("python", "README.md")
+    write_file(Path(), f"{settings}DATABASES['default'] |= {address!r}")
+    write_file(Path(), re.sub(r"time\.sleep\(\d+\)", "pass", workflows))
 
 
-def test_the_commands_of_the_readme_pack_three_items_in_a_new_project(make_project):
-    make_project("README.md")
-    *lines, _ = commands_to_run("README.md")
-    output = "".join(spawn(line) for line in lines)
-    assert re.findall(r"packed (\w+)", output) == ["tea", "cup", "pot"]
-
-
-def test_the_database_url_of_the_readme_is_understood():
-    found = database(commands_to_run("README.md")[-1].removeprefix("DATABASE_URL="))
+def test_the_database_url_for_the_demo_is_understood():
+    (line,) = commands_to_run("docs/installing.md")
+    found = database(line.removeprefix("DATABASE_URL="))
     assert (found["USER"], found["HOST"], found["NAME"]) == ("user", "host", "name")
-
-
-def test_the_project_of_the_quickstart_prints_its_mails(make_project):
-    make_project("docs/quickstart.md")
-    code = "from django.core.mail import send_mail; send_mail('Welcome', '', None, ['ada@example.org'])"
-    refuse_smtp = "import smtplib; smtplib.SMTP = None"
-    assert "Subject: Welcome" in spawn(f'python manage.py shell -c "{refuse_smtp}; {code}"')
 
 
 @pytest.fixture(scope="class")  # so that it is there before Django lists the test's databases
@@ -160,13 +132,12 @@ def seconds_to_stop(line):
     return parser.parse_args(words_of(line)[3:]).shutdown_timeout + GRACE
 
 
-def test_the_systemd_unit_starts_workers_and_gives_them_time_to_stop(make_project):
+def test_the_systemd_unit_starts_workers_and_gives_them_time_to_stop(project_of_the_readme):
     (block,) = blocks("ini")
     unit = ConfigParser()
     unit.read_string(block)
     service = unit["Service"]
-    make_project("README.md")
-    call = '{"args": [["tea"]], "kwargs": {}}'
+    call = '{"args": [42], "kwargs": {}}'
     WorkflowFactory(name="shop.workflows.fulfil", status=Status.ENQUEUED, input=call)
     spawn(service["ExecStart"])
     assert WorkflowStatus.objects.get().status == Status.SUCCESS
@@ -248,7 +219,41 @@ def test_the_command_for_a_provider_limits_its_rate():
 def test_the_command_for_a_run_that_does_not_start_names_the_reason():
     (line,) = commands_to_run("docs/troubleshooting.md")
     control.pause("default")
-    assert "paused" in manage(line.replace("ID OF THE RUN", echo.enqueue(7).id))
+    assert "paused" in manage(line.replace("ID", echo.enqueue(7).id))
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_commands_for_incidents_pause_limit_cancel_and_retry():
+    outage = [ConnectionError()]
+
+    @step
+    def charge():
+        if outage:
+            raise outage.pop()
+
+    @workflow(name="shop.fulfil", queue="orders")
+    def fulfil():
+        charge()
+
+    @workflow(name="shop.newsletter")
+    def newsletter(): ...
+
+    Queue.objects.set("orders")
+    order = fulfil.using(id="order-42").enqueue()
+    drain()
+    mistake = newsletter.enqueue()
+    paused = []
+    for line in commands_to_run("docs/incidents.md"):
+        if "durable_health" in line:
+            with pytest.raises(CommandError, match="worker"):  # none is running
+                manage(line)
+        else:
+            manage(line)
+        paused.append(Queue.objects.get(name="orders").paused_at is not None)
+    drain()
+    assert paused.count(True) == 1
+    assert Limit.objects.get(key="payments").max_running == 20
+    assert (order.status, mistake.status) == (Status.SUCCESS, Status.CANCELLED)
 
 
 def test_the_benchmarks_accept_their_command_lines(monkeypatch):
@@ -257,6 +262,14 @@ def test_the_benchmarks_accept_their_command_lines(monkeypatch):
         assert words[:3] == ["python", "-m", "tests.benchmarks"]
         monkeypatch.setattr(sys, "argv", words[2:])
         assert set(benchmark_arguments().only) <= {data_set.name for data_set in DATA_SETS}
+
+
+def test_the_simulation_accepts_its_command_lines(monkeypatch):
+    for line, _ in transcript("docs/contributing.md"):
+        words = words_of(line)
+        assert words[:3] == ["python", "-m", "tests.simulation"]
+        monkeypatch.setattr(sys, "argv", words[2:])
+        assert simulation_arguments().seeds
 
 
 def test_pip_is_asked_for_extras_that_exist():

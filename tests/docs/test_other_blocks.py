@@ -21,20 +21,24 @@ from tests.docs.test_code_blocks import PAGES
 from tests.testapp.workflows import echo
 
 # Before you add a page here, write a test that takes all its blocks of that language.
+# The README and the quickstart are followed by tests/stack/test_quickstart.py.
 TESTED = {
-    "console": {"docs/commands.md", "docs/guides/limits.md"},
-    "html": {"docs/guides/progress.md"},
+    "console": {"docs/commands.md", "docs/contributing.md", "docs/guides/limits.md"},
+    "html": {"docs/guides/progress.md", "docs/quickstart.md"},
     "ini": {"docs/deploying.md"},
     "py": {"README.md", "docs/monitoring.md", "docs/quickstart.md"},
-    "python": {"README.md", *(f"docs/{page}" for page in PAGES)},
+    "python": {"README.md", "docs/quickstart.md", *(f"docs/{page}" for page in PAGES)},
     "sh": {
         "README.md",
         "docs/agents.md",
         "docs/benchmarks.md",
         "docs/guides/databases.md",
+        "docs/incidents.md",
+        "docs/installing.md",
         "docs/quickstart.md",
         "docs/troubleshooting.md",
     },
+    "text": {"README.md", "docs/quickstart.md"},
     "yaml": {"docs/deploying.md", "docs/monitoring.md"},
 }
 PROMQL = {"and", "by", "increase", "on", "sum"}
@@ -86,7 +90,7 @@ def test_the_template_shows_a_run_and_links_its_view_and_the_script(settings):
     exec("".join(blocks("python", "docs/guides/progress.md")), vars(page))
     settings.ROOT_URLCONF = page
     run = page.import_rows.enqueue(4)
-    (block,) = blocks("html")
+    (block,) = blocks("html", "docs/guides/progress.md")
     html = Template(block).render(Context({"run_id": run.id}))
     assert html.count(">Queued<") == 2
     assert f'data-run="/runs/{run.id}/"' in html
@@ -115,6 +119,8 @@ def test_the_alerts_use_metrics_and_labels_that_are_exported(samples):
     (block,) = blocks("yaml", "docs/monitoring.md")
     (group,) = yaml.safe_load(block)["groups"]
     for expression in (rule["expr"] for rule in group["rules"]):
+        if expression.startswith("up{"):  # Prometheus itself records this one
+            continue
         words = set(re.findall(r'(?<!")\b[a-z_]+', expression)) - PROMQL
         names = {word for word in words if word.startswith("durable_")}
         values = set(re.findall(r'(\w+)="(.*?)"', expression))
