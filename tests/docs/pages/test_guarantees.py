@@ -1,0 +1,28 @@
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import pytest
+
+from django_durable.testing import crash_at, drain
+from tests.testapp import models
+
+
+@pytest.fixture
+def page(load_page):
+    return load_page("guarantees.md", models=models, payments=Mock())
+
+
+def test_an_atomic_step_writes_once_despite_crashes(page):
+    with crash_at(page.book, when="after", times=3):
+        run = page.pay.enqueue(5)
+        drain()
+    assert (run.status, models.Ledger.objects.count()) == ("SUCCESS", 1)
+
+
+def test_an_ordinary_step_is_repeated_with_the_same_key(page):
+    with crash_at(page.charge, when="after"):
+        page.pay.enqueue(5)
+        drain()
+    first, second = (call.kwargs["idempotency_key"] for call in page.payments.charge.call_args_list)
+    assert first == second != ""
