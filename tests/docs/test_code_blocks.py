@@ -47,10 +47,11 @@ def test_the_tests_of_a_page_load_it_and_run_each_snippet(name):
     assert {find_snippet(name, text) for text in texts} == set(snippets(name))
 
 
-def test_the_page_of_concepts_has_each_status_and_each_change():
+def test_the_docs_list_each_status_and_each_transition():
     text = (DOCS / "concepts.md").read_text()
     told = re.findall(r"^\| (\w+) \| `([A-Z_]+)` \|", text, re.MULTILINE)
     assert told == [(LABELS[status], status.value) for status in Status]
+    text = (DOCS / "reference.md").read_text().partition("## Transitions")[2].partition("\n## ")[0]
     changes = re.findall(r"^\| `(\w+)` \| ([\w, ]+) \| (\w+) \|$", text, re.MULTILINE)
     assert changes == [
         (change, ", ".join(LABELS[status] for status in Status if status in sources), LABELS[target])
@@ -67,7 +68,9 @@ def test_links_between_pages_lead_somewhere(page):
 def test_the_page_of_settings_has_each_key_with_its_default():
     rows = re.findall(r"^\| `([A-Z_]+)` \| `(.+?)` \|", (DOCS / "settings.md").read_text(), re.MULTILINE)
     told = {key: default if key == "SERIALIZER" else ast.literal_eval(default) for key, default in rows}
-    assert told == {key: getattr(conf.Settings(), name) for key, name in conf.KEYS.items()}
+    defaults = {key: getattr(conf.Settings(), name) for key, name in conf.KEYS.items()}
+    del defaults["TAIL"]  # obsolete, and only accepted for old projects
+    assert told == defaults
 
 
 def test_the_page_of_workers_has_each_option_of_the_command():
