@@ -9,4 +9,5 @@ from tests.docs.page import Page
 def load_page(db, settings, monkeypatch):
     """Return a function that loads a page, in a project that has the package's backend for tasks."""
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    settings.MAILERS = {"default": {"BACKEND": "django.core.mail.backends.locmem.EmailBackend"}}  # Django 6.1
     return lambda name, **modules: Page(name, monkeypatch, **modules)
