@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from django_durable import api, old_paths
 from django_durable.api import *  # noqa: F403 (what it lists)
+from django_durable.core.options import Options
+from django_durable.core.states import Status
 from django_durable.decorators import step, workflow
 from django_durable.exceptions import Cancel, Fail, Snooze
-from django_durable.options import Options
-from django_durable.payloads.exception_state import register_exception
+from django_durable.payloads.error_state import register_exception
 from django_durable.schedules.declare import schedule
-from django_durable.statuses import Status
 
 __version__ = "0.3.0"
 

@@ -10,16 +10,15 @@ from contextlib import contextmanager, nullcontext
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, NoReturn
 
+from django_durable.core.options import Options
 from django_durable.exceptions import InvalidOption
-from django_durable.options import Options
-from django_durable.text import quoted
-from django_durable.workflows.context import current, workflow_id
-from django_durable.workflows.step_context import step_context
-from django_durable.workflows.step_numbers import calls_under
-from django_durable.workflows.sync_and_async import perform, twin
+from django_durable.exceptions.messages import quoted
+from django_durable.workflows.replay.numbering import calls_under
+from django_durable.workflows.runtime.context import current, step_context, workflow_id
+from django_durable.workflows.runtime.driver import perform, twin
 
 if TYPE_CHECKING:
-    from django_durable.workflows.handle import Handle
+    from django_durable.workflows.calls.handle import Handle
 
 # The operations need the models, which may not be loaded when this module is: each call imports its own.
 
@@ -29,7 +28,7 @@ def sleep(delay: timedelta | float) -> None:
 
     The end of the wait is recorded first, by the database's clock, so a restart does not begin it again.
     """
-    from django_durable.workflows import sleep as waiting
+    from django_durable.workflows.calls import sleep as waiting
 
     return perform("sleep()", lambda: waiting.sleep(delay))
 
@@ -41,8 +40,8 @@ def send(
 
     Inside a body this is a recorded step. A second message with the same idempotency key is dropped.
     """
-    from django_durable.workflows import messages
-    from django_durable.workflows.handle import address_of
+    from django_durable.workflows.calls import messages
+    from django_durable.workflows.calls.handle import address_of
 
     return perform(
         "send()", lambda: messages.send([address_of(workflow_id)], message, topic, idempotency_key)
@@ -57,8 +56,8 @@ def send_many(
     idempotency_key: str | None = None,
 ) -> None:
     """Send one message to many runs; within each database, all get it or none."""
-    from django_durable.workflows import messages
-    from django_durable.workflows.handle import addresses_of
+    from django_durable.workflows.calls import messages
+    from django_durable.workflows.calls.handle import addresses_of
 
     runs = addresses_of(workflow_ids)
     return perform("send_many()", lambda: messages.send(runs, message, topic, idempotency_key))
@@ -66,14 +65,14 @@ def send_many(
 
 def recv(topic: str | None = None, timeout: timedelta | float | None = None) -> Any:
     """Wait for the next message of a topic and return it, the oldest first; None after the timeout."""
-    from django_durable.workflows import messages
+    from django_durable.workflows.calls import messages
 
     return perform("recv()", lambda: messages.recv(topic, timeout))
 
 
 def set_event(key: str, value: Any) -> None:
     """Publish a value about this run under a key; it replaces the one before."""
-    from django_durable.workflows import events
+    from django_durable.workflows.calls import events
 
     return perform("set_event()", lambda: events.set_event(key, value))
 
@@ -84,52 +83,52 @@ def get_event(workflow_id: str | Handle, key: str, timeout: timedelta | float | 
     Inside a body this waits for a value until `timeout`; elsewhere it waits only if `timeout` is given.
     Without `timeout`, a body gets None when the run has ended; raises WorkflowNotFound if there is no run.
     """
-    from django_durable.workflows import events
-    from django_durable.workflows.handle import address_of
+    from django_durable.workflows.calls import events
+    from django_durable.workflows.calls.handle import address_of
 
     return perform("get_event()", lambda: events.get_event(address_of(workflow_id), key, timeout))
 
 
 def write_stream(key: str, value: Any) -> None:
     """Append a value to a stream of this run."""
-    from django_durable.workflows import streams
+    from django_durable.workflows.calls import streams
 
     return perform("write_stream()", lambda: streams.write_stream(key, value))
 
 
 def close_stream(key: str) -> None:
     """End a stream of this run; its readers stop."""
-    from django_durable.workflows import streams
+    from django_durable.workflows.calls import streams
 
     return perform("close_stream()", lambda: streams.close_stream(key))
 
 
 def read_stream(workflow_id: str | Handle, key: str, position: int = 0) -> Iterator[Any]:
     """Yield the values of a stream until it is closed or its run ends; raises WorkflowNotFound."""
-    from django_durable.workflows import streams
-    from django_durable.workflows.handle import address_of
+    from django_durable.workflows.calls import streams
+    from django_durable.workflows.calls.handle import address_of
 
     return streams.read_stream(address_of(workflow_id), key, position)
 
 
 def aread_stream(workflow_id: str | Handle, key: str, position: int = 0) -> AsyncIterator[Any]:
     """Yield the values of a stream, as `read_stream` does, for `async for`."""
-    from django_durable.workflows import streams
-    from django_durable.workflows.handle import address_of
+    from django_durable.workflows.calls import streams
+    from django_durable.workflows.calls.handle import address_of
 
     return streams.aread_stream(address_of(workflow_id), key, position)
 
 
 def gather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]:
     """Wait for all runs and return their results in order; raises the first error of that order."""
-    from django_durable.workflows import gather_and_wait_first as gathering
+    from django_durable.workflows.calls import gather as gathering
 
     return perform("gather()", lambda: gathering.gather(runs, return_exceptions=return_exceptions))
 
 
 def wait_first(*runs: str | Handle) -> Handle:
     """Wait until one of the runs has ended, and return it; the others go on."""
-    from django_durable.workflows import gather_and_wait_first as gathering
+    from django_durable.workflows.calls import gather as gathering
 
     return perform("wait_first()", lambda: gathering.wait_first(runs))
 
@@ -140,23 +139,23 @@ def continue_as_new(*args: Any, **kwargs: Any) -> NoReturn:
     Use it in runs that live long, because each replay reads the whole record. Messages that were not
     received stay, and so do events, streams and the deadline.
     """
-    from django_durable.workflows import continue_as_new
+    from django_durable.workflows.calls import versioning
 
-    continue_as_new.continue_as_new(args, kwargs)
+    versioning.continue_as_new(args, kwargs)
 
 
 def patch(name: str) -> bool:
     """Return whether this run takes the new code: False if it had passed this place before the change."""
-    from django_durable.workflows import patches
+    from django_durable.workflows.calls import versioning
 
-    return perform("patch()", lambda: patches.patch(name))
+    return perform("patch()", lambda: versioning.patch(name))
 
 
 def deprecate_patch(name: str) -> None:
     """Replace `patch()` by this call when no run of the old code is left."""
-    from django_durable.workflows import patches
+    from django_durable.workflows.calls import versioning
 
-    return perform("deprecate_patch()", lambda: patches.deprecate_patch(name))
+    return perform("deprecate_patch()", lambda: versioning.deprecate_patch(name))
 
 
 @contextmanager
@@ -165,7 +164,7 @@ def keyed(key: str) -> Iterator[None]:
 
     Calls under one key are found by their order. In a step, and outside of workflows, this does nothing.
     """
-    from django_durable.ids_and_keys import check_identifier
+    from django_durable.core.validators import check_identifier
 
     context, checked = current(), check_identifier("key", key)
     with nullcontext() if context is None else calls_under(context.numbering, checked):
@@ -177,7 +176,7 @@ def progress(done: float | str) -> None:
 
     For long steps. Shares are written at most once a second.
     """
-    from django_durable.workflows import progress as reporting
+    from django_durable.workflows.calls import events as reporting
 
     return perform("progress()", lambda: reporting.progress(done))
 
@@ -187,7 +186,7 @@ def cancelled() -> bool:
 
     A long step can check this and return early; its result is not recorded any more.
     """
-    from django_durable.workflows.progress import is_cancelled
+    from django_durable.workflows.calls.events import is_cancelled
 
     return is_cancelled()
 
@@ -212,8 +211,8 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
 
     If the workflow has a parameter called `options`, pass it by position.
     """
-    from django_durable.ids_and_keys import check_identifier
-    from django_durable.workflows import children
+    from django_durable.core.validators import check_identifier
+    from django_durable.workflows.calls import children
 
     checked = check_identifier("workflow name", name)
     if not isinstance(options, Options | None):
@@ -226,7 +225,7 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
 
 def retrieve(workflow_id: str | Handle) -> Handle:
     """Return the handle of a run; raises WorkflowNotFound."""
-    from django_durable.workflows.handle import Handle
+    from django_durable.workflows.calls.handle import Handle
 
     handle: Handle = perform("retrieve()", Handle(workflow_id).seen)
     return handle

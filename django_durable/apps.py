@@ -51,16 +51,16 @@ class DurableConfig(AppConfig):
     def ready(self) -> None:
         # these need the models, which are loaded by now; checks register themselves
         from django_durable import checks, logs  # noqa: F401
-        from django_durable.database import interval_style
-        from django_durable.models import loaded_runs
-        from django_durable.models.queues_from_settings import sync_queues
+        from django_durable.database import sessions
+        from django_durable.models import sync
+        from django_durable.models.sync import sync_queues
         from django_durable.payloads import model_references
         from django_durable.registry import workflows
-        from django_durable.schedules.sync_with_code import sync_after_migrate
+        from django_durable.schedules.sync import sync_after_migrate
 
         model_references.register()
-        interval_style.register()
-        loaded_runs.register()
+        sessions.register()
+        sync.register()
         logs.connect()
         workflows.register_finder(_find_task)
         _find_workflows()

@@ -14,14 +14,27 @@ from django.utils.module_loading import import_string
 from django_durable.conf import Settings, settings
 from django_durable.database import routing
 from django_durable.models import DEFAULT_QUEUE, Queue
-from django_durable.models.queues_from_settings import declared_queues, not_as_declared
+from django_durable.models.sync import declared_queues, not_as_declared
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
-from django_durable.worker.missing_psycopg import REMEDY, fault_of_driver
+
+OLDEST = (3, 2)
+REMEDY = "Install it: pip install 'psycopg[binary]>=3.2'."
 
 TAG = "durable"
 OLDEST_SERVER = 140_000
 Fault = ImproperlyConfigured | ImportError
+
+
+def fault_of_driver() -> str | None:
+    """Return why psycopg 3 is unusable, or None. Django itself also accepts psycopg 2."""
+    try:
+        import psycopg  # imported here so that its absence can be reported
+    except ImportError as error:
+        return f"psycopg 3 cannot be loaded: {error}"
+    if tuple(map(int, psycopg.__version__.split(".")[:2])) >= OLDEST:
+        return None
+    return f"psycopg {psycopg.__version__} is too old: {'.'.join(map(str, OLDEST))} is needed"
 
 
 @register(TAG)

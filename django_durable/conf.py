@@ -12,9 +12,9 @@ from django.conf import settings as django_settings
 from django.core.exceptions import ImproperlyConfigured
 from django.core.signals import setting_changed
 
+from django_durable.core.validators import check_identifier
 from django_durable.exceptions import InvalidIdentifier
-from django_durable.ids_and_keys import check_identifier
-from django_durable.option_names import suggestion
+from django_durable.exceptions.messages import suggestion
 
 CHOICES = {"cursors": ("auto", "always", "never"), "tail": ("snapshot", "sequence")}
 HEARTBEATS_PER_LEASE = 3

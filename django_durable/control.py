@@ -14,31 +14,28 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, TypeVar
 
-from django_durable import find_runs
-from django_durable.claims import why_waiting as reasons
-from django_durable.claims.reason_types import Cause, Reason
+from django_durable.core.options import Options
+from django_durable.core.validators import check_identifier, check_priority
 from django_durable.database import routing
+from django_durable.diagnostics import waiting as reasons
+from django_durable.diagnostics.reasons import Cause, Reason
+from django_durable.diagnostics.stats import QueueAtWork, queues_at_work
 from django_durable.exceptions import InvalidOption
-from django_durable.find_queues import QueueAtWork, queues_at_work
-from django_durable.find_runs import Counts, Filters
-from django_durable.ids_and_keys import check_identifier, check_priority
+from django_durable.exceptions.messages import quoted, suggestion
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.models.app_version import set_latest
+from django_durable.models.executor import set_latest
 from django_durable.models.queue import QueueQuerySet
-from django_durable.option_names import suggestion
-from django_durable.options import Options
-from django_durable.runs import fork_delete_edit, resume_retry_rewind
+from django_durable.runs import commands, restart
 from django_durable.runs.enqueue import attributes_text
-from django_durable.text import quoted
-from django_durable.workflows import calls_that_write, recorded_steps
 from django_durable.workflows import dry_run as replaying
-from django_durable.workflows.context import refuse_inside
+from django_durable.workflows.calls import base as calls
+from django_durable.workflows.calls.events import events_of
+from django_durable.workflows.calls.handle import Handle, RecordedStep, addresses_of, each_of, read_steps
 from django_durable.workflows.dry_run import Replay
-from django_durable.workflows.durable_call import at_once
-from django_durable.workflows.events import events_of
-from django_durable.workflows.handle import Handle, addresses_of, each_of
-from django_durable.workflows.recorded_steps import RecordedStep
-from django_durable.workflows.sync_and_async import perform, twin
+from django_durable.workflows.filters import Counts, Filters, count, find
+from django_durable.workflows.replay.records import at_once
+from django_durable.workflows.runtime.context import refuse_inside
+from django_durable.workflows.runtime.driver import perform, twin
 
 __all__ = ["Cause", "Counts", "Filters", "QueueAtWork", "Reason", "RecordedStep"]
 
@@ -52,23 +49,23 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 
     If a body cancels its own run too, it ends here, after the others are cancelled.
     """
-    changed: list[str] = calls_that_write.cancel(addresses_of(ids), reason=reason, cascade=cascade)
+    changed: list[str] = calls.cancel(addresses_of(ids), reason=reason, cascade=cascade)
     return changed
 
 
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
     """Let cancelled, parked or queued runs go on, in another queue if `queue` is given."""
-    return _do("resume", ids, partial(resume_retry_rewind.resume, queue=queue))
+    return _do("resume", ids, partial(restart.resume, queue=queue))
 
 
 def retry(ids: Runs) -> list[str]:
     """Let failed runs go on from the step that failed."""
-    return _do("retry", ids, resume_retry_rewind.retry)
+    return _do("retry", ids, restart.retry)
 
 
 def rewind(ids: Runs, *, to_step: int | None = None) -> list[str]:
     """Let ended runs go on from step `to_step`; None keeps their whole history."""
-    return _do("rewind", ids, partial(resume_retry_rewind.rewind, to_step=to_step))
+    return _do("rewind", ids, partial(restart.rewind, to_step=to_step))
 
 
 def fork(
@@ -80,13 +77,13 @@ def fork(
     return _do(
         "fork",
         ids,
-        partial(fork_delete_edit.fork, from_step=from_step, new_id=new_id, app_version=app_version),
+        partial(commands.fork, from_step=from_step, new_id=new_id, app_version=app_version),
     )
 
 
 def delete(ids: Runs) -> list[str]:
     """Delete runs that have ended, with all their records."""
-    return _do("delete", ids, fork_delete_edit.delete)
+    return _do("delete", ids, commands.delete)
 
 
 def set_delay(
@@ -94,31 +91,31 @@ def set_delay(
 ) -> list[str]:
     """Let runs that have not started start after `delay`, or at `run_at`."""
     options = Options(delay=delay, run_at=run_at)
-    return _do("set_delay", ids, partial(fork_delete_edit.postpone, options=options))
+    return _do("set_delay", ids, partial(commands.postpone, options=options))
 
 
 def set_priority(ids: Runs, priority: int) -> list[str]:
     """Change the priority of runs that have not ended; their position within it stays."""
     wanted = check_priority(priority)
-    return _do("set_priority", ids, partial(fork_delete_edit.edit, priority=wanted, attributes=None))
+    return _do("set_priority", ids, partial(commands.edit, priority=wanted, attributes=None))
 
 
 def set_attributes(ids: Runs, attributes: Mapping[str, Any]) -> list[str]:
     """Replace the attributes of runs."""
     text = attributes_text(Options(attributes=attributes))
-    return _do("set_attributes", ids, partial(fork_delete_edit.edit, priority=None, attributes=text))
+    return _do("set_attributes", ids, partial(commands.edit, priority=None, attributes=text))
 
 
 def list_workflows(filters: Filters | None = None, **given: Any) -> list[WorkflowStatus]:
     """Return the runs that fit all filters, the newest first; payloads are loaded on access."""
     wanted = _filters(filters, given)
-    return _read("list_workflows()", partial(find_runs.find, wanted))
+    return _read("list_workflows()", partial(find, wanted))
 
 
 def counts(filters: Filters | None = None, *, by: str | Iterable[str] = ("status",), **given: Any) -> Counts:
     """Count the runs that fit all filters, grouped by one or more columns."""
     wanted, columns = _filters(filters, given), tuple(each_of("what to count by", by))
-    return _read("counts()", partial(find_runs.count, wanted, columns))
+    return _read("counts()", partial(count, wanted, columns))
 
 
 def queues() -> list[QueueAtWork]:
@@ -128,7 +125,7 @@ def queues() -> list[QueueAtWork]:
 
 def steps(run: str | Handle) -> list[RecordedStep]:
     """Return the recorded steps of a run in order; empty if there is no such run."""
-    return _read_run("steps()", recorded_steps.read, run)
+    return _read_run("steps()", read_steps, run)
 
 
 def events(run: str | Handle) -> dict[str, Any]:
@@ -157,7 +154,7 @@ def pause(queues: str | Iterable[str]) -> int:
     If one of the queues does not exist, this raises Queue.DoesNotExist and pauses none.
     """
     names = _queue_names(queues)
-    changed: int = calls_that_write.as_step("pause", lambda: sum(rows.pause() for rows in _existing(names)))
+    changed: int = calls.as_step("pause", lambda: sum(rows.pause() for rows in _existing(names)))
     return changed
 
 
@@ -167,16 +164,14 @@ def unpause(queues: str | Iterable[str]) -> int:
     If one of the queues does not exist, this raises Queue.DoesNotExist and changes none.
     """
     names = _queue_names(queues)
-    changed: int = calls_that_write.as_step(
-        "unpause", lambda: sum(rows.unpause() for rows in _existing(names))
-    )
+    changed: int = calls.as_step("unpause", lambda: sum(rows.unpause() for rows in _existing(names)))
     return changed
 
 
 def set_latest_version(name: str) -> None:
     """Choose the registered version that runs without a version go to; raises AppVersion.DoesNotExist."""
     version = check_identifier("app version", name)
-    promoted: Any = calls_that_write.as_step("set_latest_version", lambda: set_latest(version))
+    promoted: Any = calls.as_step("set_latest_version", lambda: set_latest(version))
     return promoted  # None, or an awaitable for the async twin
 
 
@@ -215,7 +210,7 @@ def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
 
 def _do(verb: str, ids: Runs, act: Callable[..., list[str]]) -> list[str]:
     runs = addresses_of(ids)
-    changed: list[str] = calls_that_write.as_step(verb, lambda: calls_that_write.change_each(runs, act))
+    changed: list[str] = calls.as_step(verb, lambda: calls.change_each(runs, act))
     return changed
 
 

@@ -7,11 +7,11 @@ from datetime import timedelta
 
 from django.db import DatabaseError, InterfaceError
 
-from django_durable.claims.workers_for_a_run import AbleWorkers
+from django_durable.core.durations import in_words
 from django_durable.database import routing, statements
-from django_durable.durations import in_words
-from django_durable.find_queues import MOST_QUEUES, queues_at_work
-from django_durable.maintenance.invariants import unrecovered_runs, violations
+from django_durable.diagnostics.invariants import unrecovered_runs, violations
+from django_durable.diagnostics.reasons import AbleWorkers
+from django_durable.diagnostics.stats import MOST_QUEUES, queues_at_work
 
 SECOND = timedelta(seconds=1)
 

@@ -18,16 +18,15 @@ from functools import cache
 from types import TracebackType
 from typing import Any, NamedTuple, TextIO
 
-from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
+from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
 from django_durable.exceptions import WorkflowFailed
-from django_durable.exceptions.traceback_notes import leave_out_package, line_of, show_traceback
+from django_durable.exceptions.messages import CONTROLS, escape_controls, escape_controls_in_json
+from django_durable.exceptions.tracebacks import leave_out_package, line_of, show_traceback
 from django_durable.instrumentation import Span, subscribe
-from django_durable.payloads import recorded_exceptions
-from django_durable.payloads.dataclasses_and_enums import type_name
+from django_durable.payloads import errors as recorded_errors
+from django_durable.payloads.classes import type_name
 from django_durable.payloads.redaction import redacted_failure, redacts
-from django_durable.text import CONTROLS, escape_controls, escape_controls_in_json
-from django_durable.workflows.context import enclosing_workflow
-from django_durable.workflows.step_context import step_here
+from django_durable.workflows.runtime.context import enclosing_workflow, step_here
 
 LEVELS = {0: logging.WARNING, 1: logging.INFO}
 OF_OTHERS = {0: logging.WARNING, 1: logging.INFO, 2: logging.INFO}  # DEBUG of all libraries is for -v 3
@@ -151,7 +150,7 @@ def _own_text(error: BaseException) -> str:
     notes = getattr(error, "__notes__", None)
     parts = (*where, *(notes if isinstance(notes, list | tuple) else ()))
     texts = [part for part in parts if isinstance(part, str)]
-    return "".join([type_name(type(error)), recorded_exceptions.text_of(error), *texts])
+    return "".join([type_name(type(error)), recorded_errors.text_of(error), *texts])
 
 
 def log(span: Span) -> None:
@@ -206,7 +205,7 @@ def _outcome(outcome: object) -> tuple[int, str, str]:
             return (
                 logging.INFO,
                 "cancelled",
-                f"{getattr(recorded_exceptions.restore(error), 'reason', '')}"[:200],
+                f"{getattr(recorded_errors.restore(error), 'reason', '')}"[:200],
             )
         case Parked():
             why = "it was claimed too often without an end; look at what kills its worker"
@@ -227,7 +226,7 @@ def _step_failed(span: Span) -> LogLine:
     facts, error = span.facts, span.error or Exception()
     workflow, attempt, most = facts.get("workflow", ""), facts["attempt"], facts["max_attempts"]
     where = f" of {workflow} {facts['id']}" if workflow else ""
-    reason = _reason(recorded_exceptions.describe(error) if redacts() else "", error, workflow)
+    reason = _reason(recorded_errors.describe(error) if redacts() else "", error, workflow)
     then = "" if facts["next_in"] is None else f"; next attempt in {facts['next_in']:.1f} s"
     extra = {"step": facts["step"], "attempt": attempt}
     extra |= {"workflow_id": facts["id"], "workflow": workflow} if workflow else {}
@@ -238,9 +237,9 @@ def _step_failed(span: Span) -> LogLine:
 def _reason(recorded: str, error: BaseException | None, workflow: str) -> str:
     """Describe an error in one line: `ValueError: no stock, at shop/workflows.py:12 in reserve`."""
     if recorded:
-        kind, message, _ = redacted_failure(recorded_exceptions.summary(recorded), workflow)
+        kind, message, _ = redacted_failure(recorded_errors.summary(recorded), workflow)
     else:
-        kind, message = type_name(type(error)), recorded_exceptions.text_of(error or Exception())
+        kind, message = type_name(type(error)), recorded_errors.text_of(error or Exception())
     first = (message.splitlines() or [""])[0]
     first = first if len(first) <= LONGEST_REASON else f"{first[:LONGEST_REASON]}…"
     where = "" if error is None else line_of(error)
@@ -250,9 +249,9 @@ def _reason(recorded: str, error: BaseException | None, workflow: str) -> str:
 def _error_info(outcome: Failed, workflow: str, run: str) -> ErrorInfo:
     """Build the `exc_info` of a failed run, for the log and for error trackers."""
     cause = outcome.cause
-    error = recorded_exceptions.restore(outcome.error) if cause is None else cause
+    error = recorded_errors.restore(outcome.error) if cause is None else cause
     if redacts():
-        kind, message, recorded = redacted_failure(recorded_exceptions.summary(outcome.error), workflow)
+        kind, message, recorded = redacted_failure(recorded_errors.summary(outcome.error), workflow)
         error = WorkflowFailed(run, kind, message, "" if cause else recorded)
     show_traceback(error, f"workflow {run}")
     if cause is None:

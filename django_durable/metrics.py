@@ -12,10 +12,10 @@ from prometheus_client import REGISTRY, CollectorRegistry, Counter, Histogram, s
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
-from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
+from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
 from django_durable.database import routing
-from django_durable.database.aware_datetimes import aware
-from django_durable.find_queues import MOST_COUNTED, queues_at_work
+from django_durable.database.clock import aware
+from django_durable.diagnostics.stats import MOST_COUNTED, queues_at_work
 from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Limit, WorkflowStatus
 from django_durable.models.schedule import Schedule

@@ -10,17 +10,16 @@ from datetime import timedelta
 from functools import lru_cache
 from typing import Any, ClassVar
 
+from django_durable.core.options import NAMES, Options, duration
+from django_durable.core.retry import RetryPolicy
+from django_durable.core.validators import check_identifier, check_template, filled_keys, is_template
 from django_durable.exceptions.errors import (
     DuplicateDeclaration,
     InvalidIdentifier,
     InvalidOption,
     UnknownWorkflow,
 )
-from django_durable.ids_and_keys import check_identifier
-from django_durable.key_templates import check_template, filled_keys, is_template
-from django_durable.options import NAMES, Options, duration
-from django_durable.retry_policy import RetryPolicy
-from django_durable.text import closest, quoted
+from django_durable.exceptions.messages import closest, quoted
 
 Call = tuple[tuple[Any, ...], dict[str, Any]]  # the args and kwargs of a call
 

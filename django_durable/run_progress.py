@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import routing, statements
 from django_durable.models import Event, WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.statuses import BEGUN, FINAL, Status
-from django_durable.workflows.handle import Handle
-from django_durable.workflows.progress import PROGRESS
+from django_durable.workflows.calls.events import PROGRESS
+from django_durable.workflows.calls.handle import Handle
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

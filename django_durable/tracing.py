@@ -17,11 +17,10 @@ from opentelemetry.propagate import extract, inject
 from opentelemetry.trace import Span, SpanKind, StatusCode
 
 from django_durable.exceptions import ControlFlow, Fail
-from django_durable.payloads.recorded_exceptions import describe, summary
+from django_durable.payloads.errors import describe, summary
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.signals import workflow_enqueued
-from django_durable.workflows.context import enclosing_workflow
-from django_durable.workflows.step_context import StepContext, around_steps, step_here
+from django_durable.workflows.runtime.context import StepContext, around_steps, enclosing_workflow, step_here
 
 SYSTEM = "messaging.system"  # OpenTelemetry's attribute names for message queues
 OPERATION_TYPE = "messaging.operation.type"

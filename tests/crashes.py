@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django_durable.testing import drain
 from django_durable.testing.faults import Crash
-from django_durable.workflows.context import enclosing_workflow
+from django_durable.workflows.runtime.context import enclosing_workflow
 
 
 def die(*_):

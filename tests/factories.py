@@ -11,10 +11,10 @@ from factory.declarations import LazyFunction, SelfAttribute, Sequence, SubFacto
 from factory.django import DjangoModelFactory
 
 from django_durable import Status
+from django_durable.core.states import ACTIVE
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Limit, Queue, StepOutput, WorkflowStatus
-from django_durable.payloads.recorded_exceptions import describe
-from django_durable.statuses import ACTIVE
+from django_durable.payloads.errors import describe
 
 LEASE = timedelta(seconds=30)
 

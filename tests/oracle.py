@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from django_durable.queues.free_capacity import FreeCapacity
-from django_durable.queues.waiting_run import Candidate
+from django_durable.planner.capacity import Candidate, FreeCapacity
 
 
 def rank(

@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django_durable.statuses import sources
+from django_durable.core.states import sources
 
 QUEUE = "default"
 ME = UUID(int=1)

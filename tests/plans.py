@@ -105,7 +105,7 @@ def explain(name: str, wanted: Wanted, places: dict[str, Any], *, is_general: bo
     from django.db import connection, transaction
 
     from django_durable import sql
-    from django_durable.database.prepared_statements import Prepared
+    from django_durable.database.prepared import Prepared
     from django_durable.database.statements import UNSORTED
 
     text = sql.load(name)

@@ -14,11 +14,10 @@ from uuid import UUID
 from django.db import connections
 
 from django_durable import Status
-from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.identity import WorkerIdentity
 from django_durable.models import Limit, Queue
-from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
-from django_durable.queues.limits import limit_bucket, partition_bucket, queue_bucket
-from django_durable.queues.waiting_run import Candidate
+from django_durable.planner.capacity import Candidate, FreeCapacity, PartitionCapacity
+from django_durable.planner.limits import limit_bucket, partition_bucket, queue_bucket
 from tests import oracle
 
 HERE, ELSEWHERE = "here", "elsewhere"

@@ -8,9 +8,8 @@ import pytest
 
 import django_durable
 from django_durable import control
-from django_durable.decorators import Step
-from django_durable.workflow_function import Debounced, Enqueuer, Workflow
-from django_durable.workflows.handle import Handle
+from django_durable.decorators import Debounced, Enqueuer, Step, Workflow
+from django_durable.workflows.calls.handle import Handle
 
 READS_NOTHING = {
     django_durable: {

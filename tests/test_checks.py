@@ -14,7 +14,7 @@ from django.test import override_settings
 from django_durable import checks, workflow
 from django_durable.conf import LARGEST_PAYLOAD
 from django_durable.models import Queue
-from django_durable.models.queues_from_settings import sync_queues
+from django_durable.models.sync import sync_queues
 
 
 def told():

@@ -9,7 +9,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.conf import FINAL_STATUSES, KEYS, Settings
 from django_durable.conf import settings as durable
-from django_durable.statuses import FINAL
+from django_durable.core.states import FINAL
 
 
 def test_the_setting_is_cached_until_it_changes(settings):

@@ -15,8 +15,8 @@ from django.db import DataError, connection, transaction
 
 import django_durable
 from django_durable import Cancel, logs, step, workflow
+from django_durable.core.validators import check_identifier
 from django_durable.exceptions import InvalidIdentifier
-from django_durable.ids_and_keys import check_identifier
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 

@@ -11,9 +11,9 @@ import pytest
 from django_durable import Options
 from django_durable import step as durable_step
 from django_durable import workflow as durable_workflow
+from django_durable.core.retry import RetryPolicy
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.registry import StepDeclaration, WorkflowDeclaration
-from django_durable.retry_policy import RetryPolicy
 
 
 def workflow(function, **more):

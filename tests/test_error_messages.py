@@ -23,7 +23,7 @@ from django_durable.exceptions import (
 )
 from django_durable.models import Limit, Queue
 from django_durable.testing import drain
-from django_durable.workflows import wait_for_result
+from django_durable.workflows.calls import results as wait_for_result
 
 
 @workflow(name="messages.pack")

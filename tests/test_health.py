@@ -9,9 +9,9 @@ from django.core.management import CommandError, call_command
 from django.db import connection
 
 from django_durable import control, gather, get_event, recv, retrieve, send, set_event, sleep, step, workflow
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
+from django_durable.diagnostics.invariants import violations
 from django_durable.health import problems
-from django_durable.maintenance.invariants import violations
 from django_durable.models import Limit, Queue
 from django_durable.testing import drain, shift
 from tests.factories import ExecutorFactory

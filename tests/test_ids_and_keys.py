@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from django_durable.core.validators import check_identifier, check_priority
 from django_durable.exceptions import InvalidIdentifier
-from django_durable.ids_and_keys import check_identifier, check_priority
 from tests.payloads.stored import Quiet
 
 

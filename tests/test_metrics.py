@@ -12,7 +12,7 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import control, step, workflow
-from django_durable.claimed_run import Outcome
+from django_durable.core.run import Outcome
 from django_durable.models import Limit, Queue, Schedule, WorkflowStatus
 from django_durable.testing import drain
 from tests.factories import ExecutorFactory

@@ -13,16 +13,23 @@ from django_durable import Status, old_paths
 from django_durable.payloads import serializer
 
 FORMER = [
+    ("django_durable.claimed_run", "Run"),
+    ("django_durable.claims.reason_types", "Reason"),
     ("django_durable.claims.waiting_reasons", "Reason"),
-    ("django_durable.core.options", "Options"),
     ("django_durable.core.payloads.codecs", "register_codec"),
     ("django_durable.core.payloads.serialization", "json_serializer"),
-    ("django_durable.core.run", "Run"),
-    ("django_durable.core.states", "Status"),
     ("django_durable.engine.declared", "workflows"),
     ("django_durable.engine.execution.replay", "Replay"),
     ("django_durable.engine.execution.step_context", "StepContext"),
     ("django_durable.engine.listing", "Filters"),
+    ("django_durable.find_queues", "QueueAtWork"),
+    ("django_durable.find_runs", "Filters"),
+    ("django_durable.options", "Options"),
+    ("django_durable.statuses", "Status"),
+    ("django_durable.workflow_function", "WorkflowFunction"),
+    ("django_durable.workflows.handle", "Handle"),
+    ("django_durable.workflows.recorded_steps", "RecordedStep"),
+    ("django_durable.workflows.step_context", "StepContext"),
 ]
 
 

@@ -11,8 +11,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from django_durable.core.options import EARLIEST, LATEST, LONGEST_DURATION, Options, duration
 from django_durable.exceptions import InvalidOption
-from django_durable.options import EARLIEST, LATEST, LONGEST_DURATION, Options, duration
 
 
 def test_options_that_are_not_given_default_to_none():

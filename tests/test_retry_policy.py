@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from django_durable.core.retry import RetryPolicy
 from django_durable.exceptions import InvalidOption
-from django_durable.retry_policy import RetryPolicy
 from tests.payloads.stored import Quiet
 
 

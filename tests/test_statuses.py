@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from django_durable import Status, sql
-from django_durable.statuses import ACTIVE, BEGUN, FINAL, LABELS, PARKED, TRANSITIONS, sources
+from django_durable.core.states import ACTIVE, BEGUN, FINAL, LABELS, PARKED, TRANSITIONS, sources
 
 COMPARED = re.compile(r"status (?:=|<>) '(\w*)'")
 STATEMENTS = Path(str(sql.__file__)).parent

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from django_durable.maintenance.invariants import violations
+from django_durable.diagnostics.invariants import violations
 from django_durable.testing import drain
 from tests.releases.test_stored_runs import _opened, migrated  # noqa: F401
 

@@ -7,10 +7,10 @@ from datetime import timedelta
 import pytest
 
 from django_durable import gather, sleep, step, workflow
-from django_durable.runs import request_context
+from django_durable.runs import headers
 from django_durable.signals import workflow_enqueued
 from django_durable.testing import drain, shift
-from django_durable.workflows.step_context import around_steps
+from django_durable.workflows.runtime.context import around_steps
 
 baggage = pytest.importorskip("opentelemetry.baggage")
 context = pytest.importorskip("opentelemetry.context")
@@ -37,7 +37,7 @@ def tracing(settings, monkeypatch, provider):
     yield
     around_steps.clear()
     workflow_enqueued.disconnect(dispatch_uid="django_durable.tracing")
-    request_context._hook.cache_clear()
+    headers._hook.cache_clear()
 
 
 def spans():

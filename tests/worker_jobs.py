@@ -7,14 +7,13 @@ from uuid import UUID
 
 from django.db.models import F
 
-from django_durable.claimed_run import Outcome, Run
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
+from django_durable.core.run import Outcome, Run
 from django_durable.database.statements import ClockTimestamp
-from django_durable.maintenance.crashed_workers import Recovery
-from django_durable.maintenance.deadlines import cancel_overdue
-from django_durable.maintenance.due_runs import enqueue_delayed, enqueue_woken
+from django_durable.maintenance.recovery import Recovery
+from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
 from django_durable.models import Executor, WorkflowStatus
-from django_durable.runs.save_results import DirectRecorder
+from django_durable.runs.results import DirectRecorder
 from django_durable.schedules.firing import Scheduler
 from django_durable.workflows.runner import Runner
 from tests.factories import LEASE, ExecutorFactory

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from django_durable.admin.limits import LimitAdmin
-from django_durable.admin.queues import QueueAdmin
-from django_durable.admin.runs import RunAdmin
+from django_durable.admin.queues import LimitAdmin, QueueAdmin
+from django_durable.admin.runs.admin import RunAdmin
 from django_durable.admin.schedules import ScheduleAdmin
 from django_durable.admin.workers import ExecutorAdmin
 

@@ -1,4 +1,4 @@
-"""Small charts as SVG, made on the server: no script, no inline style, colours from the style sheet."""
+"""Small SVG charts and the scale of a run's timeline, made without scripts or inline styles."""
 
 from __future__ import annotations
 
@@ -9,12 +9,61 @@ from typing import NamedTuple
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from django_durable.admin.timeline_scale import WIDTH as FULL_WIDTH
-from django_durable.admin.timeline_scale import TimeScale
+FULL_WIDTH = 1000.0
+LONG = 0.1  # an idle period longer than this share of the shown time is shortened
+CUT = 0.04  # the share of the width that a shortened period takes
 
-WIDTH, HEIGHT, GAP = 4, 24, 1
+BAR_WIDTH, HEIGHT, GAP = 4, 24, 1
 LEAST = 3.0  # the minimum width of a bar, so that short steps are visible
 BAR_SHAPES = {"work": (1, 10), "bad": (1, 10), "open": (1, 10), "wait": (5, 2)}  # top and height
+
+
+class TimeRange(NamedTuple):
+    begin: datetime
+    end: datetime
+
+
+class TimeScale:
+    """Maps a datetime to a horizontal position."""
+
+    def __init__(self, whole: TimeRange, busy: Iterable[TimeRange]) -> None:
+        worked = whole.end - whole.begin
+        idle = []
+        for gap in sorted(_gaps(whole, busy), key=lambda gap: gap.begin - gap.end):  # the longest first
+            if gap.end - gap.begin < LONG * worked or not worked:
+                break
+            idle.append(gap)
+            worked -= gap.end - gap.begin
+        self._work_width = FULL_WIDTH * (1 - CUT * len(idle)) if worked else FULL_WIDTH
+        self._worked = worked
+        self._whole = whole
+        self.cuts = sorted(idle)
+
+    def at(self, instant: datetime) -> float:
+        instant = min(max(instant, self._whole.begin), self._whole.end)
+        passed, cut = instant - self._whole.begin, 0.0
+        for gap in self.cuts:
+            if instant <= gap.begin:
+                break
+            part = min(instant, gap.end) - gap.begin
+            passed -= part
+            cut += (
+                part
+                / (gap.end - gap.begin)
+                * (CUT * FULL_WIDTH if self._worked else FULL_WIDTH / len(self.cuts))
+            )
+        return cut + (passed / self._worked * self._work_width if self._worked else 0.0)
+
+
+def _gaps(whole: TimeRange, busy: Iterable[TimeRange]) -> list[TimeRange]:
+    """Return the periods that no busy range covers, in order."""
+    reached = whole.begin
+    gaps = []
+    for span in sorted([*busy, TimeRange(whole.end, whole.end)]):
+        if span.begin > reached:
+            gaps.append(TimeRange(reached, span.begin))
+        reached = max(reached, span.end)
+    return gaps
 
 
 class HistogramBar(NamedTuple):
@@ -32,7 +81,7 @@ def bars(parts: Sequence[HistogramBar], label: str) -> SafeString:
     most = max((part.ended for part in parts), default=0)
     good, bad, none = [], [], []
     for place, part in enumerate(parts):
-        left = place * (WIDTH + GAP)
+        left = place * (BAR_WIDTH + GAP)
         if not part.ended:
             none.append(_rectangle(left, HEIGHT - 1, HEIGHT))
             continue
@@ -46,7 +95,7 @@ def bars(parts: Sequence[HistogramBar], label: str) -> SafeString:
         '<svg class="durable-bars" viewBox="0 0 {} {}" role="img" aria-label="{}"><title>{}</title>'
         '<path class="durable-bar-good" d="{}"></path><path class="durable-bar-bad" d="{}"></path>'
         '<path class="durable-bar-none" d="{}"></path></svg>',
-        len(parts) * (WIDTH + GAP),
+        len(parts) * (BAR_WIDTH + GAP),
         HEIGHT,
         label,
         label,
@@ -55,7 +104,7 @@ def bars(parts: Sequence[HistogramBar], label: str) -> SafeString:
 
 
 def _rectangle(left: int, top: float, bottom: float) -> str:
-    return f"M{left} {top:.1f}h{WIDTH}V{bottom:.1f}h-{WIDTH}z"
+    return f"M{left} {top:.1f}h{BAR_WIDTH}V{bottom:.1f}h-{BAR_WIDTH}z"
 
 
 class TimelineBar(NamedTuple):

@@ -1,24 +1,45 @@
-"""Formats times, durations, statuses and numbers for the admin pages."""
+"""Formats values, links and reasons for the admin pages."""
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from datetime import datetime, timedelta
+from functools import wraps
 from typing import Any
+from urllib.parse import urlencode
 
 from django import forms
+from django.contrib.admin.utils import quote
+from django.contrib.admin.views.main import ChangeList
 from django.core.exceptions import ValidationError
+from django.http import HttpRequest
+from django.urls import reverse
 from django.utils.formats import date_format
 from django.utils.html import format_html
+from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.safestring import SafeString
 from django.utils.timezone import is_aware, localtime
+from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.durations import in_words, is_written_as_length, read
+from django_durable.core.durations import in_words, is_written_as_length, read
+from django_durable.core.states import FINAL, PARKED, Status
+from django_durable.database import routing
+from django_durable.diagnostics.reasons import Cause, Reason, in_full
+from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import InvalidOption
-from django_durable.statuses import PARKED, Status
+from django_durable.models import WorkflowStatus
 
 UNITS = ((86_400, "d"), (3_600, "h"), (60, "min"), (1, "s"))
 NOTHING = "-"  # as the admin shows an empty value
+
+DATABASE = "database"  # the query parameter that names the database of a page
+# A browser removes these segments from a path, even if they are percent-encoded. Django's `quote` never
+# produces their replacements, because it escapes each underscore.
+DOT_SEGMENTS = {".": "_2E", "..": "_2E_2E"}
+
+LIMITS = frozenset({Cause.LIMIT_FULL, Cause.LIMIT_IS_ZERO, Cause.LIMIT_BLOCKS_ITSELF, Cause.RATE_FULL})
 
 
 def length(span: timedelta | None) -> str:
@@ -125,3 +146,133 @@ def _read(text: str) -> timedelta:
         return read(text)
     except InvalidOption as fault:
         raise ValidationError(f"{str(fault)[0].upper()}{str(fault)[1:]}.") from None
+
+
+def with_dots_restored(view: Callable[..., Any]) -> Callable[..., Any]:
+    """Wrap an admin view so that it understands the keys in the URLs that `Links` builds."""
+    keys = {segment: key for key, segment in DOT_SEGMENTS.items()}
+
+    @wraps(view)
+    def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> Any:
+        for name in kwargs.keys() & {"object_id", "key"}:
+            kwargs[name] = keys.get(kwargs[name], kwargs[name])
+        return view(request, *args, **kwargs)
+
+    return wrapper
+
+
+def with_query(address: str, query: str) -> str:
+    """Append encoded parameters to an address, which may have some already."""
+    return f"{address}{'&' if '?' in address else '?'}{query}"
+
+
+class Links:
+    """Builds URLs within the AdminSite named `site`; a project may have several."""
+
+    def __init__(self, site: str) -> None:
+        self.site = site
+        self._lists: dict[str, str] = {}  # cached, because a page needs the same URLs many times
+
+    def to(self, model: str, *keys: object, page: str = "", **query: object) -> str:
+        """Return the URL of a change list, or of a row if a key is given; `query` adds parameters."""
+        page = page or ("change" if keys else "changelist")
+        name = f"admin:{WorkflowStatus._meta.app_label}_{model}_{page}"
+        address = self._lists.get(name, "") if not keys else ""
+        if not address:
+            segments = [DOT_SEGMENTS.get(str(key)) or quote(str(key)) for key in keys]
+            address = reverse(name, args=segments, current_app=self.site)
+        if not keys:
+            self._lists[name] = address
+        if alias := routing.pinned():
+            query = {**query, DATABASE: alias}
+        return f"{address}?{urlencode(query)}" if query else address
+
+    def runs(self, **filters: object) -> str:
+        return self.to("workflowstatus", **filters)  # type: ignore[arg-type]
+
+    def run(self, workflow_id: object) -> str:
+        return self.to("workflowstatus", workflow_id)
+
+    def link(self, model: str, key: object) -> SafeString:
+        """Render a key as a link to its row."""
+        return format_html('<a href="{}"><code>{}</code></a>', self.to(model, key), key)
+
+
+class RowLinks(ChangeList):
+    """A change list whose links also work for rows with the key `.` or `..`."""
+
+    def url_for_result(self, result: Any) -> str:
+        if result.pk in DOT_SEGMENTS:
+            return Links(self.model_admin.admin_site.name).to(f"{self.opts.model_name}", result.pk)
+        return super().url_for_result(result)
+
+
+def back(request: HttpRequest, otherwise: str) -> str:
+    """Return the URL in the form's `back` field if it is on this site, or else `otherwise`."""
+    url = request.POST.get("back", "")
+    is_here = url_has_allowed_host_and_scheme(url, {request.get_host()}, require_https=request.is_secure())
+    return url if is_here else otherwise
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ShownReason:
+    """A reason, ready for display. `links` are (label, URL) pairs; `unpause` is the button's URL."""
+
+    text: str
+    ending: str
+    needs_you: bool
+    links: tuple[tuple[str, str], ...] = ()
+    unpause: str = ""
+    because: tuple[ShownReason, ...] = ()
+
+
+class ReasonsOnPage:
+    """Adds links to reasons, and an unpause button if the user has the permission."""
+
+    def __init__(self, links: Links, *, may_pause: bool) -> None:
+        self.links = links
+        self.may_pause = may_pause
+
+    def shown(self, reasons: Sequence[Reason]) -> tuple[ShownReason, ...]:
+        return tuple(map(self._shown, reasons))
+
+    def _shown(self, reason: Reason) -> ShownReason:
+        since = [_("Since %(time)s.") % {"time": in_full(reason.since)}] if reason.since else []
+        pause = reason.cause == Cause.PAUSED and self.may_pause
+        return ShownReason(
+            text=" ".join([reason.text, *since]),
+            ending=reason.ending,
+            needs_you=reason.needs_you,
+            links=tuple(self._links(reason)),
+            unpause=self.links.to("queue", reason.queue, page="unpause") if pause else "",
+            because=self.shown(reason.because),
+        )
+
+    def _links(self, reason: Reason) -> list[tuple[str, str]]:
+        found = [(short(run), self.links.run(run)) for run in (*reason.holders, *reason.runs)]
+        if reason.cause in LIMITS:
+            found += self._of_limit(reason)
+        if reason.cause == Cause.NO_WORKER:
+            found.append((_("workers"), self.links.to("executor")))
+        return found
+
+    def _of_limit(self, reason: Reason) -> list[tuple[str, str]]:
+        """Return links to the runs that use up the limit and to the page that sets it."""
+        runs, links = self.links.runs, self.links
+        if reason.limit_key:
+            key = reason.limit_key
+            return [
+                (_("all that run"), runs(status="in_flight", q=f"limit:{key}")),
+                (_("the limit"), links.to("limit", key)),
+            ]
+        return [
+            (_("all that run"), runs(status="in_flight", queue=reason.queue)),
+            (_("the limit"), links.to("queue", reason.queue)),
+        ]
+
+
+def explain(runs: Sequence[Any], using: str) -> None:
+    """Set `reasons` on each run of a list, and load the data that they share only once."""
+    found = reasons_in_brief([run.pk for run in runs if run.status not in FINAL], using)
+    for run in runs:
+        run.reasons = found.get(run.pk, ())

@@ -15,21 +15,23 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
-from django_durable.admin.approvals import waits_for_approval
+from django_durable.admin.base import may
 from django_durable.admin.charts import HistogramBar, bars
-from django_durable.admin.chosen_runs import APPROVAL, SPANS
-from django_durable.admin.command_definitions import COMMANDS
-from django_durable.admin.display import length
-from django_durable.admin.links import Links
-from django_durable.admin.permissions import may
-from django_durable.claims.reason_types import Cause, Reason
-from django_durable.claims.why_waiting import reasons_in_brief, why_queue_waits
-from django_durable.claims.workers_for_a_run import AbleWorkers
+from django_durable.admin.display import Links, length
+from django_durable.admin.runs.actions import COMMANDS
+from django_durable.admin.runs.filters import APPROVAL, SPANS, waits_for_approval
+from django_durable.core.states import PARKED, Status
 from django_durable.database import routing, statements
-from django_durable.find_failures import AlikeFailures, FailureSummary, recent_failures
-from django_durable.find_queues import QueueAtWork, queues_at_work
+from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
+from django_durable.diagnostics.stats import (
+    AlikeFailures,
+    FailureSummary,
+    QueueAtWork,
+    queues_at_work,
+    recent_failures,
+)
+from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import PARKED, Status
 
 MOST_QUEUES = 100
 MOST_COUNTED = 10_000  # larger counts are shown as "10,000+"

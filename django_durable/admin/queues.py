@@ -1,8 +1,8 @@
-"""The admin for queues: pause and unpause them, and edit limits that the settings do not declare."""
+"""The admin for queues and limits."""
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.contrib import admin, messages
@@ -17,16 +17,14 @@ from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 from django.views.decorators.http import require_POST
 
 from django_durable import control
-from django_durable.admin.base import DurableAdmin, log
-from django_durable.admin.display import chip
-from django_durable.admin.links import Links, back
-from django_durable.admin.permissions import may, require
-from django_durable.admin.reasons import ReasonsOnPage
-from django_durable.claims.why_waiting import left_behind, why_queue_waits
+from django_durable.admin.base import DurableAdmin, log, may, require
+from django_durable.admin.display import NOTHING, Links, ReasonsOnPage, back, chip
+from django_durable.core.durations import in_words
 from django_durable.database import routing
-from django_durable.durations import in_words
-from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
-from django_durable.queues.limits import COUNTS, PERIODS
+from django_durable.diagnostics.waiting import left_behind, why_queue_waits
+from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
+from django_durable.models.limit import LimitQuerySet
+from django_durable.planner.limits import COUNTS, PERIODS
 
 PARTITION_LIMITS = [name for name in COUNTS if name.startswith("partition_")]
 QUEUE_LIMITS = [name for name in COUNTS if name not in PARTITION_LIMITS]
@@ -198,3 +196,31 @@ def _in_words(queue: Queue, limit: str) -> str:
     if limit in PERIODS:
         return _("%(count)s in %(time)s") % {"count": count, "time": in_words(getattr(queue, PERIODS[limit]))}
     return str(SHORT_FORMS.get(limit.removeprefix("partition_"), f"{limit}: %(count)s")) % {"count": count}
+
+
+@admin.register(Limit)
+class LimitAdmin(DurableAdmin):
+    list_display = ["key", "running", "starts"]
+    search_fields = ["key"]
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
+        return cast("LimitQuerySet", super().get_queryset(request)).with_usage()
+
+    def get_readonly_fields(self, request: HttpRequest, obj: Limit | None = None) -> Any:
+        return () if obj is None else ("key",)
+
+    @admin.display(description=gettext_lazy("running"), ordering="running")
+    def running(self, limit: Any) -> SafeString | str:
+        return _use(limit.running, limit.max_running)
+
+    @admin.display(description=gettext_lazy("starts"), ordering="starts")
+    def starts(self, limit: Any) -> SafeString | str:
+        rate = limit.as_limits.rate
+        return NOTHING if rate is None else _use(limit.starts, rate.limit, f" in {in_words(rate.period)}")
+
+
+def _use(now: int, most: int | None, within: str = "") -> SafeString | str:
+    if most is None:
+        return str(now)
+    words = f"{now} of {most}{within}"
+    return chip(words, "busy") if now >= most else words

@@ -20,17 +20,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from django_durable import schedules
-from django_durable.admin.base import DurableAdmin, log
-from django_durable.admin.display import chip, exact, moment
-from django_durable.admin.links import Links
-from django_durable.admin.payloads import check_edited
-from django_durable.admin.permissions import may
+from django_durable.admin.base import DurableAdmin, log, may
+from django_durable.admin.display import Links, chip, exact, moment
+from django_durable.admin.runs.payloads import check_edited
 from django_durable.database import routing
 from django_durable.exceptions import DurableError
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
 from django_durable.schedules.firing import schedulable_names
-from django_durable.schedules.set_pause_backfill import is_in_code
+from django_durable.schedules.management import is_in_code
 
 if TYPE_CHECKING:
     Form = forms.ModelForm[Schedule]

@@ -13,14 +13,13 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin
-from django_durable.admin.display import chip, length, moment
-from django_durable.admin.large_lists import MOST_CHOICES
-from django_durable.admin.links import Links
+from django_durable.admin.display import Links, chip, length, moment
+from django_durable.admin.runs.changelist import MOST_CHOICES
+from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.models.base import counted
-from django_durable.statuses import Status
 
 COLUMNS = ("process", "state", "running", "serves", "app_version", "up_for", "heartbeat")
 READ_ONLY = _(

@@ -21,11 +21,11 @@ from django_durable import arecv, aset_event
 from django_durable.agents.operations import run_as_step
 from django_durable.agents.run_ids import calls_of
 from django_durable.models import WorkflowStatus
-from django_durable.workflows.blocking_calls import in_thread
-from django_durable.workflows.context import WorkflowContext, current
-from django_durable.workflows.guarded_writes import guarded
-from django_durable.workflows.replay import replayed
-from django_durable.workflows.step_numbers import Numbering
+from django_durable.workflows.replay.numbering import Numbering
+from django_durable.workflows.replay.records import replayed
+from django_durable.workflows.runtime.context import WorkflowContext, current
+from django_durable.workflows.runtime.fencing import guarded
+from django_durable.workflows.runtime.threads import in_thread
 
 EVENT = "approval"
 SUFFIX_FORMAT = 3  # workers of earlier formats listen on the provider's id, without the suffix

@@ -35,7 +35,7 @@ from django_durable.exceptions import (
     UnexpectedStep,
     UnknownPatch,
 )
-from django_durable.workflows.context import current, enclosing_workflow
+from django_durable.workflows.runtime.context import current, enclosing_workflow
 
 
 class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):

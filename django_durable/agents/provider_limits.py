@@ -10,8 +10,8 @@ from weakref import WeakKeyDictionary
 
 from pydantic_ai.concurrency import AbstractConcurrencyLimiter
 
-from django_durable.workflows.blocking_calls import in_thread
-from django_durable.workflows.step_context import untimed
+from django_durable.workflows.runtime.context import untimed
+from django_durable.workflows.runtime.threads import in_thread
 
 REFRESH = 5.0  # the most seconds until a changed limit is noticed
 
@@ -36,7 +36,7 @@ class WaitingRequests:
 
 def _take_start(provider: str) -> float | None:
     # needs the models, which may not be loaded when this module is
-    from django_durable.claims.rate_limits import take_start
+    from django_durable.claims.rates import take_start
     from django_durable.database import routing
 
     return take_start(provider, routing.current())

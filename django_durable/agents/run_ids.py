@@ -14,9 +14,9 @@ from weakref import WeakKeyDictionary
 from pydantic_ai._run_context import get_current_run_context  # its own engines find the run by it, too
 
 from django_durable import keyed
-from django_durable.ids_and_keys import MAX_BYTES
-from django_durable.workflows.context import current
-from django_durable.workflows.step_numbers import Numbering
+from django_durable.core.validators import MAX_BYTES
+from django_durable.workflows.replay.numbering import Numbering
+from django_durable.workflows.runtime.context import current
 
 _begun: WeakKeyDictionary[Numbering, Counter[str]] = WeakKeyDictionary()  # runs per task and agent
 

@@ -13,10 +13,10 @@ from weakref import WeakKeyDictionary
 from pydantic_ai.usage import RunUsage
 
 from django_durable.database import statements
-from django_durable.database.outages import through_outages
-from django_durable.workflows.blocking_calls import in_thread
-from django_durable.workflows.context import WorkflowContext, current
-from django_durable.workflows.step_numbers import Numbering
+from django_durable.database.retry import through_outages
+from django_durable.workflows.replay.numbering import Numbering
+from django_durable.workflows.runtime.context import WorkflowContext, current
+from django_durable.workflows.runtime.threads import in_thread
 
 PAUSE = 10.0  # seconds between two writes while an agent works
 

@@ -1,4 +1,4 @@
-"""Reads the database's clock, by which runs sleep, and extrapolates it with the monotonic clock."""
+"""Reads the database's clock, by which runs sleep, and makes its datetimes aware."""
 
 from __future__ import annotations
 
@@ -8,8 +8,10 @@ import time
 from datetime import datetime
 from typing import NamedTuple
 
+from django.utils import timezone
+
 from django_durable.database import statements
-from django_durable.database.outages import through_outages
+from django_durable.database.retry import through_outages
 
 CACHE_SECONDS = 1.0  # seconds until the database's clock is read again
 
@@ -48,3 +50,10 @@ def read(using: str) -> float:
 def _take_reading(using: str) -> ClockReading:
     began = time.monotonic()
     return ClockReading(read(using) - began, began)
+
+
+def aware(instant: datetime) -> datetime:
+    """Attach the project's time zone to a naive datetime."""
+    if timezone.is_aware(instant):
+        return instant
+    return timezone.make_aware(instant, timezone.get_default_timezone())

@@ -3,23 +3,26 @@
 Statements in UNSORTED must read in index order, so they run with sorts disabled. Before the first ANALYZE,
 or while an old snapshot holds back vacuum, statistics may show a queue or table as empty. The planner then
 rates a full scan and sort as cheap as reading a few rows from the index, and could choose either.
+
+The driver would inspect the type of each element, which takes most of a batch's time; here it is known.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from functools import lru_cache, partial
 from typing import Any, NamedTuple
+from uuid import UUID
 
 from django.db import Error, connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.transaction import TransactionManagementError
 
 from django_durable import sql
-from django_durable.database.error_codes import marks_own_errors
-from django_durable.database.prepared_statements import StatementTexts, plans, says_lost, unplanned
+from django_durable.database.errors import marks_own_errors
+from django_durable.database.prepared import StatementTexts, plans, says_lost, unplanned
 
 Statement = tuple[str, Mapping[str, Any]]  # a statement, by its name, and its parameters
 Rows = list[tuple[Any, ...]]
@@ -241,3 +244,38 @@ def parameters(given: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
     if len(given) == 1:
         return given[0]
     return {f"{index}_{name}": value for index, params in enumerate(given) for name, value in params.items()}
+
+
+def text_array(values: Iterable[str | None]) -> str:
+    """The literal of a text[]."""
+    quoted = [
+        _NULL if value is None else '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
+        for value in values
+    ]
+    return "{" + ",".join(quoted) + "}"
+
+
+def uuid_array(values: Iterable[UUID]) -> str:
+    """The literal of a uuid[]."""
+    return "{" + ",".join([value.int.to_bytes(16).hex() for value in values]) + "}"
+
+
+def plain_array(values: Iterable[object]) -> str:
+    """The literal of an array of numbers, which need no quotes."""
+    return "{" + ",".join([_NULL if value is None else str(value) for value in values]) + "}"
+
+
+_NULL = "NULL"
+ROWS_A_STATEMENT = 1000
+# a character may take four bytes in the statement, and PostgreSQL disconnects above 1 GiB
+CHARACTERS_A_STATEMENT = 4 * 1024 * 1024
+
+
+def batch_slices(sizes: Sequence[int]) -> Iterator[slice]:
+    """Split rows of so many characters into batches, in order. A batch's last row may exceed the limit."""
+    start = characters = 0
+    for end, size in enumerate(sizes, 1):
+        characters += size
+        if end - start == ROWS_A_STATEMENT or characters >= CHARACTERS_A_STATEMENT or end == len(sizes):
+            yield slice(start, end)
+            start, characters = end, 0

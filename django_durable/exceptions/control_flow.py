@@ -6,7 +6,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from django_durable.claimed_run import Fence, Wait
+    from django_durable.core.run import Fence, Wait
 
 
 class ControlFlow(BaseException):

@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
+from django_durable.core.states import FINAL
 from django_durable.database import statements
-from django_durable.database.transactions import bounded, read_committed
-from django_durable.statuses import FINAL
+from django_durable.database.retry import bounded, read_committed
 
 BATCH = 500
 BUCKETS = 1000  # rate buckets that one batch checks

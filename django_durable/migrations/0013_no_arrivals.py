@@ -2,7 +2,7 @@ from django.contrib.postgres.operations import AddConstraintNotValid
 from django.db import migrations, models
 
 from django_durable.migrations._schema import RunStatements
-from django_durable.statuses import Status
+from django_durable.core.states import Status
 
 MARKS = ("line", "group_line", "enqueued_xid")
 

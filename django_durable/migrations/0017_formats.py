@@ -1,7 +1,7 @@
 from django.db import migrations, models
 from django.db.models.functions import Now
 
-from django_durable import formats
+from django_durable.core import formats
 from django_durable.migrations._schema import RunStatements
 
 

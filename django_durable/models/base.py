@@ -1,4 +1,4 @@
-"""Queue and Limit share set() and clear(): checked changes of rows that workers read at the same time."""
+"""Base classes of the models."""
 
 from __future__ import annotations
 
@@ -13,13 +13,12 @@ from django.db import IntegrityError, models, transaction
 from django.db.models import Q
 from django.db.models.functions import Coalesce
 
+from django_durable.core.durations import LONGEST_DURATION
+from django_durable.core.options import duration
 from django_durable.database import routing
-from django_durable.database.notices import give_notice
-from django_durable.durations import LONGEST_DURATION
+from django_durable.database.notifications import give_notice
 from django_durable.exceptions import InvalidLimit, InvalidOption
-from django_durable.option_names import suggestion
-from django_durable.options import duration
-from django_durable.text import quoted
+from django_durable.exceptions.messages import quoted, suggestion
 
 LARGEST_INTEGER = 2**31 - 1  # the largest value of an integer column
 
@@ -191,3 +190,17 @@ def counted(rows: models.QuerySet[Any], column: str) -> Coalesce:
     """Build a subquery that counts `rows` for each outer row, to which `column` refers."""
     counts = rows.order_by().values(column).annotate(count=models.Count("*")).values("count")
     return Coalesce(models.Subquery(counts), 0)
+
+
+class OnPostgreSQL:
+    """A base class for the Meta of every model."""
+
+    required_db_vendor = "postgresql"
+    required_db_features = (
+        "supports_comments",
+        "supports_covering_indexes",
+        "supports_expression_indexes",
+        "supports_json_field",
+        "supports_partial_indexes",
+        "supports_table_check_constraints",
+    )

@@ -1,4 +1,4 @@
-"""The table of worker processes; a worker counts as alive until its lease expires."""
+"""The tables of worker processes and of the app versions that they run."""
 
 from __future__ import annotations
 
@@ -9,9 +9,11 @@ from uuid import UUID
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from django_durable import formats
+from django_durable.core import formats
+from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp, Seconds
-from django_durable.models.only_postgresql import OnPostgreSQL
+from django_durable.models.base import OnPostgreSQL
+from django_durable.models.fields import KeyField
 
 
 class ExecutorQuerySet(models.QuerySet["Executor"]):
@@ -65,3 +67,29 @@ class Executor(models.Model):
         """Whether the worker's startup options let it take runs of this queue."""
         is_selected = not self.queues or queue in self.queues
         return self.is_worker and is_selected and queue not in self.excluded_queues
+
+
+class AppVersion(models.Model):
+    """One release of the project; the one promoted last is the latest."""
+
+    name = KeyField(primary_key=True)
+    registered_at = models.DateTimeField()
+    promoted_at = models.DateTimeField(db_comment="Decides which version is the latest")
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_app_version"
+        ordering = ["-promoted_at"]
+
+    def __str__(self) -> str:
+        return self.name
+
+
+def set_latest(name: str) -> None:
+    """Make a registered version the latest, as after a rollback; raises DoesNotExist."""
+    versions = AppVersion.objects.using(routing.current())
+    if not versions.filter(pk=name).update(promoted_at=ClockTimestamp()):
+        known = ", ".join(map(repr, versions.values_list("pk", flat=True)[:10]))
+        raise AppVersion.DoesNotExist(
+            f"no version {name!r} is registered (there is {known or 'none'}); "
+            "a worker registers its own at its start"
+        )

@@ -14,16 +14,22 @@ from django.db.models import Count, OuterRef, Q, Value
 from django.db.models.functions import Concat, Now
 from django.utils.translation import gettext_lazy as _
 
+from django_durable.core.templates import refuse_in_templates
+from django_durable.core.validators import check_identifier
 from django_durable.database.statements import Seconds
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
-from django_durable.ids_and_keys import check_identifier
-from django_durable.models.base import Settable, SettableQuerySet, at_least_one, counted, valid_period
+from django_durable.exceptions.messages import quoted
+from django_durable.models.base import (
+    OnPostgreSQL,
+    Settable,
+    SettableQuerySet,
+    at_least_one,
+    counted,
+    valid_period,
+)
 from django_durable.models.fields import KeyField
-from django_durable.models.only_postgresql import OnPostgreSQL
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.queues.limits import ScopeLimits, fault_of_period, limit_bucket
-from django_durable.template_safety import refuse_in_templates
-from django_durable.text import quoted
+from django_durable.planner.limits import ScopeLimits, fault_of_period, limit_bucket
 
 
 def validate_key(value: str) -> None:

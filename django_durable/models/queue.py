@@ -10,15 +10,21 @@ from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from django_durable.core.templates import refuse_in_templates
+from django_durable.core.validators import check_identifier
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidIdentifier
-from django_durable.ids_and_keys import check_identifier
-from django_durable.models.base import Settable, SettableQuerySet, at_least_one, complete_rate, valid_period
+from django_durable.models.base import (
+    OnPostgreSQL,
+    Settable,
+    SettableQuerySet,
+    at_least_one,
+    complete_rate,
+    valid_period,
+)
 from django_durable.models.fields import KeyField
-from django_durable.models.only_postgresql import OnPostgreSQL
-from django_durable.queues.limits import COUNTS, LIMITS, PERIODS, QueueLimits, faults_of_queue
-from django_durable.template_safety import refuse_in_templates
+from django_durable.planner.limits import COUNTS, LIMITS, PERIODS, QueueLimits, faults_of_queue
 
 DEFAULT_QUEUE = "default"
 SHORTEST_POLL, LONGEST_POLL = 0.01, 86_400  # seconds

@@ -10,15 +10,14 @@ from django.db.models import F, Q
 from django.db.models.functions import Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.database.aware_datetimes import aware
+from django_durable.core.cron import Times, time_zone, times_of
+from django_durable.core.options import EARLIEST, LATEST, Options, duration
+from django_durable.core.validators import check_identifier
+from django_durable.database.clock import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
-from django_durable.ids_and_keys import check_identifier
-from django_durable.models.base import PinnedQuerySet, Settable
+from django_durable.exceptions.messages import quoted
+from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
-from django_durable.models.only_postgresql import OnPostgreSQL
-from django_durable.options import EARLIEST, LATEST, Options, duration
-from django_durable.schedule_times import Times, time_zone, times_of
-from django_durable.text import quoted
 
 LONGEST_NAME = 200  # bytes; a run's id must fit the name and a timestamp
 OPTIONS = (

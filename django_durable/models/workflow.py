@@ -1,22 +1,223 @@
-"""One durable run of a workflow function, from enqueue to outcome."""
+"""The table of runs, its indexes, and the manager that claims them."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from datetime import timedelta
+from typing import TYPE_CHECKING, Any
+
 from django.db import models
+from django.db.models import Q
+from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Coalesce
 from django.utils.translation import gettext_lazy as _
 
+from django_durable.core.durations import LONGEST_DURATION
+from django_durable.core.options import EARLIEST, LATEST
+from django_durable.core.run import Run
+from django_durable.core.states import ACTIVE, FINAL, LABELS, Status
+from django_durable.database import statements
+from django_durable.models.base import OnPostgreSQL
 from django_durable.models.executor import Executor
 from django_durable.models.fields import (
+    ContentsIndex,
+    ElementsIndex,
+    ErrorType,
     Joined,
     KeyField,
     TextsField,
+    UniqueIndex,
     Xid8Field,
 )
-from django_durable.models.only_postgresql import OnPostgreSQL
-from django_durable.models.workflow_indexes import CONSTRAINTS, INDEXES
-from django_durable.models.workflow_manager import WorkflowManager
-from django_durable.statuses import LABELS, Status
+
+CALL_HEADER = "unique_call"  # the run header with the hash of a call of a task that has unique=True
+ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
+
+
+if TYPE_CHECKING:
+    from typing import Self
+
+    BaseQuerySet = models.QuerySet["WorkflowStatus"]
+else:
+    BaseQuerySet = models.QuerySet
+
+
+class WorkflowQuerySet(BaseQuerySet):
+    def active(self) -> Self:
+        return self.filter(status__in=sorted(ACTIVE))
+
+
+class WorkflowManager(models.Manager.from_queryset(WorkflowQuerySet)):  # type: ignore[misc]
+    def claim_head(self, queue: str, slots: int, mine: Mapping[str, Any]) -> list[Run]:
+        """Claim the first runs of a queue; claim none if anything could change their order."""
+        return self._runs("update_claimed_from_front", {"queue": queue, "slots": slots, **mine})
+
+    def claim_woken(self, queue: str, slots: int, mine: Mapping[str, Any]) -> list[Run]:
+        """Claim waiting runs that are due; only this worker's own limits apply to them."""
+        return self._runs("update_claimed_woken", {"queue": queue, "ahead": False, "slots": slots, **mine})
+
+    def mark_claimed(self, params: Mapping[str, Any]) -> list[Run]:
+        """Claim the planned runs that no other transaction has locked, and return them."""
+        return self._runs("update_claimed_planned", params)
+
+    def _runs(self, statement: str, params: Mapping[str, Any]) -> list[Run]:
+        return [Run(*row) for row in statements.fetch(statement, params, self.db)]
+
+
+def _exactly_while(statuses: frozenset[Status], columns: tuple[str, ...]) -> Q:
+    filled = Q(status__in=sorted(statuses))
+    empty = ~Q(status__in=sorted(statuses))
+    for column in columns:
+        filled &= Q(**{f"{column}__isnull": False})
+        empty &= Q(**{f"{column}__isnull": True})
+    return filled | empty
+
+
+def _readable() -> Q:
+    """Limit times to what Python can read: one infinite value would break every claim or list with it."""
+    instants = ("created_at", "delay_until", "expires_at", "deadline", "wake_at")
+    within = Q(timeout__range=(timedelta(0), LONGEST_DURATION))
+    for instant in instants:
+        within &= Q(**{f"{instant}__range": (EARLIEST, LATEST)})
+    return within
+
+
+INDEXES = [
+    models.Index(
+        fields=["queue", "rank", "line"],
+        include=["id", "partition_key", "limit_key", "app_version", "expires_at"],
+        condition=Q(line__isnull=False),
+        name="durable_line",
+    ),
+    models.Index(
+        fields=["queue", "group_key", "rank", "group_line"],
+        include=["id", "partition_key", "limit_key", "app_version", "expires_at"],
+        condition=Q(group_line__isnull=False),
+        name="durable_group_line",
+    ),
+    models.Index(fields=["enqueued_xid"], condition=Q(enqueued_xid__isnull=False), name="durable_tail"),
+    models.Index(fields=["arrival"], condition=Q(arrival__isnull=False), name="durable_arrival"),
+    models.Index(
+        fields=["queue", "claim_seq"],
+        include=["partition_key", "limit_key", "group_key", "executor", "status"],
+        condition=Q(claim_seq__isnull=False, queue__isnull=False),  # unusable for counts by key
+        name="durable_in_flight",
+    ),
+    models.Index(
+        fields=["limit_key", "claim_seq"],
+        include=["queue", "status"],
+        condition=Q(limit_key__isnull=False, claim_seq__isnull=False),
+        name="durable_limit_in_flight",
+    ),
+    models.Index(fields=["executor"], condition=Q(executor__isnull=False), name="durable_owned"),
+    models.Index(fields=["delay_until"], condition=Q(status=Status.DELAYED), name="durable_due"),
+    models.Index(
+        fields=["queue", "wake_at"],
+        condition=Q(status=Status.WAITING, claim_seq__isnull=False),
+        name="durable_wake",
+    ),
+    models.Index(
+        fields=["queue", "wake_at"],
+        condition=Q(status=Status.WAITING, claim_seq__isnull=True),
+        name="durable_wake_into_line",
+    ),
+    models.Index(
+        fields=["wait_topic"],
+        condition=Q(status=Status.WAITING, wait_topic__isnull=False),
+        name="durable_waiters",
+    ),
+    ElementsIndex(
+        fields=["wait_topics"],
+        condition=Q(status=Status.WAITING, wait_topic="any"),
+        name="durable_waiters_for_several",
+    ),
+    models.Index(
+        fields=["deadline"],
+        condition=Q(deadline__isnull=False, status__in=sorted(ACTIVE)),
+        name="durable_deadline",
+    ),
+    models.Index(
+        fields=["expires_at"],
+        condition=Q(expires_at__isnull=False, status__in=[Status.DELAYED, Status.ENQUEUED]),
+        name="durable_expiry",
+    ),
+    models.Index(fields=["completed_at"], condition=Q(completed_at__isnull=False), name="durable_settled"),
+    models.Index(fields=["parent"], condition=Q(parent__isnull=False), name="durable_children"),
+    models.Index(models.F("created_at").desc(), models.F("id").desc(), name="durable_newest"),
+    models.Index(
+        fields=["status", "-created_at", "-id"],
+        condition=Q(status__in=sorted(FINAL - {Status.SUCCESS})),
+        name="durable_unsuccessful",
+    ),
+    models.Index(
+        fields=["status", "-completed_at", "-id"],
+        condition=Q(status__in=sorted(FINAL - {Status.SUCCESS})),
+        name="durable_failed",
+    ),
+    models.Index(
+        "name",
+        ErrorType("error"),
+        models.F("completed_at").desc(),
+        models.F("id").desc(),
+        condition=Q(status=Status.ERROR),
+        name="durable_failed_alike",
+    ),
+    models.Index(
+        fields=["partition_key", "-created_at", "-id"],
+        condition=Q(partition_key__isnull=False),
+        name="durable_partition",
+    ),
+    models.Index(
+        fields=["limit_key", "-created_at", "-id"],
+        condition=Q(limit_key__isnull=False),
+        name="durable_limit_key",
+    ),
+    models.Index(
+        fields=["schedule_name", "-created_at", "-id"],
+        condition=Q(schedule_name__isnull=False),
+        name="durable_of_schedule",
+    ),
+    ContentsIndex(
+        fields=["attributes"],
+        opclasses=["jsonb_path_ops"],
+        condition=~Q(attributes={}),
+        name="durable_attributes",
+    ),
+    UniqueIndex(
+        KeyTextTransform(CALL_HEADER, "headers"),
+        models.F("queue"),
+        condition=Q(deduplication_id__isnull=False, headers__has_key=CALL_HEADER),
+        name="durable_unique_call",
+    ),
+]
+CONSTRAINTS = [
+    models.UniqueConstraint(
+        fields=["queue", "deduplication_id"],
+        condition=Q(deduplication_id__isnull=False),
+        name="durable_deduplication",
+    ),
+    models.CheckConstraint(condition=Q(status__in=sorted(Status)), name="durable_status_known"),
+    models.CheckConstraint(condition=~Q(id=""), name="durable_id_not_empty"),
+    models.CheckConstraint(condition=_readable(), name="durable_times_readable"),
+    models.CheckConstraint(
+        condition=_exactly_while(frozenset({Status.ENQUEUED}), ONLY_WHILE_QUEUED),
+        name="durable_in_line",
+    ),
+    models.CheckConstraint(
+        condition=(
+            Q(status=Status.PENDING, claim_token__isnull=False, executor__isnull=False)
+            | (~Q(status=Status.PENDING) & Q(claim_token__isnull=True))
+        ),
+        name="durable_owned_while_running",
+    ),
+    models.CheckConstraint(
+        condition=_exactly_while(FINAL, ("completed_at",)), name="durable_completed_when_final"
+    ),
+    models.CheckConstraint(
+        condition=~Q(status=Status.DELAYED) | Q(delay_until__isnull=False),
+        name="durable_delay_has_an_end",
+    ),
+]
 
 
 class WorkflowStatus(models.Model):

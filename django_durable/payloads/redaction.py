@@ -13,7 +13,7 @@ from typing import Any
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
-from django_durable.payloads.recorded_exceptions import Failure
+from django_durable.payloads.errors import Failure
 
 
 def redacts() -> bool:

@@ -24,10 +24,10 @@ from django_durable.exceptions import (
     PayloadUnreadable,
     UnknownSerialization,
 )
-from django_durable.payloads import json_fast_path, recorded_exceptions, supported_types
-from django_durable.payloads.dataclasses_and_enums import type_name
-from django_durable.payloads.json_fast_path import from_json, to_json
-from django_durable.payloads.json_values import ROOT, UNREADABLE
+from django_durable.payloads import supported_types, values
+from django_durable.payloads.classes import type_name
+from django_durable.payloads.errors import describe, restore
+from django_durable.payloads.values import ROOT, UNREADABLE, from_json, to_json
 
 NATIVE = "json"
 CALL = {"args", "kwargs"}
@@ -82,7 +82,7 @@ def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[s
     """Serialize a run's arguments; an error names the bad one, using `names` if it is positional."""
     serializer = own()
     try:
-        if serializer is json_serializer and (text := json_fast_path.flat_call_to_json(args, kwargs)):
+        if serializer is json_serializer and (text := values.flat_call_to_json(args, kwargs)):
             _check_size(text, "the arguments", serializer)
             return text
         return _written({"args": list(args), "kwargs": kwargs}, "the arguments", ROOT, serializer)
@@ -171,25 +171,25 @@ def by_tag(tag: str) -> Serializer:
 
 def is_plain(value: Any, tag: str) -> bool:
     """Whether encoding the value runs no code of the project, so that an event loop may do it."""
-    return tag == json_serializer.tag and json_fast_path.is_plain(value)
+    return tag == json_serializer.tag and values.is_plain(value)
 
 
 def is_plain_text(text: str, tag: str) -> bool:
     """Return whether decoding the text runs no code of the project, so that an event loop may do it."""
-    return tag == json_serializer.tag and json_fast_path.is_plain_text(text)
+    return tag == json_serializer.tag and values.is_plain_text(text)
 
 
 def may_query(text: str, tag: str) -> bool:
     """Return whether decoding the text may call a custom serializer or a registered codec."""
     if tag != NATIVE:
         return True
-    if json_fast_path.is_plain_text(text):
+    if values.is_plain_text(text):
         return False
     return any(f'"{codec.tag}"' in text for codec in supported_types.FAMILIES.values())
 
 
-encode_error = recorded_exceptions.describe
-decode_error = recorded_exceptions.restore
+encode_error = describe
+decode_error = restore
 
 
 @lru_cache(maxsize=8)

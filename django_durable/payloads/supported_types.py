@@ -19,9 +19,9 @@ from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from django_durable.exceptions import InvalidOption
-from django_durable.payloads import dataclasses_and_enums
-from django_durable.payloads.dataclasses_and_enums import path_of
-from django_durable.text import quoted
+from django_durable.exceptions.messages import quoted
+from django_durable.payloads import classes
+from django_durable.payloads.classes import path_of
 
 Moment = TypeVar("Moment", datetime, time)
 StoredMoment = str | dict[str, str | int]
@@ -136,9 +136,9 @@ def _by_shape(kind: type) -> Codec | None:
         return EXACT[STAND_INS[path_of(kind)]]
     if issubclass(kind, Enum):
         return ENUM
-    if dataclasses_and_enums.is_dataclass(kind):
+    if classes.is_dataclass(kind):
         return DATACLASS
-    return NAMEDTUPLE if dataclasses_and_enums.is_namedtuple(kind) else None
+    return NAMEDTUPLE if classes.is_namedtuple(kind) else None
 
 
 def _dump_bytes(value: bytes | bytearray) -> str:
@@ -188,13 +188,9 @@ BIG_INT = Codec("int", int, hex, _load_hexadecimal, (str,))
 NON_FINITE = Codec("float", float, _dump_non_finite, float, (str,))
 SPLIT_TEXT = Codec("str", str, list, "".join, (list,))
 PAIRS = Codec("dict", dict, list, _load_pairs, (list,))
-ENUM = Codec("enum", Enum, dataclasses_and_enums.dump_enum, dataclasses_and_enums.load_enum, (list,))
-DATACLASS = Codec(
-    "dataclass", object, dataclasses_and_enums.dump_dataclass, dataclasses_and_enums.load_dataclass, (list,)
-)
-NAMEDTUPLE = Codec(
-    "namedtuple", tuple, dataclasses_and_enums.dump_namedtuple, dataclasses_and_enums.load_namedtuple, (list,)
-)
+ENUM = Codec("enum", Enum, classes.dump_enum, classes.load_enum, (list,))
+DATACLASS = Codec("dataclass", object, classes.dump_dataclass, classes.load_dataclass, (list,))
+NAMEDTUPLE = Codec("namedtuple", tuple, classes.dump_namedtuple, classes.load_namedtuple, (list,))
 
 # freezegun substitutes these classes in tests; they are read back as the real types.
 STAND_INS = {"freezegun.api:FakeDatetime": datetime, "freezegun.api:FakeDate": date}

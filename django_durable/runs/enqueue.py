@@ -1,4 +1,4 @@
-"""Enqueues runs in the caller's transaction. An id that is taken returns the existing run unchanged."""
+"""Enqueues runs in the caller's transaction, and handles ids that are taken."""
 
 from __future__ import annotations
 
@@ -10,28 +10,41 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple, NoReturn
 
 from django.db import connections, transaction
+from django.db.models import QuerySet, TextField
+from django.db.models.fields.json import KeyTextTransform
+from django.db.models.functions import Cast
 
-from django_durable.claimed_run import from_microseconds
 from django_durable.conf import settings
-from django_durable.database import routing
-from django_durable.database.bulk_rows import batch_slices, text_array
-from django_durable.database.notices import fetch_and_notify
-from django_durable.exceptions.errors import (
+from django_durable.core.options import Options, given_duration
+from django_durable.core.run import from_microseconds
+from django_durable.core.states import ACTIVE
+from django_durable.database import routing, statements
+from django_durable.database.notifications import fetch_and_notify, give_notice
+from django_durable.database.statements import ClockTimestamp, batch_slices, text_array
+from django_durable.exceptions import (
     ConflictingWorkflow,
+    Deduplicated,
     InvalidOption,
     PayloadTooLarge,
     WorkflowIDInUse,
 )
+from django_durable.models.history import Message
 from django_durable.models.queue import DEFAULT_QUEUE, Queue
-from django_durable.models.queues_from_settings import make_missing
-from django_durable.models.workflow import WorkflowStatus
-from django_durable.models.workflow_indexes import CALL_HEADER
-from django_durable.options import Options, given_duration
+from django_durable.models.sync import make_missing
+from django_durable.models.workflow import CALL_HEADER, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
-from django_durable.runs import duplicates, request_context
-from django_durable.runs.run_and_child_ids import free_ids, own_id, uuid7, uuid7s
+from django_durable.runs.headers import capture
+from django_durable.runs.ids import free_ids, own_id, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
+
+DROPPED_ARGUMENTS = "durable.dropped_arguments"  # the topic of messages that nobody receives
+MOST_KEPT = 3  # sets of arguments kept per run; a repeated call adds none
+KEPT_CHARACTERS = 20_000
+OTHER_ARGUMENTS = (
+    "workflow %r exists with other arguments, and keeps them; those of this call are dropped. Choose another "
+    "id, or pass on_conflict='reject' to using() to get an error"
+)
 
 NO_COLUMNS = dict.fromkeys(
     ("limit_keys", "partition_keys", "schedules", "occurrences", "starts"), text_array(())
@@ -42,7 +55,7 @@ HOUR = timedelta(hours=1)
 Parent = tuple[str | None, int | None]  # its id and the number of the step that starts the child
 NO_PARENT: Parent = (None, None)
 NO_HEADERS: Mapping[str, Any] = {}
-logger = logging.getLogger("django_durable.enqueue")
+
 OTHER_TRANSACTION = (
     "a run was enqueued inside a transaction on the database %r, but its row is in %r: it stays if the "
     "transaction rolls back; enqueue it in transaction.on_commit()"
@@ -55,6 +68,83 @@ NO_QUEUE = (
     "queue %r does not exist yet: its runs wait until it is created, "
     "by DURABLE['QUEUES'] and migrate, in the admin, or with Queue.objects.set()"
 )
+
+logger = logging.getLogger("django_durable.enqueue")
+
+
+def find_existing(
+    name: str,
+    workflow_id: str,
+    options: Options,
+    queue: str,
+    using: str,
+    *,
+    given: str,
+    call_hash: str | None = None,
+) -> str | None:
+    """Return the id of the run that an insert conflicted with, or raise if the options reject that.
+
+    Returns None if that run has ended since the insert. `call_hash` is the new run's CALL_HEADER.
+    """
+    runs = WorkflowStatus.objects.using(using)
+    taken = runs.filter(pk=workflow_id).values_list("name", "input").first()
+    if taken is not None:
+        _check_same_id(name, taken[0], workflow_id, options)
+        if taken[1] != given:
+            _keep_dropped_arguments(workflow_id, given, using)
+        return workflow_id
+    live = runs.filter(queue=queue, deduplication_id__isnull=False, status__in=ACTIVE)
+    holder: str | None = (
+        live.filter(deduplication_id=options.deduplication_id).values_list("id", flat=True).first()
+    )
+    if holder is None and call_hash is not None:
+        holder = with_call_hash(live).filter(call_hash=call_hash).values_list("id", flat=True).first()
+    if holder is not None and options.on_duplicate == "reject":
+        raise Deduplicated(queue, str(options.deduplication_id), holder)
+    return holder
+
+
+def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:
+    """Keep the runs that have a CALL_HEADER, and annotate them with it as `call_hash`."""
+    call_hash = Cast(KeyTextTransform(CALL_HEADER, "headers"), TextField())
+    return runs.filter(headers__has_key=CALL_HEADER).annotate(call_hash=call_hash)
+
+
+def hold_until_commit(workflow_id: str, using: str) -> None:
+    """Keep a run that has not started from starting until the caller's transaction ends.
+
+    The run stands in for a new one, so it must see what the caller has written.
+    """
+    if connections[using].get_autocommit():
+        return
+    if statements.fetch("lock_unstarted_run", {"id": workflow_id}, using):
+        give_notice(using)  # workers skip the run while it is locked
+
+
+def _own_name(name: str) -> str:
+    """Resolve a workflow's former name to its current one, if the workflow is registered."""
+    return workflows.get(name).name if name in workflows else name
+
+
+def _check_same_id(name: str, taken: str, workflow_id: str, options: Options) -> None:
+    if _own_name(name) != _own_name(taken):
+        raise ConflictingWorkflow(workflow_id, taken, name)
+    if options.on_conflict == "reject":
+        raise WorkflowIDInUse(workflow_id)
+
+
+def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
+    """Log that the run has other arguments, and keep these for the run's page in the admin."""
+    logger.warning(OTHER_ARGUMENTS, workflow_id)
+    messages = Message.objects.using(using).filter(workflow_id=workflow_id, topic=DROPPED_ARGUMENTS)
+    known = list(messages.values_list("payload", flat=True)[:MOST_KEPT])
+    if len(known) < MOST_KEPT and given[:KEPT_CHARACTERS] not in known:
+        messages.create(
+            workflow_id=workflow_id,
+            topic=DROPPED_ARGUMENTS,
+            payload=given[:KEPT_CHARACTERS],
+            sent_at=ClockTimestamp(),
+        )
 
 
 class EnqueueResult(NamedTuple):
@@ -119,7 +209,7 @@ def enqueue_one(
         )
         if inserted:
             return EnqueueResult(workflow_id, from_microseconds(inserted[workflow_id]))
-        existing = duplicates.find_existing(
+        existing = find_existing(
             name,
             workflow_id,
             options,
@@ -129,7 +219,7 @@ def enqueue_one(
             call_hash=headers.get(CALL_HEADER),
         )
         if existing is not None:
-            duplicates.hold_until_commit(existing, using)
+            hold_until_commit(existing, using)
             return EnqueueResult(existing, None)
     raise RuntimeError(
         f"workflow {workflow_id!r} appeared and vanished {INSERT_TRIES} times while it was enqueued"
@@ -256,7 +346,7 @@ def run_params(
         "parent": parent[0],
         "parent_step": parent[1],
         "attributes": attributes_text(options),
-        "headers": _json({**request_context.capture(), **headers}),
+        "headers": _json({**capture(), **headers}),
     }
 
 

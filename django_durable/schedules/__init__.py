@@ -8,19 +8,11 @@ from __future__ import annotations
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from django_durable.schedules.declare import schedule
-from django_durable.schedules.own_occurrence import occurrence
+from django_durable.schedules.declare import occurrence, schedule
 
 if TYPE_CHECKING:
-    from django_durable.schedules.set_pause_backfill import (
-        backfill,
-        delete,
-        next_times,
-        pause,
-        resume,
-        run_now,
-    )
-    from django_durable.schedules.set_pause_backfill import set_schedule as set
+    from django_durable.schedules.management import backfill, delete, next_times, pause, resume, run_now
+    from django_durable.schedules.management import set_schedule as set
 
 __all__ = [
     "backfill",
@@ -39,5 +31,5 @@ def __getattr__(name: str) -> Any:
     """Import the functions lazily, because the models may not be loaded when a schedule is declared."""
     if name not in __all__:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    rows = import_module("django_durable.schedules.set_pause_backfill")
+    rows = import_module("django_durable.schedules.management")
     return rows.set_schedule if name == "set" else getattr(rows, name)

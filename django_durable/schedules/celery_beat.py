@@ -20,13 +20,12 @@ from django.db import transaction
 from django.utils.timezone import get_default_timezone
 
 from django_durable.database import routing
-from django_durable.database.aware_datetimes import aware
+from django_durable.database.clock import aware
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.models.schedule import Schedule
 from django_durable.registry import Call, workflows
-from django_durable.schedules.declare import declared
-from django_durable.schedules.set_pause_backfill import set_schedule, upcoming, why_not_schedulable
-from django_durable.schedules.targets import Target, target_of
+from django_durable.schedules.declare import Target, declared, target_of
+from django_durable.schedules.management import set_schedule, upcoming, why_not_schedulable
 
 APP = "django_celery_beat"
 CELERY_CLEANUP_TASK = "celery.backend_cleanup"

@@ -1,20 +1,22 @@
-"""The decorator `@schedule`, which declares in code when a workflow or task starts."""
+"""The decorator `@schedule`, its targets, and the occurrence that started a run."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any, Protocol, TypeVar
 
 from django.utils.timezone import get_default_timezone_name
 
+from django_durable.core.cron import times_of
+from django_durable.core.options import Options, duration
+from django_durable.core.validators import check_identifier
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
-from django_durable.ids_and_keys import check_identifier
-from django_durable.options import Options, duration
-from django_durable.registry import Call, WorkflowDeclaration
-from django_durable.schedule_times import times_of
-from django_durable.text import quoted
+from django_durable.exceptions.messages import quoted
+from django_durable.registry import Call, WorkflowDeclaration, workflows
+from django_durable.workflows.runtime.context import enclosing_workflow
 
 LONGEST_NAME = 200  # bytes; a run's id must fit the name and a timestamp
 CATCH_UP = ("none", "latest", "all")
@@ -137,3 +139,35 @@ def _add(new: DeclaredSchedule) -> None:
                 'give one of them another name, as in @schedule(name="…")'
             )
     declared[new.name] = new
+
+
+@dataclass
+class Target:
+    """The workflow that a schedule starts, and the options of each run."""
+
+    declaration: WorkflowDeclaration
+    options: Options
+
+
+def target_of(given: Any, call: Call) -> Target:
+    """Resolve a target; raises UnknownWorkflow, or TypeError for a wrong object or wrong arguments."""
+    found = workflows.get(given) if isinstance(given, str) else given
+    if hasattr(found, "as_scheduled"):  # a task, whose keys depend on the call
+        found = found.as_scheduled(*call)
+    declaration = getattr(found, "declaration", found)
+    if not isinstance(declaration, WorkflowDeclaration):
+        raise TypeError(
+            f"a schedule starts a workflow, or a task of DurableBackend; {quoted(given)} is neither"
+        )
+    declaration.check_call(*call)
+    return Target(declaration, found.options)
+
+
+def occurrence() -> datetime | None:
+    """Return the time, in UTC, for which the current run was scheduled, even if it started late.
+
+    Returns None if no schedule started the run.
+    """
+    context = enclosing_workflow()
+    timestamp = None if context is None else json.loads(context.run.headers).get("occurrence")
+    return None if timestamp is None else datetime.fromisoformat(timestamp)

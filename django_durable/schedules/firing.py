@@ -19,21 +19,20 @@ from typing import Any, NamedTuple
 
 from django.db import transaction
 
+from django_durable.core.cron import Times, between, latest, times_of
+from django_durable.core.options import Options, duration
 from django_durable.database import statements
-from django_durable.database.error_codes import is_connection_lost, is_read_only
-from django_durable.database.transactions import read_committed
+from django_durable.database.errors import is_connection_lost, is_read_only
+from django_durable.database.retry import read_committed
 from django_durable.exceptions import DurableError
 from django_durable.instrumentation import Span, report
 from django_durable.models.queue import DEFAULT_QUEUE
 from django_durable.models.schedule import Schedule, run_options
-from django_durable.options import Options, duration
 from django_durable.payloads import serializer
 from django_durable.registry import schedulable_tasks, workflows
-from django_durable.runs.duplicates import find_existing
-from django_durable.runs.enqueue import ScheduledRun, enqueue_scheduled
-from django_durable.schedule_times import Times, between, latest, times_of
+from django_durable.runs.enqueue import ScheduledRun, enqueue_scheduled, find_existing
 from django_durable.schedules.declare import declared
-from django_durable.schedules.sync_with_code import declared_elsewhere
+from django_durable.schedules.sync import declared_elsewhere
 
 BATCH = 500  # schedules in one transaction
 MOST_AT_ONCE = 1000  # missed occurrences of one schedule that one transaction catches up on

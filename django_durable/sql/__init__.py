@@ -12,7 +12,7 @@ from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 
-from django_durable.queues.limits import COUNTS, LIMITS, PERIODS
+from django_durable.planner.limits import COUNTS, LIMITS, PERIODS
 
 GENERATED_FRAGMENTS = {
     fragment: ", ".join(f"q.{column}" for column in columns)

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 from django_durable.tasks.backend import DurableBackend
-from django_durable.tasks.decorator import task
-from django_durable.tasks.durable_task import DurableTask
-from django_durable.tasks.for_tests import DummyBackend, ImmediateBackend
+from django_durable.tasks.declaration import DummyBackend, DurableTask, ImmediateBackend, task
 
 __all__ = ["DummyBackend", "DurableBackend", "DurableTask", "ImmediateBackend", "task"]

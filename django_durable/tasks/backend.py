@@ -13,9 +13,10 @@ from django.core.exceptions import ImproperlyConfigured
 from django.db.models import Func
 from django.utils.module_loading import import_string
 
-from django_durable.database.aware_datetimes import aware
+from django_durable.core.options import Options
+from django_durable.database.clock import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
-from django_durable.options import Options
+from django_durable.exceptions.messages import closest, did_you_mean
 from django_durable.tasks.contract import (
     AnyTask,
     BaseTaskBackend,
@@ -25,7 +26,7 @@ from django_durable.tasks.contract import (
     TaskResultDoesNotExist,
     normalize_json,
 )
-from django_durable.tasks.durable_task import (
+from django_durable.tasks.declaration import (
     KEYS,
     OWN_OPTIONS,
     DurableTask,
@@ -33,8 +34,7 @@ from django_durable.tasks.durable_task import (
     filled_key,
     key_of_call,
 )
-from django_durable.text import closest, did_you_mean
-from django_durable.workflows.sync_and_async import perform, twin
+from django_durable.workflows.runtime.driver import perform, twin
 
 OPTIONS = ("id_function", *OWN_OPTIONS)
 # database functions and their Python equivalents; None means the default ids of runs
@@ -67,7 +67,7 @@ class DurableBackend(BaseTaskBackend):
         """
         # Tasks are declared before the models are loaded.
         from django_durable.tasks import enqueueing
-        from django_durable.workflows.recorded_enqueues import unrecorded_in_task_transaction
+        from django_durable.workflows.calls.enqueues import unrecorded_in_task_transaction
 
         self.validate_task(task)
         call: enqueueing.JsonCall = _plain(args), _plain(kwargs)
@@ -84,7 +84,7 @@ class DurableBackend(BaseTaskBackend):
     def get_result(self, result_id: str) -> TaskResult[..., Any]:
         from django_durable.models import WorkflowStatus
         from django_durable.tasks.results import result_of
-        from django_durable.workflows.database_of_run import database_of
+        from django_durable.workflows.calls.base import database_of
 
         if not _may_be_an_id(result_id):
             raise TaskResultDoesNotExist(result_id)

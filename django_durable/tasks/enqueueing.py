@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from django_durable.core.options import Options
 from django_durable.database import routing
-from django_durable.models.workflow_indexes import CALL_HEADER
-from django_durable.options import Options
+from django_durable.models.workflow import CALL_HEADER
 from django_durable.registry import Call
 from django_durable.runs import enqueue
 from django_durable.runs.enqueue import EnqueueResult
-from django_durable.runs.task_runs import find_task
+from django_durable.runs.tasks import find_task
 from django_durable.tasks.contract import (
     AnyTask,
     BaseTaskBackend,
@@ -19,12 +19,12 @@ from django_durable.tasks.contract import (
     TaskResultStatus,
     task_enqueued,
 )
-from django_durable.tasks.durable_task import hash_call
+from django_durable.tasks.declaration import hash_call
 from django_durable.tasks.results import as_django_reads, header
-from django_durable.workflows.context import current
-from django_durable.workflows.durable_call import Operation, at_once, converted
-from django_durable.workflows.guarded_writes import guarded
-from django_durable.workflows.recorded_enqueues import Enqueue, record_enqueue
+from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
+from django_durable.workflows.replay.records import Operation, at_once, converted
+from django_durable.workflows.runtime.context import current
+from django_durable.workflows.runtime.fencing import guarded
 
 ENQUEUE = "durable.enqueue_task"
 

@@ -14,17 +14,17 @@ from typing import Any
 from asgiref.sync import sync_to_async
 from django.dispatch import Signal
 
-from django_durable.claimed_run import Completed, Outcome, Run
+from django_durable.core.options import Options
+from django_durable.core.retry import LONGEST_INTERVAL, RetryPolicy
+from django_durable.core.run import Completed, Outcome, Run
 from django_durable.database import routing
-from django_durable.database.outages import is_outage
+from django_durable.database.retry import is_outage
 from django_durable.exceptions import ControlFlow
 from django_durable.models import WorkflowStatus
-from django_durable.options import Options
 from django_durable.payloads import serializer
 from django_durable.payloads.imports import ImportRefused
-from django_durable.retry_policy import LONGEST_INTERVAL, RetryPolicy
-from django_durable.runs.request_context import restored
-from django_durable.runs.task_runs import BaseTaskDeclaration
+from django_durable.runs.headers import restored
+from django_durable.runs.tasks import BaseTaskDeclaration
 from django_durable.tasks.contract import (
     AnyTask,
     TaskContext,
@@ -37,10 +37,9 @@ from django_durable.tasks.contract import (
     task_finished,
     task_started,
 )
-from django_durable.tasks.durable_task import retry_policy
+from django_durable.tasks.declaration import ScheduledTask, retry_policy
 from django_durable.tasks.results import TaskNotFound, header, import_task, result_of, result_of_first_attempt
-from django_durable.tasks.scheduled_task import ScheduledTask
-from django_durable.workflows.context import enclosing_workflow, running_workflow
+from django_durable.workflows.runtime.context import enclosing_workflow, running_workflow
 
 DELAY = "_django_durable_delay"  # an attribute set on an error: the seconds until the next attempt
 

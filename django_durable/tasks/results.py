@@ -11,13 +11,13 @@ from typing import Any
 from django.conf import settings
 from django.utils import timezone
 
-from django_durable.claimed_run import Run
+from django_durable.core.run import Run
+from django_durable.core.states import Status
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
+from django_durable.payloads.errors import summary
 from django_durable.payloads.imports import find_stored
-from django_durable.payloads.recorded_exceptions import summary
-from django_durable.runs.task_runs import HEADER
-from django_durable.statuses import Status
+from django_durable.runs.tasks import HEADER
 from django_durable.tasks.contract import AnyTask, Task, TaskError, TaskResult, TaskResultStatus
 
 UNKNOWN_WORKER = ""  # for old attempts whose details are no longer stored

@@ -8,7 +8,7 @@ from django import template
 
 from django_durable.models import WorkflowStatus
 from django_durable.run_progress import progress_of
-from django_durable.workflows.handle import Handle
+from django_durable.workflows.calls.handle import Handle
 
 register = template.Library()
 

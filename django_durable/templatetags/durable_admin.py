@@ -6,8 +6,8 @@ from typing import Any
 
 from django import template
 
-from django_durable.admin.databases import requested_database, switch
-from django_durable.admin.links import DATABASE
+from django_durable.admin.base import requested_database, switch
+from django_durable.admin.display import DATABASE
 from django_durable.admin.overview import overview
 from django_durable.database import routing
 

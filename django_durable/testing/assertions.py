@@ -5,12 +5,12 @@ from __future__ import annotations
 from heapq import merge
 from typing import Any, NamedTuple
 
+from django_durable.core.states import Status
 from django_durable.database import routing
 from django_durable.exceptions import UnknownWorkflow
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
-from django_durable.statuses import Status
 
 NOT_BEGUN = (Status.DELAYED, Status.ENQUEUED)
 

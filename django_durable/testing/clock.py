@@ -9,8 +9,8 @@ from datetime import timedelta
 from django.conf import settings as django_settings
 from django.test import override_settings
 
+from django_durable.core.options import given_duration
 from django_durable.database import routing, statements
-from django_durable.options import given_duration
 
 TIMERS = ["durable.sleep", "durable.recv.timer", "durable.get_event.timer", "durable.result.timer"]
 

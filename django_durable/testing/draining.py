@@ -13,18 +13,17 @@ from uuid import UUID, uuid4
 from asgiref.sync import sync_to_async
 from django.db import connections, transaction
 
-from django_durable.claimed_run import Run
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
+from django_durable.core.run import Run
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InsideTransaction, InvalidOption
-from django_durable.maintenance.crashed_workers import requeue_runs_of
-from django_durable.maintenance.deadlines import cancel_overdue
-from django_durable.maintenance.due_runs import enqueue_delayed, enqueue_woken
+from django_durable.exceptions.messages import quoted
+from django_durable.maintenance.recovery import requeue_runs_of
+from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
 from django_durable.models import Executor, Queue
-from django_durable.models.queues_from_settings import make_missing
-from django_durable.runs.save_results import DirectRecorder
-from django_durable.text import quoted
+from django_durable.models.sync import make_missing
+from django_durable.runs.results import DirectRecorder
 from django_durable.workflows.runner import Runner
 
 SLOTS = 10

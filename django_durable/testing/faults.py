@@ -7,12 +7,11 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any, Literal
 
-from django_durable.claimed_run import Fence
+from django_durable.core.run import Fence
 from django_durable.decorators import Step
 from django_durable.exceptions import InvalidOption, Superseded
-from django_durable.text import quoted
-from django_durable.workflows.context import enclosing_workflow
-from django_durable.workflows.step_context import StepContext, interruptions
+from django_durable.exceptions.messages import quoted
+from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, interruptions
 
 Error = BaseException | type[BaseException]
 MOMENTS = ("before", "after")

@@ -13,8 +13,8 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
-from django_durable.worker.command_line import parse_keywords
-from django_durable.worker.stop_signals import StopRequests
+from django_durable.worker.options import parse_keywords
+from django_durable.worker.signals import StopRequests
 
 GRACE = 10.0  # seconds beyond the shutdown timeout
 SHUTDOWN_TIMEOUT = 20.0  # seconds; gunicorn and Kubernetes kill a process after 30

@@ -12,10 +12,11 @@ from uuid import uuid4
 
 from django.db import Error, connections, transaction
 
-from django_durable.claimed_run import Run, microseconds
+from django_durable.core.run import Run, microseconds
+from django_durable.core.states import Status
 from django_durable.database import statements
-from django_durable.database.aware_datetimes import aware
-from django_durable.database.error_codes import is_read_only
+from django_durable.database.clock import aware
+from django_durable.database.errors import is_read_only
 from django_durable.exceptions import (
     StepFailed,
     UnexpectedStep,
@@ -24,19 +25,18 @@ from django_durable.exceptions import (
     WorkflowNotFound,
 )
 from django_durable.models import WorkflowStatus
-from django_durable.payloads import recorded_exceptions, serializer
+from django_durable.payloads import serializer
+from django_durable.payloads.errors import describe, summary
 from django_durable.payloads.redaction import redacted_failure, redacts
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt, StoredCheckpoint
-from django_durable.statuses import Status
-from django_durable.workflows.arguments import Arguments
-from django_durable.workflows.call_body import call_body
-from django_durable.workflows.calls_that_write import depth
-from django_durable.workflows.context import WorkflowContext
-from django_durable.workflows.history import read_history
-from django_durable.workflows.replay import EndOfHistory
-from django_durable.workflows.steps import call_step
-from django_durable.workflows.wait_for_result import EndedRun
+from django_durable.workflows.body import Arguments, call_body
+from django_durable.workflows.calls.base import depth
+from django_durable.workflows.calls.results import EndedRun
+from django_durable.workflows.replay.history import read_history
+from django_durable.workflows.replay.records import EndOfHistory
+from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.steps.call import call_step
 
 
 class End(NamedTuple):
@@ -53,7 +53,7 @@ def against(row: WorkflowStatus, end: End) -> str:
     settled = EndedRun(row.id, row.status, row.output, row.error, row.serialization)
     recorded = settled.failure(WorkflowCancelled)
     if recorded is not None and end.error is not None:
-        same = recorded_exceptions.summary(row.error or "").type in _types(end.error)
+        same = summary(row.error or "").type in _types(end.error)
         return "" if same else f"it raised {_shown(recorded, row)}, and here {_shown(end.error, row)}"
     if recorded is not None or end.error is not None:
         ends = [
@@ -66,7 +66,7 @@ def against(row: WorkflowStatus, end: End) -> str:
 
 def _types(error: BaseException) -> set[str]:
     """Return the error's type name and, for a StepFailed, also that of the original error."""
-    own = recorded_exceptions.summary(recorded_exceptions.describe(error)).type
+    own = summary(describe(error)).type
     return {own, error.path} if isinstance(error, StepFailed) else {own}
 
 
@@ -82,7 +82,7 @@ def _same_value(output: str | None, row: WorkflowStatus) -> bool:
 def _shown(error: BaseException | None, row: WorkflowStatus) -> str:
     if not redacts() or error is None:
         return repr(error)
-    failure = redacted_failure(recorded_exceptions.summary(recorded_exceptions.describe(error)), row.name)
+    failure = redacted_failure(summary(describe(error)), row.name)
     return f"{failure.type}: {failure.message}"
 
 

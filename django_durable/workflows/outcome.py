@@ -1,15 +1,24 @@
-"""Decides whether an error fails its run, cancels it, or defers it for a retry."""
+"""Decides whether an error fails its run, cancels it or defers it.
+
+Such runs keep their positions, which may be at the front of the queue. Their delays are spread out, or a
+worker with thousands of them would do nothing but claim and defer them. A worker that meets many runs of one
+unknown workflow stops claiming that name for a while, so that they do not delay the runs behind them.
+"""
 
 from __future__ import annotations
 
+import logging
+import threading
+import time
+from collections import defaultdict
 from datetime import timedelta
 from typing import Any
 
 from django.db import transaction
 
-from django_durable.claimed_run import Cancelled, Deferred, Failed, NoLongerOwned, Outcome, Run
-from django_durable.database.outages import through_outages
-from django_durable.database.transactions import read_committed
+from django_durable.core.options import duration
+from django_durable.core.run import Cancelled, Deferred, Failed, NoLongerOwned, Outcome, Run
+from django_durable.database.retry import read_committed, through_outages
 from django_durable.exceptions import (
     Cancel,
     DeadlinePassed,
@@ -20,17 +29,18 @@ from django_durable.exceptions import (
     Snooze,
     Superseded,
     UnexpectedStep,
+    UnknownWorkflow,
     WorkflowCancelled,
 )
-from django_durable.options import duration
+from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
-from django_durable.payloads.dataclasses_and_enums import type_name
+from django_durable.payloads.classes import type_name
 from django_durable.registry import WorkflowDeclaration
+from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.ownership import lock_own_run
-from django_durable.runs.resume_retry_rewind import go_on
-from django_durable.runs.steps_to_repeat import FailureOrigin
-from django_durable.workflows.context import WorkflowContext
-from django_durable.workflows.run_warnings import warn_once
+from django_durable.runs.restart import go_on
+from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.runtime.guards import warn_once
 
 DEADLINE = "deadline"
 SNOOZED_AFTER_REPLAY = (
@@ -38,6 +48,14 @@ SNOOZED_AFTER_REPLAY = (
     "Snooze, so if their results decide, it will snooze forever. Raise Snooze inside the step, or give the "
     "step max_attempts"
 )
+
+A_SECOND = 50
+SHORTEST_DEFERRAL = 5.0
+LONGEST_DEFERRAL = 600.0
+MANY = 100  # different runs of one unknown workflow, after which its name is skipped
+SKIPPING = "Many runs of the unknown workflow %r are queued, so this worker stops claiming them for now."
+
+logger = logging.getLogger("django_durable.worker")
 
 
 def outcome_of(error: BaseException, context: WorkflowContext, declaration: WorkflowDeclaration) -> Outcome:
@@ -120,3 +138,47 @@ def _drop(context: WorkflowContext, origin: FailureOrigin, delay: timedelta) -> 
         server, _ = lock_own_run(context.fence, context.using)
         go_on({context.run.id: origin}, context.using, delay=delay)
     context.witnesses.confirm_deletion(server)
+
+
+class Deferrals:
+    """Spreads out the runs that one process defers. Times are monotonic seconds."""
+
+    def __init__(self) -> None:
+        self._last = 0.0  # when the last deferred run is due at that rate
+        self._lock = threading.Lock()
+        self._unknown: defaultdict[str, set[str]] = defaultdict(set)  # the ids of the runs, by name
+        self._skipped: tuple[str, ...] = ()
+        self._forget_at = 0.0
+
+    def skipped_names(self, now: float) -> tuple[str, ...]:
+        """Return the workflows that claims should leave out. Each gets another try from time to time."""
+        if now >= self._forget_at:
+            with self._lock:
+                self._unknown.clear()
+                self._skipped, self._forget_at = (), now + LONGEST_DEFERRAL
+        return self._skipped
+
+    def after(self, least: float, now: float) -> float:
+        """Return the delay of the next run: at least `least`, and after the runs deferred before it."""
+        with self._lock:
+            self._last = max(self._last, now) + 1 / A_SECOND
+            return max(least, self._last - now)
+
+    def leave_to_others(self, run: Run, not_here: BaseException) -> Outcome:
+        """Defer a run for a worker that has its code. The back-off is a tenth of the run's age."""
+        with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(not_here)):
+            age = (run.started_at - run.created_at).total_seconds()
+        if isinstance(not_here, UnknownWorkflow) and not_here.name == run.name:
+            self._count_unknown(run)
+        seconds = self.after(max(age / 10, SHORTEST_DEFERRAL), time.monotonic())
+        error = serializer.encode_error(not_here)
+        return Deferred(min(seconds, LONGEST_DEFERRAL), forgiven=1, keeps_position=True, error=error)
+
+    def _count_unknown(self, run: Run) -> None:
+        with self._lock:
+            ids = self._unknown[run.name]
+            ids.add(run.id)
+            if len(ids) < MANY or run.name in self._skipped:
+                return
+            self._skipped += (run.name,)
+        logger.warning(SKIPPING, run.name, extra={"event": "workflow_skipped", "workflow": run.name})

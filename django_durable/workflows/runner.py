@@ -1,44 +1,66 @@
-"""Executes one claimed run to its outcome, and hands the outcome to the recorder."""
+"""Executes a claimed run, and follows it until its outcome is written.
+
+Receivers run where the task ran, never on the thread that writes the results of all runs.
+"""
 
 from __future__ import annotations
 
+import asyncio
 import logging
 import time
+from collections.abc import Callable, Iterable
+from concurrent.futures import Future
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
 from asgiref.sync import async_to_sync
 
-from django_durable.claimed_run import (
+from django_durable.conf import settings
+from django_durable.core.run import (
+    Cancelled,
+    Completed,
     Deferred,
+    Failed,
+    Fence,
     NoLongerOwned,
     Outcome,
     Parked,
     Run,
+    Wait,
     Waiting,
 )
-from django_durable.conf import settings
 from django_durable.database import routing
-from django_durable.database.outages import note_connection, through_outages
+from django_durable.database.retry import await_database, is_outage, note_connection, through_outages
+from django_durable.diagnostics.starvation import warn_of_starvation
 from django_durable.exceptions import (
+    ContinuedAsNew,
     Refused,
+    Superseded,
+    Suspended,
     UnknownPatch,
     UnknownSerialization,
     UnknownWorkflow,
     WorkflowParked,
 )
+from django_durable.instrumentation import Span, report
+from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.runs.checkpoints import Ending, Recorder, StoredCheckpoint
-from django_durable.workflows.active_executions import Execution, Executions
-from django_durable.workflows.blocking_calls import in_thread
-from django_durable.workflows.calls_that_write import depth
-from django_durable.workflows.context import AwaitOnLoop, WorkflowContext
-from django_durable.workflows.execute_once import aexecute_once, execute_once
-from django_durable.workflows.history import HistoryCache, read_topics
-from django_durable.workflows.missing_code import Deferrals
-from django_durable.workflows.steps import call_step
-from django_durable.workflows.task_outcomes import afinish_task, finish_task, finishes_task
+from django_durable.runs.ownership import track
+from django_durable.runs.tasks import find_task, send_finished_for_row
+from django_durable.runs.waits import SuspendResult, suspend
+from django_durable.workflows.body import Arguments, acall_body, call_body, due_of
+from django_durable.workflows.calls.base import depth
+from django_durable.workflows.calls.enqueues import mark_suspended
+from django_durable.workflows.calls.versioning import restart
+from django_durable.workflows.outcome import Deferrals, outcome_of
+from django_durable.workflows.replay.history import HistoryCache, read_topics
+from django_durable.workflows.runtime import telemetry
+from django_durable.workflows.runtime.context import AwaitOnLoop, WorkflowContext
+from django_durable.workflows.runtime.threads import in_thread
+from django_durable.workflows.steps.call import call_step
 
 DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed without an outcome
 DELAY_AFTER_REFUSAL = 5.0  # and one whose change of status a signal receiver refused
@@ -46,6 +68,234 @@ NOT_NOW = (UnknownPatch, UnknownWorkflow, UnknownSerialization, Refused)
 
 logger = logging.getLogger("django_durable.outcomes")
 worker_logger = logging.getLogger("django_durable.worker")
+
+
+class Execution:
+    """One claim of a run. `on_written` learns whether the claim still held when the outcome was written."""
+
+    outcome: Outcome  # set when the body has ended
+
+    def __init__(
+        self,
+        run: Run,
+        on_written: Callable[[Execution, bool], None] = lambda execution, held: None,
+        history: dict[int, StoredCheckpoint] | None = None,
+    ) -> None:
+        self.run = run
+        self.fence = run.fence
+        self.witnesses = track(self.fence)  # kept for the outcome, which is written after the body has ended
+        self.history = history if run.has_history else {}  # None: it has yet to be read
+        self.due = due_of(run)
+        self.is_stopped = False
+        self.span = Span("workflow", {"workflow": run.name, "id": run.id, "queue": run.queue})
+        self._on_written = on_written
+        self._context: WorkflowContext | None = None
+        self._task: asyncio.Task[Any] | None = None
+        self._is_cancelled = False
+        self._sentry_scope: Any = None
+
+    def enter_body(self, context: WorkflowContext) -> None:
+        """Let `stop` reach the body that is called next, until `leave_body`."""
+        self._sentry_scope = telemetry.get_sentry_scope()
+        self._context = context
+        self._task = asyncio.current_task() if context.is_async else None
+        if self.is_stopped:
+            self.stop()
+
+    def leave_body(self) -> None:
+        if self._is_cancelled and self._task is not None:
+            self._task.uncancel()
+        self._context = self._task = None
+        self._is_cancelled = False
+
+    def stop(self) -> None:
+        """Make the body's durable calls raise Superseded, and cancel it if it is async. Thread-safe."""
+        self.is_stopped = True
+        context, task = self._context, self._task
+        if context is not None:
+            context.broken_by = context.broken_by or Superseded(self.fence)
+        if task is not None:
+            with suppress(RuntimeError):  # the loop is closed, and the body over
+                task.get_loop().call_soon_threadsafe(self._cancel)
+
+    def written(self, held: bool) -> None:
+        """Report the outcome. Logs get it only now, so that they never show one that was not written."""
+        self.span.facts["outcome"] = self.outcome if held else NoLongerOwned()
+        try:
+            self._on_written(self, held)
+        finally:
+            if self.span.error is None and isinstance(self.outcome, Failed):
+                with telemetry.use_sentry_scope(self._sentry_scope):
+                    report(self.span)
+            elif self.span.error is None:
+                report(self.span)
+
+    def crashed(self, error: BaseException, seconds: float) -> None:
+        """Report that the execution ended without an outcome."""
+        self.span.error, self.span.seconds = error, seconds
+        report(self.span)
+
+    def _cancel(self) -> None:
+        """Cancel the body's task. Call this only on its loop."""
+        if self._task is not None and not self._is_cancelled:
+            self._is_cancelled = True
+            self._task.cancel()
+
+
+class Executions(set[Execution]):
+    """The executions whose bodies are running. Other threads change the set, so its methods read a copy."""
+
+    @property
+    def fences(self) -> set[Fence]:
+        return {execution.fence for execution in self.copy()}
+
+    def stop(self, fences: Iterable[Fence]) -> None:
+        """Stop these executions at their next await or durable call."""
+        lost = set(fences)
+        for execution in self.copy():
+            if execution.fence in lost:
+                execution.stop()
+
+
+def execute_once(
+    context: WorkflowContext, declaration: WorkflowDeclaration, execution: Execution
+) -> Outcome | None:
+    """Call the body once. Returns None to call it again, after an outage or a wait that is already over."""
+    arguments = Arguments(context.run, declaration.check_call)
+    execution.enter_body(context)
+    try:
+        value = call_body(context, declaration, arguments)
+    except BaseException as error:
+        execution.leave_body()
+        if error is arguments.error:
+            return _reject_arguments(context, error)
+        return _conclude(context, declaration, error=error)
+    execution.leave_body()
+    return _conclude(context, declaration, value)
+
+
+async def aexecute_once(
+    context: WorkflowContext, declaration: WorkflowDeclaration, execution: Execution
+) -> Outcome | None:
+    arguments = Arguments(context.run, declaration.check_call)
+    value, error = None, None
+    execution.enter_body(context)
+    try:
+        value = await acall_body(context, declaration, arguments)
+    except BaseException as raised:
+        error = raised
+    execution.leave_body()
+    try:
+        if error is None and serializer.is_plain(value, context.run.serialization):
+            return _conclude(context, declaration, value)
+        if error is not None and error is arguments.error:
+            return await in_thread(partial(_reject_arguments, context, error))
+        return await in_thread(partial(_conclude, context, declaration, value, error))
+    finally:
+        del error  # its traceback holds this frame
+
+
+def _reject_arguments(context: WorkflowContext, error: BaseException) -> Outcome | None:
+    """Fail the run without a retry. Returns None if an outage kept a model instance from being loaded."""
+    if isinstance(error, UnknownSerialization):
+        raise error
+    if not is_outage(error, context.using):
+        return Failed(serializer.encode_error(error), error)
+    await_database(context.using)
+    return None
+
+
+def _conclude(
+    context: WorkflowContext,
+    declaration: WorkflowDeclaration,
+    value: Any = None,
+    error: BaseException | None = None,
+) -> Outcome | None:
+    """Turn the body's value or error into an outcome. Returns None to call the body again."""
+    run = context.run
+    if error is None:
+        try:
+            return Completed(
+                serializer.encode(value, f"the result of workflow {run.name!r}", run.serialization)
+            )
+        except BaseException as refused:
+            error = refused
+    if isinstance(error, Suspended):
+        mark_suspended(context)
+        return _leave(run, error.wait, context.using)
+    if isinstance(error, UnknownPatch):
+        raise error
+    if isinstance(error, ContinuedAsNew):
+        return restart(run, error, context.using)
+    if not is_outage(error, context.using) or not context.lost_connections.allow_again(error):
+        return outcome_of(error, context, declaration)
+    return None
+
+
+def _leave(run: Run, wait: Wait, using: str) -> Outcome | None:
+    if wait.is_sleep:
+        return Waiting(wait)
+    match through_outages(lambda: suspend(run.fence, wait, using), using):
+        case SuspendResult.HAS_COME:
+            return None
+        case SuspendResult.SUPERSEDED:
+            return NoLongerOwned()
+    through_outages(lambda: warn_of_starvation(run, wait.runs, using), using)
+    return Waiting(wait, is_written=True)
+
+
+def finishes_task(execution: Execution, outcome: Outcome) -> bool:
+    """Whether the run is a task, and this outcome is its final one."""
+    is_final = isinstance(outcome, Completed | Failed | Cancelled | Parked)
+    return is_final and find_task(execution.run.name) is not None
+
+
+def finish_task(execution: Execution, outcome: Outcome, recorder: Recorder, using: str) -> Outcome:
+    """Write the final outcome of a task, and send the signal."""
+    if (written := _write(execution, outcome, recorder)) is not None:
+        _notify(execution, written.result(), using)
+    return outcome
+
+
+async def afinish_task(execution: Execution, outcome: Outcome, recorder: Recorder, using: str) -> Outcome:
+    """Finish an async task without blocking the event loop; see `finish_task`."""
+    if (written := _write(execution, outcome, recorder)) is not None:
+        held = await asyncio.wrap_future(written)
+        await in_thread(partial(_notify, execution, held, using))
+    return outcome
+
+
+def _write(execution: Execution, outcome: Outcome, recorder: Recorder) -> Future[bool] | None:
+    """Hand the outcome to the recorder. Returns None if the caller need not wait for the write."""
+    execution.outcome = outcome
+    ending, task = Ending(execution.fence, outcome), find_task(execution.run.name)
+    assert task is not None
+
+    def log_and_report(held: bool) -> None:
+        try:
+            if held:
+                task.log_finished(execution.run)
+        finally:
+            execution.written(held)
+
+    if task.only_logs(execution.run, outcome):
+        recorder.end(ending, log_and_report)
+        return None
+    written: Future[bool] = Future()
+    written.set_running_or_notify_cancel()  # a cancelled waiter must not cancel it under the recorder
+    recorder.end(ending, written.set_result)
+    return written
+
+
+def _notify(execution: Execution, held: bool, using: str) -> None:
+    """Send the signal before reporting the run as done, so that a worker that exits waits for receivers."""
+    stored = WorkflowStatus.objects.using(using).filter(pk=execution.run.id)
+    try:
+        if held and (row := through_outages(stored.first, using)) is not None:
+            cause = execution.outcome.cause if isinstance(execution.outcome, Failed) else None
+            send_finished_for_row(row, cause)
+    finally:
+        execution.written(held)
 
 
 class Runner:

@@ -8,9 +8,9 @@ from django.db import transaction
 from django.test import override_settings
 
 from django_durable import Options, Status, enqueue_by_name, recv, step, workflow, workflow_id
-from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.identity import WorkerIdentity
 from django_durable.database import statements
-from django_durable.maintenance.crashed_workers import requeue_runs_of
+from django_durable.maintenance.recovery import requeue_runs_of
 from django_durable.models import WorkflowStatus
 from django_durable.registry import workflows
 from tests.worker_jobs import execute_claimed

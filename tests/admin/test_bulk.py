@@ -12,7 +12,7 @@ from django.db.models.functions import Now
 from django.urls import reverse
 
 from django_durable import Status, control
-from django_durable.admin import bulk_changes
+from django_durable.admin.runs import bulk
 from django_durable.models import WorkflowStatus
 from tests.admin.runs import run_in
 from tests.factories import ExecutorFactory, QueueFactory
@@ -42,8 +42,8 @@ def statuses(**filters):
 @pytest.fixture
 def _few_at_once(monkeypatch):
     """As if three runs were many."""
-    monkeypatch.setattr("django_durable.admin.bulk_changes.AT_ONCE", 2)
-    monkeypatch.setattr(bulk_changes, "BATCH", 2)
+    monkeypatch.setattr("django_durable.admin.runs.bulk.AT_ONCE", 2)
+    monkeypatch.setattr(bulk, "BATCH", 2)
 
 
 def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client):
@@ -80,7 +80,7 @@ def test_a_command_on_many_runs_enqueues_a_background_run_and_redirects_to_its_p
         queued(queue="mail")
     response = admin_client.post(ask(admin_client, "cancel", queue="mail").context["address"], follow=True)
     assert not WorkflowStatus.objects.filter(status=Status.CANCELLED).exists()
-    run = WorkflowStatus.objects.get(name=bulk_changes.NAME)
+    run = WorkflowStatus.objects.get(name=bulk.NAME)
     assert response.request["PATH_INFO"] == reverse("admin:durable_workflowstatus_change", args=[run.pk])
     assert LogEntry.objects.get().object_id == run.pk
 
@@ -97,7 +97,7 @@ def test_the_background_run_changes_each_run_once_and_counts_those_it_skips(admi
     page = admin_client.get(
         reverse(
             "admin:durable_workflowstatus_change",
-            args=[WorkflowStatus.objects.get(name=bulk_changes.NAME).pk],
+            args=[WorkflowStatus.objects.get(name=bulk.NAME).pk],
         )
     )
     progress = page.context["durable"]["progress"]
@@ -107,7 +107,7 @@ def test_the_background_run_changes_each_run_once_and_counts_those_it_skips(admi
 def test_the_background_run_uses_a_queue_that_a_worker_serves(db):
     QueueFactory(name="mail")
     ExecutorFactory(queues=["mail"])
-    assert bulk_changes._queue("default") == "mail"
+    assert bulk._queue("default") == "mail"
 
 
 @pytest.mark.parametrize("address", ["ask/nonsense/", "ask/delete/"])
@@ -193,7 +193,7 @@ class TestAnErrorForOneRun:
     def test_the_background_run_counts_the_error_and_changes_the_other_runs(self, admin_client, drain):
         address = self.cancel(admin_client).request["PATH_INFO"]
         drain()
-        assert statuses(name=bulk_changes.NAME) == [Status.SUCCESS]
+        assert statuses(name=bulk.NAME) == [Status.SUCCESS]
         assert statuses(pk__in=list("acde")) == [Status.CANCELLED]
         page = admin_client.get(address)
         progress = page.context["durable"]["progress"]

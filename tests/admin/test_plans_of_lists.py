@@ -10,7 +10,7 @@ from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
-from django_durable.admin import chosen_runs
+from django_durable.admin.runs import filters as chosen_runs
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db

@@ -18,7 +18,7 @@ from django.urls import reverse
 
 from django_durable import Status, control
 from django_durable.models import Limit, Queue, RateStart
-from django_durable.queues.limits import limit_bucket
+from django_durable.planner.limits import limit_bucket
 from tests.admin.runs import run_in
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.sent import texts

@@ -8,7 +8,7 @@ from django.db.models.functions import Now
 from django.urls import reverse
 
 from django_durable import Status, schedules, workflow
-from django_durable.admin.command_definitions import COMMANDS
+from django_durable.admin.runs.actions import COMMANDS
 from django_durable.models import Executor, Limit, Queue, Schedule, WorkflowStatus
 from tests.admin.runs import run_in
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory

@@ -11,7 +11,7 @@ from django.db.models.functions import Now
 from django.urls import reverse
 
 from django_durable import Status, close_stream, recv, send, set_event, sleep, workflow, write_stream
-from django_durable.admin.timeline_scale import CUT, WIDTH, TimeRange, TimeScale
+from django_durable.admin.charts import CUT, FULL_WIDTH, TimeRange, TimeScale
 from django_durable.models import Message, Queue, WorkflowStatus
 from django_durable.testing import drain
 from tests.admin.runs import altered, call_step, run_in, three_steps
@@ -274,7 +274,7 @@ class TestTheScale:
     def test_the_scale_is_linear_if_nothing_is_cut(self):
         start, middle, end = minutes(0, 30, 60)
         scale = TimeScale(TimeRange(start, end), [TimeRange(start, end)])
-        assert [scale.at(start), scale.at(middle), scale.at(end)] == [0, WIDTH / 2, WIDTH]
+        assert [scale.at(start), scale.at(middle), scale.at(end)] == [0, FULL_WIDTH / 2, FULL_WIDTH]
         assert scale.cuts == []
 
     def test_long_idle_times_are_cut_to_a_fixed_width(self):
@@ -284,9 +284,9 @@ class TestTheScale:
         assert len(scale.cuts) == 2
         places = [scale.at(instant) for instant in instants]
         assert places == sorted(places)
-        assert places[2] - places[1] == pytest.approx(CUT * WIDTH)
+        assert places[2] - places[1] == pytest.approx(CUT * FULL_WIDTH)
         assert places[1] - places[0] == pytest.approx(places[5] - places[4])
-        assert places[-1] == pytest.approx(WIDTH)
+        assert places[-1] == pytest.approx(FULL_WIDTH)
 
     def test_a_range_of_zero_length_maps_to_position_0(self):
         (moment,) = minutes(0)

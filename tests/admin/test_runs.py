@@ -14,11 +14,11 @@ from django.urls import reverse
 from django.utils import timezone
 
 from django_durable import Status, enqueue_by_name, set_event, step, workflow, write_stream
-from django_durable.admin import large_lists, steps
+from django_durable.admin.runs import changelist, steps
+from django_durable.core.states import LABELS, sources
 from django_durable.models import Schedule, WorkflowStatus
-from django_durable.payloads.recorded_exceptions import describe
-from django_durable.runs import duplicates
-from django_durable.statuses import LABELS, sources
+from django_durable.payloads.errors import describe
+from django_durable.runs import enqueue
 from django_durable.testing import drain
 from tests.admin.runs import altered, call_step, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
@@ -104,7 +104,7 @@ class TestTheList:
         assert sorted(row.pk for row in response.context["cl"].result_list) == found
 
     def test_the_filters_offer_a_bounded_number_of_choices(self, admin_client, monkeypatch):
-        monkeypatch.setattr(large_lists, "MOST_CHOICES", 2)
+        monkeypatch.setattr(changelist, "MOST_CHOICES", 2)
         for _ in range(5):
             QueueFactory()
         filters = {spec.title: spec for spec in admin_client.get(LIST).context["cl"].filter_specs}
@@ -120,7 +120,7 @@ class TestTheList:
         assert admin_client.get(f"{LIST}?{lookup}").status_code == 400
 
     def test_the_list_stops_counting_at_its_row_limit_and_says_so(self, admin_client, monkeypatch):
-        monkeypatch.setattr(large_lists, "MOST_ROWS", 3)
+        monkeypatch.setattr(changelist, "MOST_ROWS", 3)
         for _ in range(3):
             run_in()
         assert "Only the first" not in admin_client.get(LIST).content.decode()
@@ -272,7 +272,7 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
         )
         StepFactory(workflow=run, step=1, name=EVIL, output=EVIL, child=EVIL)
         StepFactory(workflow=run, step=2, name=EVIL, output=None, raised=kind(EVIL))
-        for topic in (EVIL, duplicates.DROPPED_ARGUMENTS):
+        for topic in (EVIL, enqueue.DROPPED_ARGUMENTS):
             run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=Now())
         of_run = ("change", "history", "again")
         urls = [reverse(f"admin:durable_workflowstatus_{name}", args=[run.pk]) for name in of_run]

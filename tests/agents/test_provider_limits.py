@@ -18,7 +18,7 @@ from pydantic_ai.models.function import FunctionModel
 
 from django_durable import workflow
 from django_durable.agents import DjangoDurability, StepOptions, provider_limits
-from django_durable.claims import rate_limits
+from django_durable.claims import rates
 from django_durable.models import Limit, RateStart
 from django_durable.testing import drain
 
@@ -31,13 +31,13 @@ HOUR = timedelta(hours=1)
 @pytest.fixture
 def waits(monkeypatch):
     """The seconds that the database told each request to wait; 0 where it granted the start."""
-    waits, take_start = [], rate_limits.take_start
+    waits, take_start = [], rates.take_start
 
     def noted(key, using):
         waits.append(take_start(key, using))
         return waits[-1]
 
-    monkeypatch.setattr(rate_limits, "take_start", noted)
+    monkeypatch.setattr(rates, "take_start", noted)
     return waits
 
 
@@ -75,7 +75,7 @@ def test_requests_begin_as_the_limit_of_their_provider_allows(greeting, begun):
 
 
 def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(greeting, waits, monkeypatch):
-    take_start = rate_limits.take_start
+    take_start = rates.take_start
 
     def skip_the_wait(key, using):
         if seconds := take_start(key, using):
@@ -84,8 +84,8 @@ def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(gre
 
     clock = SimpleNamespace(monotonic=lambda: time.monotonic() + sum(waits))
     monkeypatch.setattr(asyncio.BaseEventLoop, "time", lambda loop: clock.monotonic())
-    monkeypatch.setattr("django_durable.workflows.step_context.time", clock)
-    monkeypatch.setattr(rate_limits, "take_start", skip_the_wait)
+    monkeypatch.setattr("django_durable.workflows.runtime.context.time", clock)
+    monkeypatch.setattr(rates, "take_start", skip_the_wait)
     monkeypatch.setattr(provider_limits, "REFRESH", 0.0)
     Limit.objects.set("function", max_starts=1, per=HOUR)
     runs = [greeting.enqueue() for _ in range(2)]

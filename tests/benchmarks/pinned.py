@@ -19,8 +19,8 @@ from django.db import connection
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.test.utils import override_settings
 
-from django_durable.claims import when_to_use_cursors
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims import cursors
+from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
 from tests.benchmarks.data_sets import LOAD_READY, LOAD_RUNNING, QUEUE
 from tests.benchmarks.report import Report
@@ -61,7 +61,7 @@ class Loop:
     def __init__(self, shape: str) -> None:
         self.shape = shape
         self.clock = 1000.0
-        vars(when_to_use_cursors)["time"] = SimpleNamespace(monotonic=lambda: self.clock)
+        vars(cursors)["time"] = SimpleNamespace(monotonic=lambda: self.clock)
         self.claimer = Claimer(uuid4(), "default")
         self.buffers: list[int] = []
         self.seconds: list[float] = []

@@ -14,8 +14,8 @@ from django.db import connections
 from django.utils import timezone
 
 from django_durable import control
+from django_durable.core.states import Status
 from django_durable.models import Executor, WorkflowStatus
-from django_durable.statuses import Status
 from tests.benchmarks.bodies import STEPS, steps
 from tests.benchmarks.crew import until, workers
 from tests.benchmarks.report import Report

@@ -10,8 +10,8 @@ from typing import Any
 from django.db import connection
 
 from django_durable import send
+from django_durable.core.states import Status
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.statuses import Status
 from tests.benchmarks.bodies import long_lived, long_lived_async, parent, sleeper
 from tests.benchmarks.crew import rest, rss_mb, until, workers
 from tests.benchmarks.report import Report

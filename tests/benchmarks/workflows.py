@@ -14,8 +14,8 @@ from datetime import datetime
 from django.db import connection
 from django.db.models import Max
 
+from django_durable.core.states import Status
 from django_durable.models import Queue, StepOutput, WorkflowStatus
-from django_durable.statuses import Status
 from tests.benchmarks.bodies import STEPS, steps
 from tests.benchmarks.crew import until, workers
 from tests.benchmarks.report import Report

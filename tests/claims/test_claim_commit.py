@@ -10,7 +10,7 @@ from django.db import connection
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
 from django_durable.models import Queue
 from django_durable.signals import transition
 from tests.factories import ExecutorFactory, WorkflowFactory

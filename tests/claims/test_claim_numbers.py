@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import random
 
-from django_durable.claims import count_from_oldest as oldest_module
-from django_durable.claims.count_from_oldest import FROM_NOTHING, OldestInFlight
+from django_durable.claims import usage as oldest_module
+from django_durable.claims.usage import FROM_NOTHING, OldestInFlight
 
 BUCKETS = "abc"
 HISTORIES = 400

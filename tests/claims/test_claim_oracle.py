@@ -11,11 +11,11 @@ import pytest
 from django.db import connection
 
 from django_durable import Status
-from django_durable.claims import count_limit_usage, read_from_front
-from django_durable.claims.claim_runs import Claimer, ClaimResult
+from django_durable.claims import readers, usage
+from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.models import RateStart, WorkflowStatus
-from django_durable.queues import claim_plan
-from django_durable.queues.limits import limit_bucket
+from django_durable.planner import plan
+from django_durable.planner.limits import limit_bucket
 from tests.queue_world import ELSEWHERE, HERE, PEER, PERIOD, QueueWorld, Row, random_world
 from tests.sizes import size
 
@@ -109,22 +109,22 @@ def test_a_claim_of_a_chosen_queue_takes_what_ranking_it_would_take(world, monke
 
 
 def read_in_smallest_parts(monkeypatch) -> None:
-    monkeypatch.setattr(claim_plan, "FIRST_WINDOW", 1)
-    monkeypatch.setattr(read_from_front, "STRETCH", 1)
-    monkeypatch.setattr(count_limit_usage, "MANY_FULL", 1)
+    monkeypatch.setattr(plan, "FIRST_WINDOW", 1)
+    monkeypatch.setattr(readers, "STRETCH", 1)
+    monkeypatch.setattr(usage, "MANY_FULL", 1)
 
 
 def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
     """Make several windows, walks of several steps and reads of single groups happen in short lines too."""
-    monkeypatch.setattr(claim_plan, "FIRST_WINDOW", rng.choice([1, 1, 2, 4]))
-    monkeypatch.setattr(read_from_front, "WINDOWS_BEFORE_DIRECTORY", rng.choice([1, 1, 2, 3]))
-    monkeypatch.setattr(read_from_front, "STRETCH", rng.choice([1, 3, 10, 500]))
-    monkeypatch.setattr(count_limit_usage, "MANY_KEYS", rng.choice([1, 3, 100]))
-    monkeypatch.setattr(count_limit_usage, "MANY_FULL", rng.choice([1, 2, 20, 20]))
-    monkeypatch.setattr(count_limit_usage, "MOST_LIMITS", rng.choice([0, 0, 2, 2000]))
-    monkeypatch.setattr(read_from_front, "GROUPS_A_STEP", rng.choice([1, 2, 5, 128]))
-    monkeypatch.setattr(read_from_front, "MOST_GROUPS_AT_FIRST", rng.choice([0, 3, 1000]))
-    monkeypatch.setattr(read_from_front, "GROWTH", rng.choice([1, 2, 4]))
+    monkeypatch.setattr(plan, "FIRST_WINDOW", rng.choice([1, 1, 2, 4]))
+    monkeypatch.setattr(readers, "WINDOWS_BEFORE_DIRECTORY", rng.choice([1, 1, 2, 3]))
+    monkeypatch.setattr(readers, "STRETCH", rng.choice([1, 3, 10, 500]))
+    monkeypatch.setattr(usage, "MANY_KEYS", rng.choice([1, 3, 100]))
+    monkeypatch.setattr(usage, "MANY_FULL", rng.choice([1, 2, 20, 20]))
+    monkeypatch.setattr(usage, "MOST_LIMITS", rng.choice([0, 0, 2, 2000]))
+    monkeypatch.setattr(readers, "GROUPS_A_STEP", rng.choice([1, 2, 5, 128]))
+    monkeypatch.setattr(readers, "MOST_GROUPS_AT_FIRST", rng.choice([0, 3, 1000]))
+    monkeypatch.setattr(readers, "GROWTH", rng.choice([1, 2, 4]))
 
 
 def claimer_of(world: QueueWorld) -> Claimer:

@@ -20,11 +20,11 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from django_durable import sql
-from django_durable.claims import count_from_oldest
-from django_durable.claims.claim_runs import Claimer, ClaimResult
-from django_durable.claims.count_from_oldest import FROM_NOTHING, ClaimNumbers, OldestInFlight
+from django_durable.claims import usage
+from django_durable.claims.claimer import Claimer, ClaimResult
+from django_durable.claims.usage import FROM_NOTHING, ClaimNumbers, OldestInFlight
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.queues.limits import limit_bucket, queue_bucket
+from django_durable.planner.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
 from tests.claims.test_cursors import ALWAYS, History, closing_peers, differences
 from tests.sizes import size
@@ -40,7 +40,7 @@ FEW = 400  # buffers of a claim that takes one row; its counts alone would walk 
 
 @pytest.fixture(autouse=True)
 def _each_claim_looks(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(count_from_oldest, "POLL_INTERVAL", 0.0)
+    monkeypatch.setattr(usage, "POLL_INTERVAL", 0.0)
 
 
 class Counted(History):
@@ -172,7 +172,7 @@ def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_lat
 
 
 def test_claim_numbers_are_read_only_once_per_interval(monkeypatch):
-    monkeypatch.setattr(count_from_oldest, "POLL_INTERVAL", 3600.0)
+    monkeypatch.setattr(usage, "POLL_INTERVAL", 3600.0)
     known = ClaimNumbers("default")
     with CaptureQueriesContext(connection) as sent:
         for _ in range(5):

@@ -12,9 +12,9 @@ from django.test import override_settings
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import sql
-from django_durable.claims import when_to_use_cursors
-from django_durable.claims.allowed_versions import WorkerIdentity
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims import cursors
+from django_durable.claims.claimer import Claimer
+from django_durable.claims.identity import WorkerIdentity
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.mutants import in_sql
@@ -46,7 +46,7 @@ class Poll:
 def poll(monkeypatch: pytest.MonkeyPatch) -> Iterator[Poll]:
     with override_settings(DURABLE={"CURSORS": "always"}):
         polls = Poll()
-        monkeypatch.setattr(when_to_use_cursors, "time", SimpleNamespace(monotonic=lambda: polls.clock))
+        monkeypatch.setattr(cursors, "time", SimpleNamespace(monotonic=lambda: polls.clock))
         yield polls
 
 
@@ -61,7 +61,7 @@ def test_a_row_that_was_put_in_line_by_hand_is_found_by_the_next_pass(poll):
     poll()
     WorkflowStatus.objects.filter(pk=echo.enqueue().id).update(enqueued_xid=3)
     assert poll(INTERVAL) == []
-    assert len(poll(INTERVAL * when_to_use_cursors.FULL_PASS_FACTOR)) == 1
+    assert len(poll(INTERVAL * cursors.FULL_PASS_FACTOR)) == 1
 
 
 def test_an_interval_of_0_makes_every_poll_a_full_pass():
@@ -99,7 +99,7 @@ def test_a_failed_pass_falls_back_to_the_front_and_the_next_one_takes_a_new_snap
     connection.close()  # to another server, where the numbers of transactions may be lower
     echo.enqueue()
     with CaptureQueriesContext(connection) as sent:
-        assert len(poll(when_to_use_cursors.BACKOFF_IF_REJECTED + 1)) == 1
+        assert len(poll(cursors.BACKOFF_IF_REJECTED + 1)) == 1
     assert any(sql.load("select_snapshot").strip() in text for text in texts(sent.captured_queries))
 
 
@@ -153,13 +153,13 @@ def test_a_version_that_becomes_the_newest_begins_with_a_pass(poll):
 
 
 def test_a_queue_that_needs_too_many_cursors_is_read_without_them_for_a_while(poll, monkeypatch):
-    monkeypatch.setattr(when_to_use_cursors, "MOST_CURSORS", 2)
+    monkeypatch.setattr(cursors, "MOST_CURSORS", 2)
     Limit.objects.create(key="other", max_running=1)
     for number in range(5):
         runs = [echo.using(limit_key=f"k{key}").enqueue(number).id for key in range(3)]
         assert poll() == runs
     assert poll.passes == 1
-    poll(when_to_use_cursors.BACKOFF_IF_NO_GAIN)
+    poll(cursors.BACKOFF_IF_NO_GAIN)
     assert poll.passes == 2
 
 
@@ -205,6 +205,6 @@ def test_a_poll_of_many_idle_queues_turns_on_cursors_for_none_of_them():
     Queue.objects.bulk_create([Queue(name=name) for name in [*names, "busy"]])
     echo.using(queue="busy").enqueue()
     claimer = Claimer(uuid4(), "default")
-    for _ in range(when_to_use_cursors.SLOW_READS + 2):
+    for _ in range(cursors.SLOW_READS + 2):
         assert claimer.queues_with_work([*names, "busy"]) == ["busy"]
     assert not [name for name in names if claimer.cursors.is_used_for(name)]

@@ -17,14 +17,14 @@ from django.db import connection
 from django.test import override_settings
 
 from django_durable import sql
-from django_durable.claims import read_from_cursor, when_to_use_cursors
-from django_durable.claims.claim_runs import Claimer
-from django_durable.claims.queues_with_work import ServedGroups
+from django_durable.claims import cursors, readers
+from django_durable.claims.claimer import Claimer
+from django_durable.claims.polling import ServedGroups
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.queues import claim_plan, cursor_positions
-from django_durable.queues.free_capacity import FreeCapacity
-from django_durable.queues.waiting_run import Candidate
-from django_durable.runs.group_commit import record_and_settle
+from django_durable.planner import cursors as cursor_positions
+from django_durable.planner import plan
+from django_durable.planner.capacity import Candidate, FreeCapacity
+from django_durable.runs.results import record_and_settle
 from tests import oracle
 from tests.sizes import size
 
@@ -312,13 +312,13 @@ def differences(seeds: range, length: int = 40, kind: type[History] = History) -
 
 def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
     """Make several windows, and a directory after some, happen in short lines too."""
-    sizes.setattr(when_to_use_cursors, "POLL_MAX_AGE", 3600)
-    sizes.setattr(claim_plan, "FIRST_WINDOW", dice.choice([1, 2, 4]))
+    sizes.setattr(cursors, "POLL_MAX_AGE", 3600)
+    sizes.setattr(plan, "FIRST_WINDOW", dice.choice([1, 2, 4]))
     sizes.setattr(cursor_positions, "FEWEST", dice.choice([1, 2]))
-    sizes.setattr(read_from_cursor, "FEW_POSITIONS", dice.choice([0, 2, 500]))
-    sizes.setattr(read_from_cursor, "POSITIONS_A_CURSOR", dice.choice([0, 1, 2]))
-    sizes.setattr(read_from_cursor, "GROWTH", dice.choice([1, 2, 4]))
-    sizes.setattr(read_from_cursor, "DEPTH", dice.choice([1, 4, 16]))
+    sizes.setattr(readers, "FEW_POSITIONS", dice.choice([0, 2, 500]))
+    sizes.setattr(readers, "POSITIONS_A_CURSOR", dice.choice([0, 1, 2]))
+    sizes.setattr(readers, "GROWTH", dice.choice([1, 2, 4]))
+    sizes.setattr(readers, "DEPTH", dice.choice([1, 4, 16]))
 
 
 @pytest.mark.parametrize("kind", [History, PlainHistory])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
 from django_durable.models import Queue, WorkflowStatus
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo

@@ -21,8 +21,8 @@ from django.test import override_settings
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
-from django_durable.claims import when_to_use_cursors
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims import cursors
+from django_durable.claims.claimer import Claimer
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.models import Limit, Queue, WorkflowStatus
@@ -202,7 +202,7 @@ def test_a_version_that_becomes_the_newest_takes_what_it_had_passed_over(
 ) -> None:
     """Which of two versions takes unversioned rows may change while they stand in line."""
     clock = SimpleNamespace(monotonic=lambda: 1000.0)
-    monkeypatch.setattr(when_to_use_cursors, "time", clock)
+    monkeypatch.setattr(cursors, "time", clock)
     mode = settings().cursors
     with override_settings(DURABLE={"CURSORS": mode, "APP_VERSION": "a"}):
         worker = claimer()

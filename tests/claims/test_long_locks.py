@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.claims import long_locks
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims import claimer as long_locks
+from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
 from tests.factories import ExecutorFactory
 from tests.race import Side

@@ -13,9 +13,9 @@ from django.test import override_settings
 from django_durable import Status
 from django_durable.conf import settings
 from django_durable.models import Queue
-from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.thread_events import Wakeup
-from django_durable.worker.threads import WorkerThreads
+from django_durable.worker.options import WorkerOptions
+from django_durable.worker.services.base import Wakeup
+from django_durable.worker.worker import WorkerThreads
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

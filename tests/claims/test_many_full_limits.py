@@ -10,11 +10,10 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
-from django_durable.claims import count_limit_usage
-from django_durable.claims.count_from_oldest import OldestInFlight
-from django_durable.claims.count_limit_usage import counted_from
+from django_durable.claims import usage
+from django_durable.claims.usage import OldestInFlight, counted_from
 from django_durable.models import Limit, WorkflowStatus
-from django_durable.queues.limits import QueueLimits, limit_bucket
+from django_durable.planner.limits import QueueLimits, limit_bucket
 from tests.claims.test_claim_oracle import claimer_of
 from tests.queue_world import ELSEWHERE, HERE, ME, PEER, PERIOD, QueueWorld, Row, load_rows
 from tests.sent import texts
@@ -44,7 +43,7 @@ def running(name: str | None, seq: int, *, of_key: bool = True, executor: UUID =
 
 
 def full_keys(oldest: OldestInFlight | None = None) -> list[str]:
-    return sorted(count_limit_usage.full_keys(oldest or OldestInFlight(), "default"))
+    return sorted(usage.full_keys(oldest or OldestInFlight(), "default"))
 
 
 def times(part: str, sent: CaptureQueriesContext) -> int:
@@ -104,7 +103,7 @@ class TestKeys:
         assert full_keys(oldest) == []
 
     def test_a_claim_respects_the_limits_of_keys_beyond_the_maximum_of_one_query(self, monkeypatch):
-        monkeypatch.setattr(count_limit_usage, "MOST_LIMITS", 20)
+        monkeypatch.setattr(usage, "MOST_LIMITS", 20)
         names = [f"full{number:02}" for number in range(40)]
         rows = [running(key, 100 + seq) for seq, key in enumerate(names)]
         rows += [Row(f"w{seq}", seq, key=key) for seq, key in enumerate([*names, "zfree", "zfree"], 1)]
@@ -114,7 +113,7 @@ class TestKeys:
         assert [run.id for run in claimer_of(world).claim(HERE, 1).runs] == ["w41"] == world.expected()
 
     def test_the_query_sends_no_more_known_keys_than_it_checks(self, monkeypatch):
-        monkeypatch.setattr(count_limit_usage, "MOST_LIMITS", 2)
+        monkeypatch.setattr(usage, "MOST_LIMITS", 2)
         QueueWorld([running("b", 1)], keys={key: {"max_running": 1} for key in "abc"}).load()
         known = OldestInFlight()
         for key in "cbdafe":
@@ -156,7 +155,7 @@ class TestKeys:
 class TestPartitions:
     def named(self, **limits: int) -> set[str | None]:
         counted = counted_from(HERE, ME, OldestInFlight())
-        return set(count_limit_usage.full_partitions(QueueLimits(**limits), counted, "default"))
+        return set(usage.full_partitions(QueueLimits(**limits), counted, "default"))
 
     def test_full_partitions_are_found_whatever_their_names_including_the_null_partition(self):
         names = [None, *STRANGE]
@@ -166,7 +165,7 @@ class TestPartitions:
 
     def test_the_null_partition_is_found_when_it_is_the_only_full_one(self):
         load_rows([running(None, 1, of_key=False)])
-        assert count_limit_usage.full_partitions(
+        assert usage.full_partitions(
             QueueLimits(partition_concurrency=1), counted_from(HERE, ME, OldestInFlight()), "default"
         ) == [None]
 

@@ -6,8 +6,8 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import Status, control, recv, workflow
-from django_durable.claims.claim_runs import Claimer
-from django_durable.maintenance.crashed_workers import Recovery, forget
+from django_durable.claims.claimer import Claimer
+from django_durable.maintenance.recovery import Recovery, forget
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.runs.ownership import free_places

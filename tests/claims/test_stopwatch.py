@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from django_durable.claims import stopwatch
+from django_durable.claims import cursors
 
 
 @pytest.mark.parametrize(
@@ -16,5 +16,5 @@ from django_durable.claims import stopwatch
 def test_the_work_of_other_threads_is_left_out_up_to_a_bound(monkeypatch, passed, others, counted):
     clocks = {"monotonic": passed, "thread_time": 0.001, "process_time": 0.001 + others}
     fake = SimpleNamespace(**{name: iter([5, 5 + more]).__next__ for name, more in clocks.items()})
-    monkeypatch.setattr(stopwatch, "time", fake)
-    assert stopwatch.Stopwatch().seconds == pytest.approx(counted)
+    monkeypatch.setattr(cursors, "time", fake)
+    assert cursors.Stopwatch().seconds == pytest.approx(counted)

@@ -8,11 +8,11 @@ from uuid import uuid4
 import pytest
 
 from django_durable import sleep, step, workflow
-from django_durable.claimed_run import Run
-from django_durable.claims.claim_runs import Claimer
-from django_durable.maintenance.release import release
+from django_durable.claims.claimer import Claimer
+from django_durable.core.run import Run
+from django_durable.maintenance.recovery import release
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
-from django_durable.worker.releaser import Releaser
+from django_durable.worker.services.writer import Releaser
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready, end_delays, execute_claimed
 

@@ -12,7 +12,7 @@ from django.db.models.functions import Now
 from django.test import override_settings
 from django.test.utils import CaptureQueriesContext
 
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.factories import ExecutorFactory
@@ -45,7 +45,7 @@ class Poll:
 @pytest.fixture(params=["update_claimed_from_front", "update_claimed_after_cursor"])
 def poll(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Iterator[Poll]:
     # a claim follows its question at once, on a slow machine too
-    monkeypatch.setattr("django_durable.claims.when_to_use_cursors.POLL_MAX_AGE", 60.0)
+    monkeypatch.setattr("django_durable.claims.cursors.POLL_MAX_AGE", 60.0)
     is_warm = request.param == "update_claimed_after_cursor"
     with override_settings(DURABLE={"CURSORS": "always" if is_warm else "never"}):
         yield Poll(request.param)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.claims import reserve_for_other_queues
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims import usage
+from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
@@ -54,7 +54,7 @@ def test_capacity_kept_for_an_urgent_run_is_used_if_no_worker_claims_that_run_in
     low = enqueue("qa")
     enqueue("qb", HIGH)
     assert taken(claimer, "qa") == []
-    monkeypatch.setattr(reserve_for_other_queues, "LONGEST_RESERVATION", 0.0)
+    monkeypatch.setattr(usage, "LONGEST_RESERVATION", 0.0)
     assert taken(claimer, "qa") == [low]
 
 

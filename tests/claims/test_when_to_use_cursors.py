@@ -7,9 +7,9 @@ from uuid import uuid4
 
 import pytest
 
-from django_durable.claims import when_to_use_cursors
-from django_durable.claims.claim_runs import Claimer
-from django_durable.claims.when_to_use_cursors import BACKOFF_IF_NO_GAIN, SLOW_READ, SLOW_READS, CursorChoice
+from django_durable.claims import cursors
+from django_durable.claims.claimer import Claimer
+from django_durable.claims.cursors import BACKOFF_IF_NO_GAIN, SLOW_READ, SLOW_READS, CursorChoice
 from django_durable.models import Queue
 from tests.testapp.workflows import echo
 
@@ -124,7 +124,7 @@ def test_cursors_stay_where_reads_were_slower_than_planning_and_the_network_expl
     settings.DURABLE = {"CURSORS": "auto"}
     choice = CursorChoice()
     for _ in range(SLOW_READS):
-        choice.note_front_read("q", 2 * when_to_use_cursors.OVERHEAD)
+        choice.note_front_read("q", 2 * cursors.OVERHEAD)
     assert not choice.note_full_pass("q", QUICK)
 
 
@@ -138,8 +138,8 @@ def test_a_slow_full_pass_keeps_cursors(engaged):
     ("fair", "is_quick", "keeps"), [(False, True, False), (False, False, True), (True, True, True)]
 )
 def test_slow_reads_get_cursors_only_where_these_have_something_to_skip(monkeypatch, fair, is_quick, keeps):
-    monkeypatch.setattr(when_to_use_cursors, "OVERHEAD", 100.0)
-    monkeypatch.setattr(when_to_use_cursors, "SLOW_READ", 60.0 if is_quick else 0.0)
+    monkeypatch.setattr(cursors, "OVERHEAD", 100.0)
+    monkeypatch.setattr(cursors, "SLOW_READ", 60.0 if is_quick else 0.0)
     Queue.objects.set("default", fair=fair)
     run, claimer = echo.enqueue(1), Claimer(uuid4(), "default")
     for _ in range(SLOW_READS):

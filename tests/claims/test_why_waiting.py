@@ -13,7 +13,7 @@ from django_durable import Status, control
 from django_durable.control import Cause
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.models import AppVersion, Executor, Queue, RateStart
-from django_durable.queues.limits import limit_bucket, queue_bucket
+from django_durable.planner.limits import limit_bucket, queue_bucket
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db

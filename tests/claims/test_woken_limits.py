@@ -10,7 +10,7 @@ from django.db import connection
 from django.db.models.functions import Now
 
 from django_durable import Status, sleep, sql, workflow
-from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.identity import WorkerIdentity
 from django_durable.models import Queue, RateStart, WorkflowStatus
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.worker_jobs import queue_woken

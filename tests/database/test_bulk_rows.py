@@ -8,7 +8,7 @@ from psycopg import adapters
 from psycopg.adapt import Transformer
 from psycopg.pq import Format
 
-from django_durable.database.bulk_rows import (
+from django_durable.database.statements import (
     CHARACTERS_A_STATEMENT,
     ROWS_A_STATEMENT,
     batch_slices,

@@ -10,11 +10,11 @@ import pytest
 from django.db import connection, models
 
 from django_durable import control
-from django_durable.claimed_run import Deferred
+from django_durable.core.run import Deferred
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.runs.checkpoints import Ending
-from django_durable.runs.save_results import DirectRecorder
+from django_durable.runs.results import DirectRecorder
 from django_durable.testing import shift
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
@@ -92,7 +92,7 @@ def test_a_timeout_becomes_a_deadline(door):
     if door == "update_claimed_from_front":
         (claimed,) = claim_ready(1, executor=executor)
     else:
-        from django_durable.worker.run_in_this_process import _claim
+        from django_durable.worker.inline import _claim
 
         (claimed,) = _claim(run.id, executor, "default")
     assert claimed.id == run.id

@@ -6,7 +6,7 @@ import psycopg.errors
 import pytest
 from django.db import InternalError, OperationalError
 
-from django_durable.database.error_codes import KINDS, ErrorKind, code_of, kind_of
+from django_durable.database.errors import KINDS, ErrorKind, code_of, kind_of
 
 CODES = sorted(
     code

@@ -10,7 +10,7 @@ import pytest
 from django.db import connection, connections, transaction
 
 from django_durable import control
-from django_durable.database import notices
+from django_durable.database import notifications
 from django_durable.models import Queue
 from tests.testapp.workflows import echo
 
@@ -19,8 +19,8 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @pytest.fixture(autouse=True)
 def throttle(monkeypatch):
-    monkeypatch.setattr(notices, "_throttle", notices.Throttle(notices.PER_SECOND))
-    return notices._throttle
+    monkeypatch.setattr(notifications, "_throttle", notifications.Throttle(notifications.PER_SECOND))
+    return notifications._throttle
 
 
 @pytest.fixture
@@ -81,11 +81,11 @@ def test_an_open_transaction_neither_holds_back_nor_swallows_other_notifications
 
 
 def test_a_transaction_that_began_in_a_burst_notifies_at_its_commit(received, throttle):
-    for _ in range(notices.PER_SECOND):
+    for _ in range(notifications.PER_SECOND):
         throttle.take()
     with transaction.atomic():
         echo.enqueue()
-        time.sleep(notices.LONGEST_SILENCE)
+        time.sleep(notifications.LONGEST_SILENCE)
     assert received() == 1
 
 

@@ -10,9 +10,8 @@ import pytest
 from django.db import DatabaseError, InterfaceError, OperationalError, connection, connections, transaction
 from django.db.backends.signals import connection_created
 
-from django_durable.database import outages, transactions
-from django_durable.database.outages import is_outage, note_connection, through_outages
-from django_durable.database.transactions import is_conflict
+from django_durable.database import retry
+from django_durable.database.retry import is_conflict, is_outage, note_connection, through_outages
 from django_durable.models import Queue
 from tests.faults import fault
 
@@ -153,7 +152,7 @@ def end_backend(pid):
 @pytest.mark.django_db(transaction=True)
 def test_a_write_that_a_full_disk_refused_is_tried_until_it_succeeds(monkeypatch):
     Queue.objects.create(name="mail")
-    monkeypatch.setattr(outages, "SHORTEST_PAUSE", 0.0)
+    monkeypatch.setattr(retry, "SHORTEST_PAUSE", 0.0)
     with fault("53100", times=2, table="durable_queue"):
         assert through_outages(lambda: Queue.objects.update(concurrency=1), "default")
 
@@ -222,7 +221,7 @@ class Deadlocked:
 
 @pytest.fixture
 def _without_pauses(monkeypatch):
-    monkeypatch.setattr(transactions, "LONGEST_PAUSE", 0.0)
+    monkeypatch.setattr(retry, "LONGEST_CONFLICT_PAUSE", 0.0)
 
 
 @pytest.mark.usefixtures("_without_pauses")
@@ -236,6 +235,6 @@ def test_a_transaction_that_always_conflicts_is_logged_and_given_up(db, caplog):
     endless = Deadlocked(float("inf"))
     with pytest.raises(OperationalError):
         through_outages(endless, "default")
-    assert endless.tries == transactions.MOST_CONFLICTS + 1
+    assert endless.tries == retry.MOST_CONFLICTS + 1
     assert [record.levelname for record in caplog.records] == ["WARNING", "ERROR"]
     assert "as the driver said" in caplog.text

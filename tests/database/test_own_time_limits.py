@@ -7,7 +7,7 @@ from django.db import OperationalError, connection, transaction
 
 from django_durable import Status, set_event, step, workflow
 from django_durable.database import statements
-from django_durable.database.transactions import bounded
+from django_durable.database.retry import bounded
 from tests.faults import fault
 from tests.mutants import in_sql
 from tests.testapp.workflows import echo

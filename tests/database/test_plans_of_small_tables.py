@@ -8,13 +8,13 @@ import pytest
 from django.db import connection, transaction
 
 from django_durable import sql
-from django_durable.claimed_run import Completed, Fence
-from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.identity import WorkerIdentity
+from django_durable.core.run import Completed, Fence
 from django_durable.database import statements
 from django_durable.database.statements import UNSORTED
 from django_durable.runs.checkpoints import Ending
-from django_durable.runs.save_results import settle_params
-from django_durable.worker.maintenance_timer import MaintenanceTimer
+from django_durable.runs.results import settle_params
+from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.testapp.workflows import echo
 
 

@@ -15,9 +15,9 @@ from django.db import DatabaseError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import sql
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
 from django_durable.database import statements
-from django_durable.database.prepared_statements import LIFETIME, SETTINGS, Prepared, plans
+from django_durable.database.prepared import LIFETIME, SETTINGS, Prepared, plans
 from django_durable.models import Limit, Queue
 from tests.benchmarks.data_sets import LOAD_READY
 from tests.mutants import in_sql

@@ -9,7 +9,7 @@ from threading import Event
 import pytest
 from django.db import Error, connection, connections, transaction
 
-from django_durable.database.outages import await_database, is_outage
+from django_durable.database.retry import await_database, is_outage
 from django_durable.models import Queue
 
 PARAMETER = "default_transaction_read_only"

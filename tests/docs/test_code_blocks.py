@@ -9,8 +9,8 @@ from argparse import ArgumentParser
 import pytest
 
 from django_durable import conf
-from django_durable.statuses import LABELS, TRANSITIONS, Status
-from django_durable.worker.command_line import add_arguments
+from django_durable.core.states import LABELS, TRANSITIONS, Status
+from django_durable.worker.options import add_arguments
 from tests.docs.page import DOCS, find_snippet, path_of_tests, snippets
 
 GUIDES = sorted(f"guides/{path.name}" for path in (DOCS / "guides").glob("*.md"))

@@ -23,13 +23,13 @@ from django.core.management import CommandError, call_command, load_command_clas
 from django.db import connection, connections
 
 from django_durable import conf, control, step, workflow
+from django_durable.core.states import Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.models.limit import RateStart
-from django_durable.statuses import Status
 from django_durable.testing import drain
-from django_durable.worker.child_processes import GRACE
 from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.worker.supervisor import GRACE
 from example_project.database import database
 from tests.benchmarks.__main__ import arguments as benchmark_arguments
 from tests.benchmarks.data_sets import DATA_SETS

@@ -13,12 +13,12 @@ from django.dispatch import Signal
 
 import django_durable
 from django_durable import control, decorators, exceptions, signals, testing
+from django_durable.core.options import NAMES, Options
+from django_durable.decorators import Workflow
 from django_durable.exceptions import ControlFlow, DurableError
 from django_durable.models import Limit
-from django_durable.models.queues_from_settings import DECLARABLE_FIELDS
-from django_durable.options import NAMES, Options
-from django_durable.workflow_function import Workflow
-from django_durable.workflows.handle import Handle
+from django_durable.models.sync import DECLARABLE_FIELDS
+from django_durable.workflows.calls.handle import Handle
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "docs/reference.md").read_text()

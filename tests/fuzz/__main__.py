@@ -33,10 +33,12 @@ django.setup()
 from django.core.management import CommandError, call_command
 from django.db import transaction
 
-from django_durable import durations, send, set_event, step, workflow
+from django_durable import send, set_event, step, workflow
+from django_durable.core import durations
+from django_durable.core.cron import Cron
 from django_durable.exceptions import InvalidOption, PayloadUnreadable, ReferenceLost
-from django_durable.payloads import recorded_exceptions, serializer
-from django_durable.schedule_times import Cron
+from django_durable.payloads import errors as recorded_exceptions
+from django_durable.payloads import serializer
 from django_durable.testing import drain
 from tests.fuzz import watch
 from tests.fuzz.inputs import TEXTS, Inputs, loaded_classes

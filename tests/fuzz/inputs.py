@@ -23,7 +23,7 @@ from django.core.exceptions import ValidationError
 from django.utils.safestring import mark_safe
 
 from django_durable.exceptions import StepRetriesExhausted
-from django_durable.payloads.exception_state import LOCKS, REGISTERED
+from django_durable.payloads.error_state import LOCKS, REGISTERED
 from django_durable.payloads.serializer import encode, encode_error
 from django_durable.payloads.supported_types import BY_TAG
 from tests.fuzz import watch

@@ -13,7 +13,7 @@ from django.core.management import CommandError, call_command
 
 from django_durable import workflow
 from django_durable.exceptions import PayloadUnreadable
-from django_durable.management.export_and_import import run_document
+from django_durable.management.export import run_document
 from django_durable.payloads.serializer import decode
 from tests.lifecycle.workers import database_url
 from tests.sizes import size

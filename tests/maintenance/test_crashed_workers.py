@@ -9,9 +9,9 @@ from django.db import DataError
 from django.db.models import F
 
 from django_durable import Status
-from django_durable.maintenance.crashed_workers import Recovery
+from django_durable.maintenance.recovery import Recovery
 from django_durable.models import Executor, WorkflowStatus
-from django_durable.payloads.recorded_exceptions import summary
+from django_durable.payloads.errors import summary
 from django_durable.signals import executor_lost
 from tests.factories import ExecutorFactory
 from tests.mutants import in_sql
@@ -73,9 +73,7 @@ def test_recovery_leaves_the_runs_of_a_live_executor_alone(recovery):
 
 
 def test_recovery_continues_in_batches_until_no_run_is_left(db, monkeypatch):
-    monkeypatch.setattr(
-        "django_durable.maintenance.crashed_workers.LONGEST_PASS", 60.0
-    )  # no pass is cut short
+    monkeypatch.setattr("django_durable.maintenance.recovery.LONGEST_PASS", 60.0)  # no pass is cut short
     lost = [ExecutorFactory.create(lost=True), ExecutorFactory.create(lost=True)]
     for executor in lost:
         running(5, executor)

@@ -11,12 +11,13 @@ from django.db.models.expressions import CombinedExpression
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.database.transactions import bounded
+from django_durable.core.states import ACTIVE, FINAL
+from django_durable.database.retry import bounded
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.maintenance import retention as pruner
-from django_durable.maintenance.deadlines import cancel_overdue
-from django_durable.maintenance.release import release
+from django_durable.maintenance.recovery import release
 from django_durable.maintenance.retention import Pruner
+from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import (
     Event,
     EventHistory,
@@ -28,8 +29,7 @@ from django_durable.models import (
     WorkflowStatus,
 )
 from django_durable.payloads.serializer import decode_error
-from django_durable.queues.limits import limit_bucket, partition_bucket, queue_bucket
-from django_durable.statuses import ACTIVE, FINAL
+from django_durable.planner.limits import limit_bucket, partition_bucket, queue_bucket
 from tests.factories import LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready

@@ -8,9 +8,9 @@ import pytest
 from django.contrib.postgres.functions import TransactionNow
 
 from django_durable import Status
-from django_durable.maintenance.due_runs import enqueue_delayed
+from django_durable.maintenance.timers import enqueue_delayed
 from django_durable.models import WorkflowStatus
-from django_durable.worker.maintenance_timer import LONGEST_SLEEP, MaintenanceTimer
+from django_durable.worker.services.maintenance import LONGEST_SLEEP, MaintenanceTimer
 from tests.factories import WorkflowFactory
 from tests.mutants import in_sql
 from tests.still_clock import StillClock

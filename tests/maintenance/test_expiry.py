@@ -8,8 +8,8 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import Snooze, Status, enqueue_by_name, sleep, step, workflow
-from django_durable.maintenance.deadlines import cancel_overdue
-from django_durable.maintenance.release import release
+from django_durable.maintenance.recovery import release
+from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import WorkflowStatus
 from django_durable.testing import shift
 from tests.crashes import die

@@ -11,7 +11,7 @@ from django.db.models.functions import Now
 from django_durable import Status, recv, send, workflow
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.worker.maintenance_timer import PRUNE_INTERVAL, Prune
+from django_durable.worker.services.maintenance import PRUNE_INTERVAL, Prune
 from tests.factories import StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 import pytest
 
 from django_durable import Options, enqueue_by_name
-from django_durable.maintenance.release import release
+from django_durable.maintenance.recovery import release
 from django_durable.testing import drain
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready

@@ -14,7 +14,7 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.db import connections
 
-from django_durable.management.table import table
+from django_durable.management.output import table
 from django_durable.models import Limit
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo

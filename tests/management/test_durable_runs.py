@@ -74,7 +74,7 @@ def test_verbs_change_the_filtered_runs_and_a_dry_run_changes_nothing(bill):
 
 
 def test_more_runs_than_fit_in_a_transaction_are_changed(bill, monkeypatch):
-    monkeypatch.setattr("django_durable.management.run_filters.BATCH", 2)
+    monkeypatch.setattr("django_durable.management.arguments.BATCH", 2)
     bill.enqueue_many([((1,), {})] * 5)
     assert command("cancel", "--queue", "default") == "5 cancelled\n"
 

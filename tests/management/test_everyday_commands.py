@@ -12,11 +12,11 @@ from django.core.management import CommandError, call_command
 from django.utils import timezone
 
 from django_durable import control, schedules, workflow
-from django_durable.management.progress_bar import ProgressBar
-from django_durable.management.times_and_durations import ago, instant
+from django_durable.management.arguments import ago, instant
+from django_durable.management.output import ProgressBar
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
-from django_durable.workflows.handle import Handle
+from django_durable.workflows.calls.handle import Handle
 from tests.factories import ExecutorFactory, QueueFactory
 
 pytestmark = pytest.mark.django_db

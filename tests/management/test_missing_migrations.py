@@ -7,7 +7,7 @@ from django.core.management import CommandError, call_command
 from django.db import connection
 from django.db.migrations.recorder import MigrationRecorder
 
-from django_durable.management.missing_migrations import missing_migrations
+from django_durable.management.base import missing_migrations
 
 pytestmark = pytest.mark.django_db
 

@@ -10,7 +10,7 @@ from django.db import IntegrityError, transaction
 
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.models.queues_from_settings import sync_queues
+from django_durable.models.sync import sync_queues
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready, execute_claimed

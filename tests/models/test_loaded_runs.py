@@ -6,7 +6,7 @@ import pytest
 from django.core.management import call_command
 from django.db import connection
 
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
 from django_durable.models import WorkflowStatus
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo

@@ -9,7 +9,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.checks import check_settings
 from django_durable.models import Queue
-from django_durable.models.queues_from_settings import sync_queues
+from django_durable.models.sync import sync_queues
 
 pytestmark = pytest.mark.django_db
 

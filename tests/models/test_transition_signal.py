@@ -15,12 +15,12 @@ from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status, control, recv, workflow
-from django_durable.claimed_run import Deferred, Run, Wait, Waiting
+from django_durable.core.run import Deferred, Run, Wait, Waiting
+from django_durable.core.states import TRANSITIONS
 from django_durable.exceptions import Refused
-from django_durable.maintenance.release import release
+from django_durable.maintenance.recovery import release
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.statuses import TRANSITIONS
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 from tests.worker.test_result_writer import claimed, desk
@@ -156,9 +156,7 @@ def test_a_receiver_that_raises_undoes_the_verb_and_its_caller_learns_why(verb, 
 
 @pytest.mark.parametrize("verb", MAINTENANCE)
 def test_a_receiver_that_refuses_some_runs_does_not_block_the_others(verb, ear, caplog, monkeypatch):
-    monkeypatch.setattr(
-        "django_durable.maintenance.crashed_workers.LONGEST_PASS", 60.0
-    )  # no pass is cut short
+    monkeypatch.setattr("django_durable.maintenance.recovery.LONGEST_PASS", 60.0)  # no pass is cut short
     made, act = MAINTENANCE[verb]
     ids = [*made(), *made()]
     before = statuses(ids)
@@ -301,7 +299,7 @@ def test_runs_are_loaded_for_the_signal_only_if_it_has_a_receiver(verb, ear):
 
 
 def test_a_claim_by_start_is_reported(ear):
-    from django_durable.worker.run_in_this_process import _claim
+    from django_durable.worker.inline import _claim
 
     run = echo.enqueue(1)
     transition.connect(ear)

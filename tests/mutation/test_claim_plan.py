@@ -9,12 +9,11 @@ from __future__ import annotations
 import pytest
 from _pytest.mark import ParameterSet
 
-from django_durable.queues import plan_is_final, priority_and_fairness, unread_rows
-from django_durable.queues.claim_plan import Planner
-from django_durable.queues.free_capacity import CapacityLeft, FreeCapacity, PartitionCapacity
-from django_durable.queues.priority_and_fairness import TURN, RankedLine, Ranking
-from django_durable.queues.unread_rows import Exclusions, ReadProgress
-from django_durable.queues.waiting_run import END
+from django_durable.planner import bounds, ordering
+from django_durable.planner.bounds import Exclusions, ReadProgress
+from django_durable.planner.capacity import END, CapacityLeft, FreeCapacity, PartitionCapacity
+from django_durable.planner.ordering import TURN, RankedLine, Ranking
+from django_durable.planner.plan import Planner
 from tests.queues.test_random_worlds import Claim, random_world
 
 WORLDS = 6000
@@ -39,23 +38,23 @@ def breaks(owner, name):
 # When a plan is final
 
 
-@breaks(plan_is_final, "any_may_win")
+@breaks(bounds, "any_may_win")
 def final_as_soon_as_full(_, ranking, behind):
     return behind != END and not ranking.is_full
 
 
-@breaks(plan_is_final, "any_may_win")
+@breaks(bounds, "any_may_win")
 def final_at_two_turns(_, ranking, behind):
     """T <= 2 in place of T <= 1: a group nobody has met is taken to have a row in flight."""
     return behind != END and ranking.turn_at(1, behind) < ranking.ledger.closed
 
 
-@breaks(plan_is_final, "any_may_win")
+@breaks(bounds, "any_may_win")
 def final_though_there_is_room_left(_, ranking, behind):
     return behind != END and ranking.turn_at(0, behind) < len(ranking.turns)
 
 
-@breaks(plan_is_final, "failing")
+@breaks(bounds, "failing")
 def final_without_asking_again_about_what_was_left_out(*_):
     return Exclusions([], [], [])
 
@@ -68,20 +67,20 @@ def a_part_of_the_directory_is_taken_for_all_of_it(original, planner, places, co
 # What can be left out
 
 
-@breaks(plan_is_final, "key_may_win")
+@breaks(bounds, "key_may_win")
 def a_key_used_up_is_left_out_in_fair_order_too(_, ranking, key, behind):
     return behind != END and key not in ranking.ledger.closed_keys
 
 
-@breaks(plan_is_final, "partition_may_win")
+@breaks(bounds, "partition_may_win")
 def a_partition_used_up_is_left_out_whatever_its_load(_, ranking, partition, behind):
     return behind != END and not ranking.ledger.is_closed_to(partition)
 
 
-@breaks(plan_is_final, "partition_may_win")
+@breaks(bounds, "partition_may_win")
 def the_null_partition_is_taken_for_one_group(_, ranking, partition, behind):
     group = "" if partition is None else f"p:{partition}"
-    return plan_is_final.group_may_win(ranking, group, behind)
+    return bounds.group_may_win(ranking, group, behind)
 
 
 @breaks(Ranking, "load")
@@ -113,7 +112,7 @@ def a_key_lifted_is_not_read_again_in_its_groups(*_):
     pass
 
 
-@breaks(unread_rows, "_pull_back")
+@breaks(bounds, "_pull_back")
 def what_stays_left_out_keeps_its_place_when_reading_starts_again(*_):
     pass
 
@@ -155,7 +154,7 @@ def rows_in_flight_are_no_load(original, line, capacity, busy, *more):
     original(line, capacity, {}, *more)
 
 
-@breaks(priority_and_fairness, "group_of")
+@breaks(ordering, "group_of")
 def a_partition_and_a_limit_key_of_one_name_are_one_group(_, partition, key):
     return f"p:{partition or key}"
 

@@ -8,11 +8,11 @@ from itertools import chain
 import pytest
 from django.db import DatabaseError, connection
 
-from django_durable.claims import unlimited_queue as head_module
-from django_durable.claims.count_limit_usage import UsageCounter
-from django_durable.claims.limited_queue import LimitedClaim
-from django_durable.claims.read_from_front import FrontReader, GroupHeads, Window
-from django_durable.queues.limits import Usage
+from django_durable.claims import transaction as head_module
+from django_durable.claims.limited import LimitedClaim
+from django_durable.claims.readers import FrontReader, GroupHeads, Window
+from django_durable.claims.usage import UsageCounter
+from django_durable.planner.limits import Usage
 from tests.claims.test_claim_oracle import (
     CHOSEN,
     assert_written,

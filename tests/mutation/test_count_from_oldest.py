@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.claims import count_from_oldest
+from django_durable.claims import usage
 from tests.claims.test_count_from_oldest import missed
 from tests.mutants import Mutant, in_sql
 
@@ -29,6 +29,6 @@ MUTANTS = [
 
 @pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: mutant.rule)
 def test_a_broken_rule_is_noticed(mutant, monkeypatch):
-    monkeypatch.setattr(count_from_oldest, "POLL_INTERVAL", 0.0)
+    monkeypatch.setattr(usage, "POLL_INTERVAL", 0.0)
     mutant.break_it(monkeypatch)
     assert missed(range(200))

@@ -10,10 +10,10 @@ import pytest
 from django.db import connection
 
 from django_durable import sql
-from django_durable.claims import read_from_cursor, when_to_use_cursors
-from django_durable.claims.new_arrivals import Snapshot
-from django_durable.queues.cursor_positions import Cursor, QueueCursors
-from django_durable.queues.waiting_run import END, Candidate
+from django_durable.claims import cursors, readers
+from django_durable.claims.cursors import Snapshot
+from django_durable.planner.capacity import END, Candidate
+from django_durable.planner.cursors import Cursor, QueueCursors
 from tests.claims.test_cursors import NOTHING, History, PlainHistory, differences
 from tests.mutants import in_sql
 
@@ -72,7 +72,7 @@ def test_the_histories_notice_a_group_that_is_forgotten_because_no_run_of_it_was
 
 
 def test_the_histories_notice_a_failed_claim_that_advances_cursors(monkeypatch: pytest.MonkeyPatch) -> None:
-    from django_durable.claims.read_from_cursor import CursorReader
+    from django_durable.claims.readers import CursorReader
 
     take = CursorReader._take
 
@@ -90,13 +90,13 @@ def test_the_histories_notice_a_failed_claim_that_advances_cursors(monkeypatch: 
 def test_the_histories_notice_a_poll_that_is_reused_for_several_claims(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    right = when_to_use_cursors.Cursors._poll_unless_fresh
+    right = cursors.Cursors._poll_unless_fresh
 
-    def look_once(self: when_to_use_cursors.Cursors, queue: str) -> None:
+    def look_once(self: cursors.Cursors, queue: str) -> None:
         if queue not in self._polled_at:
             right(self, queue)
 
-    monkeypatch.setattr(when_to_use_cursors.Cursors, "_poll_unless_fresh", look_once)
+    monkeypatch.setattr(cursors.Cursors, "_poll_unless_fresh", look_once)
     assert differences(range(120))
 
 
@@ -118,9 +118,9 @@ def test_the_histories_notice_a_requeue_that_keeps_an_old_transaction_id(
 def test_the_histories_notice_arrivals_that_are_tracked_only_after_the_full_pass(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    walk = when_to_use_cursors.Cursors._read_whole_queue
+    walk = cursors.Cursors._read_whole_queue
 
-    def late_start(self: when_to_use_cursors.Cursors, queue: str, by_group: bool) -> Any:
+    def late_start(self: cursors.Cursors, queue: str, by_group: bool) -> Any:
         found = walk(self, queue, by_group)
         with psycopg.connect(connection.connection.info.dsn, cursor_factory=psycopg.ClientCursor) as peer:
             peer.execute(
@@ -130,7 +130,7 @@ def test_the_histories_notice_arrivals_that_are_tracked_only_after_the_full_pass
         self.arrivals.start(queue)
         return found
 
-    monkeypatch.setattr(when_to_use_cursors.Cursors, "_read_whole_queue", late_start)
+    monkeypatch.setattr(cursors.Cursors, "_read_whole_queue", late_start)
     assert differences(range(120))
 
 
@@ -150,5 +150,5 @@ def test_the_histories_notice_rows_that_are_skipped_for_their_key_but_count_as_s
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(History, "PARTITIONS", ["p"])  # keys differ within a partition alone
-    monkeypatch.setattr(read_from_cursor, "_shows_all", lambda group, keys: True)
+    monkeypatch.setattr(readers, "_shows_all", lambda group, keys: True)
     assert differences(range(117, 237))  # few histories show it: it begins with one that does

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.claims.count_from_oldest import OldestInFlight
+from django_durable.claims.usage import OldestInFlight
 from tests.claims.test_claim_numbers import HISTORIES, History
 
 

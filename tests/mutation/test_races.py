@@ -8,8 +8,8 @@ from contextlib import ExitStack
 import pytest
 from django.db import DatabaseError, connection
 
-from django_durable.claims import claim_transaction as attempt_module
-from django_durable.claims.count_limit_usage import UsageCounter
+from django_durable.claims import transaction as attempt_module
+from django_durable.claims.usage import UsageCounter
 from tests.mutants import Mutant, in_python, in_sql
 from tests.queue_world import HERE, QueueWorld
 from tests.races import test_claim_meetings as meetings

@@ -11,7 +11,7 @@ from urllib.error import HTTPError
 import pytest
 
 from django_durable import register_exception
-from django_durable.payloads.recorded_exceptions import describe, restore
+from django_durable.payloads.errors import describe, restore
 
 
 def again(error: BaseException) -> Any:

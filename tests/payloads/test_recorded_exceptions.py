@@ -19,7 +19,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from django_durable.exceptions import Fail, StepFailed, StepRetriesExhausted, UnexpectedStep
-from django_durable.payloads.recorded_exceptions import (
+from django_durable.payloads.errors import (
     DEPTH,
     FRAMES,
     LISTED_TEXT_DIVISOR,

@@ -18,8 +18,8 @@ from hypothesis import HealthCheck, example, given, settings
 
 from django_durable.exceptions import NotSerializable, PayloadTooLarge, PayloadUnreadable
 from django_durable.payloads import serializer
-from django_durable.payloads.json_values import MAX_DEPTH
 from django_durable.payloads.serializer import decode, decode_call, encode, encode_call, json_serializer
+from django_durable.payloads.values import MAX_DEPTH
 from tests.payloads import stored
 from tests.payloads.stored import same
 from tests.sizes import size

@@ -13,7 +13,7 @@ import pytest
 
 from django_durable import Status, register_exception, step, workflow
 from django_durable.models import WorkflowStatus
-from django_durable.payloads import exception_state
+from django_durable.payloads import error_state
 from django_durable.payloads.serializer import decode, decode_error, encode_error
 from django_durable.testing import drain
 from tests.payloads import broken
@@ -158,7 +158,7 @@ def test_a_body_reads_the_attributes_of_a_stand_in_and_fails_with_the_first_mess
 
 
 def test_registering_a_class_also_restores_it_from_earlier_records(monkeypatch):
-    monkeypatch.setattr(exception_state, "REGISTERED", {})
+    monkeypatch.setattr(error_state, "REGISTERED", {})
     earlier = encode_error(ValueError(Order(7)))
     register_exception(Order, lambda order: order.number, Order)
     assert decode_error(earlier).args[0].label() == held_again(Order(7)).label() == "order 7"

@@ -13,11 +13,11 @@ from uuid import UUID
 import pytest
 
 from django_durable.exceptions import InvalidOption, NotSerializable, PayloadUnreadable
-from django_durable.payloads import dataclasses_and_enums, supported_types
-from django_durable.payloads.dataclasses_and_enums import find_class, is_importable, path_of, shown, type_name
-from django_durable.payloads.json_values import tagged_leaf
+from django_durable.payloads import classes, supported_types
+from django_durable.payloads.classes import find_class, is_importable, path_of, shown, type_name
 from django_durable.payloads.serializer import decode, encode, json_serializer
 from django_durable.payloads.supported_types import register_codec
+from django_durable.payloads.values import tagged_leaf
 from tests.payloads import stored
 from tests.payloads.stored import Colour, Frozen, Money, Plain, Point, Right, Tagged
 
@@ -28,7 +28,7 @@ HERE = "tests.payloads.stored"
 def registry(monkeypatch):
     monkeypatch.setattr(supported_types, "FAMILIES", {})
     monkeypatch.setattr(supported_types, "BY_TAG", supported_types.BY_TAG.copy())
-    monkeypatch.setattr("django_durable.payloads.json_values.BY_TAG", supported_types.BY_TAG)
+    monkeypatch.setattr("django_durable.payloads.values.BY_TAG", supported_types.BY_TAG)
 
 
 def write(value):
@@ -282,4 +282,4 @@ def test_class_paths_are_readable_whatever_the_metaclass_says():
     assert path_of(hidden) == "far.away:Hidden"
     assert type_name(ValueError) == "ValueError"
     assert shown("shop.errors:Card.Declined") == "shop.errors.Card.Declined"
-    assert not dataclasses_and_enums.is_dataclass(hidden)
+    assert not classes.is_dataclass(hidden)

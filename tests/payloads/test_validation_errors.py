@@ -10,7 +10,7 @@ from django.core.exceptions import ValidationError
 from django.utils.translation import gettext_lazy
 
 from django_durable.exceptions import StepRetriesExhausted
-from django_durable.payloads.recorded_exceptions import describe, restore
+from django_durable.payloads.errors import describe, restore
 
 LEAF = ValidationError("no %(what)s", code="none", params={"what": "room"})
 

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.queues.claim_plan import Planner
-from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
-from django_durable.queues.waiting_run import END, HEAD, Candidate, Position
+from django_durable.planner.capacity import END, HEAD, Candidate, FreeCapacity, PartitionCapacity, Position
+from django_durable.planner.plan import Planner
 
 
 def row(line: int, key: str | None = None, partition: str | None = None, rank: int = 0) -> Candidate:

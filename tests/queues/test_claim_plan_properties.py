@@ -8,10 +8,9 @@ from itertools import pairwise
 
 import pytest
 
-from django_durable.queues.claim_plan import MAX_PASSES, Planner
-from django_durable.queues.free_capacity import FreeCapacity
-from django_durable.queues.priority_and_fairness import RankedLine, Ranking
-from django_durable.queues.waiting_run import Candidate
+from django_durable.planner.capacity import Candidate, FreeCapacity
+from django_durable.planner.ordering import RankedLine, Ranking
+from django_durable.planner.plan import MAX_PASSES, Planner
 from tests import oracle
 from tests.queues.test_random_worlds import Claim, Reader, World, random_world
 from tests.sizes import size

@@ -7,8 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
-from django_durable.queues.waiting_run import Candidate
+from django_durable.planner.capacity import Candidate, FreeCapacity, PartitionCapacity
 from tests.queues.test_random_worlds import Claim, World
 
 ROWS = 3000

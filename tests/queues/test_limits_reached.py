@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.queues.limits_reached import NAMED, StoppedBy
+from django_durable.planner.ordering import NAMED, StoppedBy
 
 NOTHING = StoppedBy(queue_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
 

@@ -9,7 +9,7 @@ import pytest
 from django.core.exceptions import ValidationError
 
 from django_durable.models import Limit
-from django_durable.queues.limits import QueueLimits, Rate, faults_of_queue
+from django_durable.planner.limits import QueueLimits, Rate, faults_of_queue
 
 SECOND, MINUTE, HOUR = timedelta(seconds=1), timedelta(minutes=1), timedelta(hours=1)
 

@@ -7,8 +7,7 @@ from collections import Counter
 
 import pytest
 
-from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
-from django_durable.queues.waiting_run import Candidate
+from django_durable.planner.capacity import Candidate, FreeCapacity, PartitionCapacity
 from tests import oracle
 
 

@@ -12,10 +12,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from itertools import islice
 
-from django_durable.queues.claim_plan import MAX_PASSES, Planner
-from django_durable.queues.free_capacity import FreeCapacity, PartitionCapacity
-from django_durable.queues.unread_rows import Exclusions
-from django_durable.queues.waiting_run import HEAD, Candidate, Position
+from django_durable.planner.bounds import Exclusions
+from django_durable.planner.capacity import HEAD, Candidate, FreeCapacity, PartitionCapacity, Position
+from django_durable.planner.plan import MAX_PASSES, Planner
 from tests import oracle
 
 

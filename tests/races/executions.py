@@ -6,11 +6,11 @@ from typing import Any
 from uuid import UUID, uuid4
 
 from django_durable import control
-from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run
+from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run
 from django_durable.database import statements
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.runs.save_results import write_checkpoints, write_ending
+from django_durable.runs.results import write_checkpoints, write_ending
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready
 

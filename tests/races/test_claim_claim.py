@@ -8,7 +8,7 @@ from contextlib import contextmanager
 import pytest
 
 from django_durable import Status
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory

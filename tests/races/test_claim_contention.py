@@ -10,9 +10,9 @@ from django.db import OperationalError, connection, transaction
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.claims import claim_runs as claiming
-from django_durable.claims.claim_runs import Claimer
-from django_durable.claims.claim_transaction import ClaimTransaction
+from django_durable.claims import claimer as claiming
+from django_durable.claims.claimer import Claimer
+from django_durable.claims.transaction import ClaimTransaction
 from django_durable.database import statements
 from tests.factories import LimitFactory, QueueFactory, WorkflowFactory
 from tests.queue_world import HERE

@@ -12,8 +12,8 @@ import pytest
 from django.db import IntegrityError, OperationalError, connection, transaction
 
 from django_durable import Status
-from django_durable.claimed_run import Run
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
+from django_durable.core.run import Run
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
 from django_durable.signals import transition
 from tests.factories import LimitFactory, QueueFactory

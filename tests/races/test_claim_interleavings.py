@@ -24,13 +24,13 @@ import pytest
 from django.db import connection, connections, transaction
 
 from django_durable import Status
-from django_durable.claims import claim_runs as claimer_module
-from django_durable.claims import claim_transaction as attempt_module
-from django_durable.claims import count_limit_usage, read_from_front
-from django_durable.claims.claim_runs import Claimer, ClaimResult
-from django_durable.claims.limited_queue import LimitedClaim
+from django_durable.claims import claimer as claimer_module
+from django_durable.claims import readers, usage
+from django_durable.claims import transaction as attempt_module
+from django_durable.claims.claimer import Claimer, ClaimResult
+from django_durable.claims.limited import LimitedClaim
 from django_durable.models import RateStart, WorkflowStatus
-from django_durable.queues import claim_plan
+from django_durable.planner import plan as claim_plan
 from tests import oracle
 from tests.queue_world import HERE, QueueWorld, random_world
 from tests.races.stage import PATIENCE, Stage, empty_tables
@@ -159,9 +159,9 @@ def committed(seed: int) -> QueueWorld:
 
 def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
     monkeypatch.setattr(claim_plan, "FIRST_WINDOW", rng.choice([1, 2, 4]))
-    monkeypatch.setattr(read_from_front, "STRETCH", rng.choice([1, 10, 500]))
-    monkeypatch.setattr(read_from_front, "GROUPS_A_STEP", rng.choice([1, 5, 128]))
-    monkeypatch.setattr(count_limit_usage, "MANY_FULL", rng.choice([1, 2, 20]))
+    monkeypatch.setattr(readers, "STRETCH", rng.choice([1, 10, 500]))
+    monkeypatch.setattr(readers, "GROUPS_A_STEP", rng.choice([1, 5, 128]))
+    monkeypatch.setattr(usage, "MANY_FULL", rng.choice([1, 2, 20]))
 
 
 def claim(world: QueueWorld, executor: int = 1) -> Account:

@@ -11,7 +11,7 @@ from django.db import connection
 from psycopg import IsolationLevel
 
 from django_durable import Status
-from django_durable.claims.claim_runs import Claimer, ClaimResult
+from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
 from tests.factories import LimitFactory, QueueFactory
 from tests.queue_world import HERE, Row, load_rows

@@ -13,17 +13,16 @@ import pytest
 from django.db import connections
 
 from django_durable import Status, set_event, sleep, step, workflow
-from django_durable.claimed_run import Completed, Outcome, Run
+from django_durable.core.run import Completed, Outcome, Run
 from django_durable.database import statements
 from django_durable.exceptions import Superseded
 from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
 from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.runs.save_results import settle_params
-from django_durable.worker.background_loop import JobThread
-from django_durable.worker.result_writer import ResultWriter
-from django_durable.workflows.active_executions import Execution
-from django_durable.workflows.runner import Runner
+from django_durable.runs.results import settle_params
+from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.writer import ResultWriter
+from django_durable.workflows.runner import Execution, Runner
 from tests.factories import ExecutorFactory
 from tests.faults import fault
 from tests.race import LONGEST

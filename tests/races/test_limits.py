@@ -6,7 +6,7 @@ from uuid import uuid4
 
 import pytest
 
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
 from tests.race import Race
 from tests.testapp.workflows import echo

@@ -11,9 +11,9 @@ import pytest
 from django.db import OperationalError, connection, connections
 
 from django_durable import Status, step, workflow
-from django_durable.claimed_run import Run
+from django_durable.core.run import Run
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.runs.save_results import DirectRecorder
+from django_durable.runs.results import DirectRecorder
 from django_durable.workflows.runner import Runner
 from tests.faults import fault
 from tests.races.executions import claim, status

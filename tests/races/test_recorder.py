@@ -12,13 +12,12 @@ from typing import Any
 import pytest
 
 from django_durable import Status
-from django_durable.claimed_run import Completed, Deferred, Failed, Outcome, Run, Wait, Waiting
+from django_durable.core.run import Completed, Deferred, Failed, Outcome, Run, Wait, Waiting
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.worker.background_loop import JobThread
-from django_durable.worker.releaser import Releaser
-from django_durable.worker.result_writer import ResultWriter
+from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.writer import Releaser, ResultWriter
 from tests.factories import ExecutorFactory
 from tests.race import LONGEST
 from tests.races.executions import running, status

@@ -7,9 +7,9 @@ import threading
 import pytest
 
 from django_durable import Status, step, workflow
-from django_durable.claimed_run import NoLongerOwned
+from django_durable.core.run import NoLongerOwned
 from django_durable.models import StepOutput
-from django_durable.runs.save_results import DirectRecorder
+from django_durable.runs.results import DirectRecorder
 from django_durable.workflows.runner import Runner
 from tests.races.executions import (
     ENDINGS,

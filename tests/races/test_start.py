@@ -13,10 +13,10 @@ from django.db import OperationalError, connection, transaction
 from django_durable import Status, sleep, step, workflow, workflow_id
 from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, InvalidOption, NotSerializable, WorkflowCancelled
-from django_durable.maintenance.crashed_workers import forget
+from django_durable.maintenance.recovery import forget
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.worker import run_in_this_process
+from django_durable.worker import inline
 from django_durable.workflows.runner import Runner
 from tests.testapp.workflows import echo
 
@@ -27,9 +27,9 @@ pytestmark = pytest.mark.django_db(transaction=True)
 def default_queue(transactional_db):
     Queue.objects.get_or_create(name="default")
     yield
-    for process in run_in_this_process._processes:
+    for process in inline._processes:
         process._threads.shutdown()
-    run_in_this_process._processes.clear()
+    inline._processes.clear()
 
 
 def declare(function):
@@ -47,7 +47,7 @@ def test_a_started_run_is_cancelled_at_its_deadline_where_no_worker_is():
     with pytest.raises(WorkflowCancelled):
         run.result(timeout=10)
     let_go.set()
-    for process in run_in_this_process._processes:
+    for process in inline._processes:
         process._threads.shutdown()
     assert run.status == Status.CANCELLED
 
@@ -93,7 +93,7 @@ def test_a_started_run_stays_queued_if_its_queue_or_limit_changes_before_the_com
         with peer.cursor() as cursor:
             cursor.execute(change)
     peer.close()
-    run_in_this_process._processes[-1]._threads.shutdown()
+    inline._processes[-1]._threads.shutdown()
     assert run.status == Status.ENQUEUED
 
 
@@ -115,7 +115,7 @@ def test_the_process_is_registered_while_something_runs_and_not_longer():
     assert (executor.pid, run.record.executor_id) == (os.getpid(), executor.id)
     go.set()
     run.result(timeout=10)
-    for process in run_in_this_process._processes:
+    for process in inline._processes:
         process._threads.shutdown()
     assert not Executor.objects.exists()
 
@@ -137,7 +137,7 @@ class Frozen:
 
         holds.start()
         assert self.held.wait(10)
-        (self.process,) = run_in_this_process._processes
+        (self.process,) = inline._processes
         self.lost = Executor.objects.get().id
         self.process._lease.trusted_until = 0.0
         lost = {"executor": self.lost, "batch": 10, "max_claims": 101, "refused": []}
@@ -195,11 +195,11 @@ def test_a_process_drops_its_executor_even_if_the_row_cannot_be_deleted(monkeypa
         monkeypatch.undo()
         raise OperationalError("not now")
 
-    monkeypatch.setattr("django_durable.worker.lease.forget", refuse)
+    monkeypatch.setattr("django_durable.worker.services.heartbeat.forget", refuse)
     returns.start().result(timeout=10)
-    run_in_this_process._processes[0]._threads.shutdown()
+    inline._processes[0]._threads.shutdown()
     assert "not now" in caplog.text
-    assert run_in_this_process._processes[0]._lease.executor is None
+    assert inline._processes[0]._lease.executor is None
 
 
 def test_a_started_run_that_waits_long_leaves_the_process():
@@ -208,7 +208,7 @@ def test_a_started_run_that_waits_long_leaves_the_process():
         sleep(3600)
 
     run = sleeps.start()
-    for process in run_in_this_process._processes:
+    for process in inline._processes:
         process._threads.shutdown()
     assert (run.status, run.record.executor_id) == (Status.WAITING, None)
 
@@ -236,7 +236,7 @@ def test_an_execution_that_crashes_is_logged_and_its_run_is_deferred_for_a_worke
 
     monkeypatch.setattr(Runner, "run", lambda *_: sys.exit("broken"))
     run = returns.start()
-    for process in run_in_this_process._processes:
+    for process in inline._processes:
         process._threads.shutdown()
     (told,) = [record for record in caplog.records if record.name == "django_durable.start"]
     assert (told.levelname, told.workflow_id) == ("CRITICAL", run.id)
@@ -278,7 +278,7 @@ def test_a_run_stays_queued_if_a_receiver_refuses_its_claim():
     transition.connect(refuse)
     try:
         run = echo.start(1)
-        run_in_this_process._processes[0]._threads.shutdown()
+        inline._processes[0]._threads.shutdown()
     finally:
         transition.disconnect(refuse)
     assert run.status == Status.ENQUEUED

@@ -22,12 +22,12 @@ from django_durable import (
     workflow,
     write_stream,
 )
-from django_durable.claimed_run import Completed, NoLongerOwned
+from django_durable.core.run import Completed, NoLongerOwned
 from django_durable.models import Event, EventHistory, Message, Queue, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.runs import cancel
-from django_durable.runs.save_results import DirectRecorder
-from django_durable.workflows.guarded_writes import guarded
+from django_durable.runs import commands
+from django_durable.runs.results import DirectRecorder
 from django_durable.workflows.runner import Runner
+from django_durable.workflows.runtime.fencing import guarded
 from tests.factories import WorkflowFactory
 from tests.races.executions import USING, claim, owner, recover
 from tests.testapp.workflows import echo
@@ -87,7 +87,7 @@ CALLS = {
 SUPERSEDED = {
     "recovered": lambda run: recover(owner(run)),
     "claimed again": lambda run: (recover(owner(run)), claim("zombies")),
-    "cancelled": lambda run: cancel.cancel([run.id], using=USING),
+    "cancelled": lambda run: commands.cancel([run.id], using=USING),
 }
 
 

@@ -7,9 +7,9 @@ import threading
 import pytest
 
 from django_durable import Status, control
+from django_durable.core.states import IN_PLACE, TRANSITIONS, sources
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.statuses import IN_PLACE, TRANSITIONS, sources
 from tests.factories import StepFactory, WorkflowFactory
 from tests.race import GLANCE, LONGEST, _waits
 

@@ -6,11 +6,11 @@ import pytest
 from django.db import transaction
 
 from django_durable import Status, send
-from django_durable.claimed_run import Wait
+from django_durable.core.run import Wait
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.ownership import lock_own_run
-from django_durable.runs.suspend_and_wake import SuspendResult, suspend
-from django_durable.workflows import events
+from django_durable.runs.waits import SuspendResult, suspend
+from django_durable.workflows.calls import events
 from tests.races.executions import ENDINGS, USING, cancel, claim, end, owner, recover, running, status
 from tests.testapp.workflows import echo
 

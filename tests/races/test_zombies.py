@@ -12,7 +12,7 @@ from django.db.models.functions import Now
 from django_durable.database import statements
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.runs.save_results import settle_waking, write_checkpoints
+from django_durable.runs.results import settle_waking, write_checkpoints
 from tests.races.executions import (
     ENDINGS,
     USING,

@@ -12,7 +12,8 @@ from decimal import Decimal
 import pytest
 
 from django_durable import __version__ as TODAY
-from django_durable import control, formats, get_event, read_stream, retrieve, send
+from django_durable import control, get_event, read_stream, retrieve, send
+from django_durable.core import formats
 from django_durable.models import Executor, Limit, WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.factories import ExecutorFactory

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from django_durable import Status, control
+from django_durable.core.states import FINAL
 from django_durable.exceptions import TransitionRefused
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import FINAL
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db

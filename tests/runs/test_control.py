@@ -22,6 +22,7 @@ from django_durable import (
     workflow_id,
     write_stream,
 )
+from django_durable.core.states import ACTIVE, FINAL, sources
 from django_durable.exceptions import (
     ChildCancelled,
     InvalidOption,
@@ -30,9 +31,8 @@ from django_durable.exceptions import (
     WorkflowNotFound,
 )
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.statuses import ACTIVE, FINAL, sources
 from django_durable.testing import shift
-from django_durable.workflows import ignored_cancels
+from django_durable.workflows.runtime import context as ignored_cancels
 from tests.factories import WorkflowFactory
 from tests.worker_jobs import claim_ready, end_delays, enforce_deadlines
 

@@ -13,7 +13,7 @@ from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Options, Status, enqueue_by_name, workflow
-from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
+from django_durable.database.statements import CHARACTERS_A_STATEMENT
 from django_durable.models import WorkflowStatus
 from django_durable.signals import workflow_enqueued
 from tests.factories import QueueFactory

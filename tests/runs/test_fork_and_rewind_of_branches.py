@@ -19,7 +19,7 @@ from django_durable import (
     workflow,
 )
 from django_durable.models import EventHistory, Message, StepOutput, StreamEntry
-from django_durable.workflows.step_numbers import FIRST, WIDTH, number_of
+from django_durable.workflows.replay.numbering import FIRST, WIDTH, number_of
 
 pytestmark = pytest.mark.django_db
 hits: list[str] = []

@@ -22,7 +22,7 @@ from django_durable import (
 from django_durable.control import Filters
 from django_durable.exceptions import InvalidIdentifier, InvalidOption, PayloadTooLarge
 from django_durable.models import AppVersion, Message, Queue
-from django_durable.workflows.handle import Handle
+from django_durable.workflows.calls.handle import Handle
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db

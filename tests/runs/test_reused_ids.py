@@ -17,7 +17,7 @@ from django_durable import (
     write_stream,
 )
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.runs import cancel, enqueue, fork_delete_edit
+from django_durable.runs import commands, enqueue
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready, execute_claimed
@@ -59,8 +59,8 @@ CALLS = {
 def test_the_old_body_leaves_nothing_on_the_new_run(db, call):
     @workflow(name="old")
     def body():
-        cancel.cancel([run.id], using="default")
-        fork_delete_edit.delete([run.id], using="default")
+        commands.cancel([run.id], using="default")
+        commands.delete([run.id], using="default")
         enqueue.enqueue_one("old", Options(id=run.id, queue="elsewhere"), enqueue.encoded("old", ((), {})))
         call()
         return "old"

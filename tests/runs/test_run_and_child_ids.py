@@ -9,9 +9,9 @@ from itertools import pairwise
 
 import pytest
 
-from django_durable.ids_and_keys import check_identifier
-from django_durable.runs import run_and_child_ids as module
-from django_durable.runs.run_and_child_ids import uuid7, uuid7s
+from django_durable.core.validators import check_identifier
+from django_durable.runs import ids as module
+from django_durable.runs.ids import uuid7, uuid7s
 
 
 @pytest.fixture(autouse=True)

@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from django_durable.schedule_times import Cron, between
+from django_durable.core.cron import Cron, between
 
 croniter = pytest.importorskip("croniter", reason="comes with the extra `test`").croniter
 

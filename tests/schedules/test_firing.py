@@ -15,8 +15,8 @@ from django_durable.models import Queue, Schedule, WorkflowStatus
 from django_durable.runs import enqueue
 from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
-from django_durable.schedules.sync_with_code import sync, sync_after_migrate
-from django_durable.worker.maintenance_timer import MaintenanceTimer
+from django_durable.schedules.sync import sync, sync_after_migrate
+from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.sent import texts
 
 pytestmark = pytest.mark.django_db

@@ -9,8 +9,8 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from django_durable.core.cron import Cron, Every, between, latest, time_zone, times_of
 from django_durable.exceptions import InvalidOption
-from django_durable.schedule_times import Cron, Every, between, latest, time_zone, times_of
 from tests.sizes import size
 
 ZONES = (

@@ -61,7 +61,7 @@ def test_a_button_acts_on_the_database_of_its_page_after_another_tab_has_switche
 
 
 def test_a_change_of_many_runs_is_carried_out_in_the_database_that_was_shown(admin_client, monkeypatch):
-    monkeypatch.setattr("django_durable.admin.bulk_changes.AT_ONCE", 0)
+    monkeypatch.setattr("django_durable.admin.runs.bulk.AT_ONCE", 0)
     near, far = (double.using(delay=3600, queue=queue).enqueue(1) for queue in ("mail", "bulk"))
     url = f"{RUNS}ask/cancel/?status=DELAYED&database=second"
     admin_client.post(*post_targets(admin_client.get(url).text, url))

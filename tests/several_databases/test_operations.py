@@ -17,7 +17,7 @@ from django_durable.exceptions import InvalidSchedule, WrongDatabase
 from django_durable.models import Executor, Queue, Schedule, WorkflowStatus
 from django_durable.testing import drain
 from django_durable.views import MetricsView
-from django_durable.worker import run_in_this_process
+from django_durable.worker import inline
 from tests.factories import ExecutorFactory
 from tests.several_databases.project import SETTING, async_parent, double, parent
 from tests.worker_jobs import fire_schedules
@@ -86,8 +86,8 @@ def test_start_holds_a_lease_in_each_database():
     try:
         assert [run.result(timeout=120) for run in runs] == [1, 1]
     finally:
-        while run_in_this_process._processes:  # no thread may outlive the second database
-            run_in_this_process._processes.pop()._threads.shutdown()
+        while inline._processes:  # no thread may outlive the second database
+            inline._processes.pop()._threads.shutdown()
 
 
 def test_a_worker_refuses_queues_of_two_databases():

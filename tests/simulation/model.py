@@ -10,9 +10,9 @@ from typing import NamedTuple
 from psycopg.sql import quote
 
 from django_durable import sql
-from django_durable.maintenance import invariants
+from django_durable.core.states import ACTIVE, FINAL
+from django_durable.diagnostics import invariants
 from django_durable.payloads import serializer
-from django_durable.statuses import ACTIVE, FINAL
 from tests.simulation.programs import STEPS, Program, matches, operations
 from tests.simulation.scheduler import Failure, Process
 from tests.simulation.server import Session

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.runs import witnesses
-from django_durable.worker import unanswered_claims
-from django_durable.workflows import events, guarded_writes
-from django_durable.workflows.context import enclosing_workflow
-from django_durable.workflows.step_context import step_number
+from django_durable.runs import ownership
+from django_durable.worker.services import poller
+from django_durable.workflows.calls import events
+from django_durable.workflows.runtime import fencing
+from django_durable.workflows.runtime.context import enclosing_workflow, step_number
 from tests.mutants import in_every_statement, in_python, in_sql
 
 
@@ -19,12 +19,12 @@ class Untracked(dict):
 
 def fenced_only_in_steps(do):
     number = step_number() or enclosing_workflow().numbering.last
-    return guarded_writes.guarded(lambda: do(number))
+    return fencing.guarded(lambda: do(number))
 
 
 MUTANTS = {
-    "hole": in_python(witnesses, "_tracked", Untracked()),
-    "stays-pending": in_python(unanswered_claims, "adopt_stray_runs", lambda *_: []),
+    "hole": in_python(ownership, "_tracked", Untracked()),
+    "stays-pending": in_python(poller, "adopt_stray_runs", lambda *_: []),
     "unfenced-progress": in_python(events, "fenced", fenced_only_in_steps),
     "lost-wake-up": in_sql("lock_run_before_wait", "FOR UPDATE", ""),
     "no-token-check": in_every_statement(" AND owned.claim_token = s.token", ""),

@@ -20,7 +20,7 @@ from psycopg import errors, pq
 from psycopg.adapt import AdaptersMap
 from psycopg.waiting import Wait
 
-from django_durable.database import prepared_statements
+from django_durable.database import prepared
 from tests.races.stage import statement_names
 from tests.simulation.scheduler import Killed, Process, Scheduler
 from tests.simulation.server import AlwaysRepeated, Server, Session
@@ -64,11 +64,11 @@ class Connection(psycopg.Connection):
         self.notices: list[str] = []
         self.add_notice_handler(lambda notice: self.notices.append(notice.message_primary))
         if session.plans is None:
-            session.plans = prepared_statements.PreparedStatements(self)
+            session.plans = prepared.PreparedStatements(self)
             session.plans._since = AlwaysRepeated()
         session.plans._raw = proxy(self)
         session.plans.keeps_settings = session.plans.has_settings = False
-        prepared_statements._of[self] = session.plans
+        prepared._of[self] = session.plans
 
     def send(self, query: str, execute: Callable[[], Any]) -> Any:
         return self.network.send(self, query, execute)

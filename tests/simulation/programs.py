@@ -16,7 +16,7 @@ from django.db import connection
 
 import django_durable as durable
 from django_durable import step, workflow
-from django_durable.workflows.context import enclosing_workflow
+from django_durable.workflows.runtime.context import enclosing_workflow
 
 Program = list[list[Any]]
 STEPS = ("step", "atomic", "flaky", "slow", "fail")

@@ -198,9 +198,9 @@ class Runtime:
         connection_created.receivers = [
             each for each in connection_created.receivers if isinstance(each[0][0], str)
         ]
-        notices = import_module("django_durable.database.notices")
+        notices = import_module("django_durable.database.notifications")
         notices._throttle = notices.Throttle(notices.PER_SECOND)
-        import_module("django_durable.runs.parents_waiting_forever")._counting_those_that_wait.cache_clear()
+        import_module("django_durable.diagnostics.starvation")._counting_those_that_wait.cache_clear()
 
     def _install(self, module: ModuleType) -> None:
         for name, value in list(vars(module).items()):

@@ -16,7 +16,7 @@ from django.db import connection
 from psycopg import pq
 from psycopg.conninfo import make_conninfo
 
-from django_durable.database import prepared_statements
+from django_durable.database import prepared
 from tests.simulation.runtime import EPOCH
 
 SESSION_SETTINGS = {
@@ -46,7 +46,7 @@ class Session:
         if self.pgconn.status != pq.ConnStatus.OK:
             raise psycopg.OperationalError(self.pgconn.get_error_message())
         self.pid = self.pgconn.backend_pid
-        self.plans: prepared_statements.PreparedStatements | None = None
+        self.plans: prepared.PreparedStatements | None = None
 
     @property
     def is_idle(self) -> bool:
@@ -86,7 +86,7 @@ class Server:
         self.control.ask(f"PREPARE empty_tables AS WITH {deletes} SELECT")
         for table in self.tables:
             self.control.ask(f"ALTER TABLE {table} SET (autovacuum_enabled = false)")
-        prepared_statements.LIFETIME = math.inf
+        prepared.LIFETIME = math.inf
 
     def reset(self) -> None:
         """Empty the tables. The vacuum gives each seed's rows the same places, and so the same order."""

@@ -11,9 +11,9 @@ import sys
 import warnings
 from typing import NamedTuple
 
-from django_durable.worker import background_loop
-from django_durable.worker.maintenance_timer import Prune
-from django_durable.worker.stuck_work import ReportUnservedQueues
+from django_durable.worker.services import base as background_loop
+from django_durable.worker.services.maintenance import Prune
+from django_durable.worker.services.monitors import ReportUnservedQueues
 from tests.simulation import model
 from tests.simulation.runtime import Runtime
 from tests.simulation.scheduler import Scheduler

@@ -118,7 +118,7 @@ def most_starts(moments: Iterable[datetime], window: timedelta) -> int:
 def work(queues: Sequence[str], slots: int, seconds: float) -> dict[str, Any]:
     from django.db import DatabaseError
 
-    from django_durable.claims.claim_runs import Claimer
+    from django_durable.claims.claimer import Claimer
 
     claimer = Claimer(uuid4(), "default")
     claimed, errors = 0, []

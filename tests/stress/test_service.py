@@ -12,10 +12,9 @@ from django.db import connection
 
 from django_durable.conf import settings
 from django_durable.models import Executor
-from django_durable.worker.background_loop import Job, JobThread
-from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.thread_events import Wakeup
-from django_durable.worker.threads import WorkerThreads
+from django_durable.worker.options import WorkerOptions
+from django_durable.worker.services.base import Job, JobThread, Wakeup
+from django_durable.worker.worker import WorkerThreads
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30

@@ -9,7 +9,7 @@ import pytest
 from django_durable import schedule, schedules
 from django_durable.exceptions import InvalidSchedule
 from django_durable.schedules.declare import declared
-from django_durable.schedules.sync_with_code import sync
+from django_durable.schedules.sync import sync
 from django_durable.testing import drain
 
 contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")

@@ -10,8 +10,14 @@ from collections.abc import Callable, Iterator
 import pytest
 from django.db import OperationalError, connections
 
-from django_durable.worker.background_loop import LONGEST_PAUSE, SHORTEST_PAUSE, SPREAD, Job, JobThread
-from django_durable.worker.repeated_errors import OutageLog
+from django_durable.worker.services.base import (
+    LONGEST_PAUSE,
+    SHORTEST_PAUSE,
+    SPREAD,
+    Job,
+    JobThread,
+    OutageLog,
+)
 from tests.lifecycle.workers import until
 from tests.still_clock import StillClock
 

@@ -7,7 +7,7 @@ import pytest
 from django.db import connection
 
 from django_durable.models import Limit
-from django_durable.worker.capacity_notices import CapacityNotices
+from django_durable.worker.services.listener import CapacityNotices
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready

@@ -10,8 +10,8 @@ from contextlib import suppress
 
 import pytest
 
-from django_durable.worker import child_processes
-from django_durable.worker.stop_signals import StopRequests
+from django_durable.worker import supervisor
+from django_durable.worker.signals import StopRequests
 
 SECONDS = 30
 
@@ -21,7 +21,7 @@ class TestParentPipe:
     def ends(self) -> Iterator[tuple[StopRequests, int]]:
         requests = StopRequests()
         read, write = os.pipe()
-        child_processes.watch_parent(requests, read)
+        supervisor.watch_parent(requests, read)
         yield requests, write
         for end in (read, write):
             with suppress(OSError):
@@ -29,10 +29,10 @@ class TestParentPipe:
 
     def test_the_parent_can_request_a_stop_and_then_force_it(self, ends):
         requests, write = ends
-        os.write(write, child_processes.STOP)
+        os.write(write, supervisor.STOP)
         assert requests.wakeup.wait(SECONDS)
         assert (requests.wants_stop, requests.wants_force) == (True, False)
-        os.write(write, child_processes.FORCE)
+        os.write(write, supervisor.FORCE)
         assert requests.wakeup.wait(SECONDS)
         assert requests.wants_force
 
@@ -45,7 +45,7 @@ class TestParentPipe:
     def test_sending_stop_to_an_ended_child_raises_nothing(self):
         child = subprocess.Popen([sys.executable, "-c", ""], stdin=subprocess.PIPE)
         child.wait(SECONDS)
-        child_processes.pull(child, child_processes.STOP)
+        supervisor.pull(child, supervisor.STOP)
         assert child.stdin is not None
         child.stdin.close()
-        child_processes.pull(child, child_processes.STOP)
+        supervisor.pull(child, supervisor.STOP)

@@ -16,12 +16,12 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from django_durable import logs, step, workflow
-from django_durable.claimed_run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked
+from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked
 from django_durable.instrumentation import Span, report
-from django_durable.payloads.recorded_exceptions import describe
-from django_durable.worker.child_processes import ProcessSupervisor, start_again
-from django_durable.worker.command_line import add_arguments, child_arguments, heartbeat_of, worker_options
-from django_durable.worker.stop_signals import StopRequests
+from django_durable.payloads.errors import describe
+from django_durable.worker.options import add_arguments, child_arguments, heartbeat_of, worker_options
+from django_durable.worker.signals import StopRequests
+from django_durable.worker.supervisor import ProcessSupervisor, start_again
 
 BASE = {"verbosity": 1, "settings": None, "pythonpath": None}
 

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 import pytest
 from django.db.utils import ConnectionHandler
 
-from django_durable.worker import connecting
+from django_durable.worker import startup
 
 NO_ENCRYPTION = {80877103, 80877104}  # what asks for TLS and GSS
 LASTING = {
@@ -88,8 +88,8 @@ def connect(monkeypatch):
             "USER": "ada",
             "PASSWORD": "secret",
         }
-        monkeypatch.setattr(connecting, "connections", ConnectionHandler({"default": {**base, **settings}}))
-        return connecting.refused_for_good("default")
+        monkeypatch.setattr(startup, "connections", ConnectionHandler({"default": {**base, **settings}}))
+        return startup.refused_for_good("default")
 
     return connect
 

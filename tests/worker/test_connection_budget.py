@@ -8,8 +8,8 @@ import pytest
 from django.db import connections
 
 from django_durable import step, workflow
-from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.connection_budget import (
+from django_durable.worker.options import WorkerOptions
+from django_durable.worker.startup import (
     LEAST,
     WITH_NOTICES,
     TooFewConnections,

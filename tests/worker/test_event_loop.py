@@ -17,13 +17,11 @@ from django.db import connection, transaction
 from django_durable import Status, control, step, workflow
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.models import WorkflowStatus
-from django_durable.worker.background_loop import JobThread
-from django_durable.worker.blocked_loop import ReportBlockedLoop
-from django_durable.worker.event_loop import AsyncRuns, EventLoop
-from django_durable.worker.result_writer import ResultWriter
-from django_durable.worker.stop_lost_runs import StopLostRuns
-from django_durable.workflows.active_executions import Execution
-from django_durable.workflows.runner import Runner
+from django_durable.worker.pool.event_loop import AsyncRuns, EventLoop
+from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.monitors import ReportBlockedLoop, StopLostRuns
+from django_durable.worker.services.writer import ResultWriter
+from django_durable.workflows.runner import Execution, Runner
 from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)

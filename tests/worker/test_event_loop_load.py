@@ -9,8 +9,8 @@ from django.core.management import call_command
 
 from django_durable import workflow
 from django_durable.models import Queue
-from django_durable.worker import event_loop_load
-from django_durable.worker.event_loop_load import FEWEST_RUNS, RUNS_PER_IDLE_SAMPLE, SAMPLE, LoopLoad
+from django_durable.worker.pool import load as event_loop_load
+from django_durable.worker.pool.load import FEWEST_RUNS, LOAD_SAMPLE, RUNS_PER_IDLE_SAMPLE, LoopLoad
 from tests.worker.test_poller import Watch
 
 
@@ -36,7 +36,7 @@ class Loop:
         self.timers.append(call)
 
     def passes(self, *, cpu=0.0, lag=0.0):
-        self.now += SAMPLE + lag
+        self.now += LOAD_SAMPLE + lag
         self.cpu += cpu
         function, *arguments = self.timers.pop()
         function(*arguments)
@@ -58,7 +58,7 @@ def test_an_idle_loop_takes_more_and_stops_measuring(loop):
     assert (loop.wakes, loop.timers) == ([RUNS_PER_IDLE_SAMPLE], [])
 
 
-@pytest.mark.parametrize("busy", [{"cpu": SAMPLE}, {"lag": 1.0}])
+@pytest.mark.parametrize("busy", [{"cpu": LOAD_SAMPLE}, {"lag": 1.0}])
 def test_a_loop_that_computes_or_lags_only_replaces_runs_that_ended(loop, busy):
     loop.passes(**busy)
     assert (loop.load.capacity, loop.wakes) == (0, [])
@@ -68,7 +68,7 @@ def test_a_loop_that_computes_or_lags_only_replaces_runs_that_ended(loop, busy):
 
 def test_a_loop_that_was_busy_for_long_takes_more_after_a_short_rest(loop):
     for _ in range(1000):
-        loop.passes(cpu=SAMPLE)
+        loop.passes(cpu=LOAD_SAMPLE)
     began = loop.now
     while not loop.wakes:
         loop.passes()
@@ -111,8 +111,8 @@ def test_a_busy_loop_takes_larger_batches_only_while_its_runs_are_short(loop):
         for _ in range(20):
             loop.load.ended += ended
             if loop.timers:
-                loop.passes(cpu=SAMPLE)
+                loop.passes(cpu=LOAD_SAMPLE)
             else:
-                loop.now += SAMPLE
+                loop.now += LOAD_SAMPLE
                 loop.load.watch()
         assert loop.load.capacity == room

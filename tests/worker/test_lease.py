@@ -12,7 +12,7 @@ from django.db.models.functions import Now
 
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 from django_durable.signals import executor_lost
-from django_durable.worker.lease import Heartbeat, Registration
+from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready, recover_lost

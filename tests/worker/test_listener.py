@@ -9,10 +9,10 @@ from collections.abc import Iterator
 import pytest
 from django.db import connection
 
-from django_durable.database import notices
-from django_durable.worker import listener as module
-from django_durable.worker.background_loop import JobThread
-from django_durable.worker.listener import Listener
+from django_durable.database import notifications
+from django_durable.worker.services import listener as module
+from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.listener import Listener
 from tests.lifecycle.workers import until
 from tests.testapp.workflows import echo
 
@@ -41,7 +41,7 @@ class Ear:
 
 @pytest.fixture
 def ear(monkeypatch: pytest.MonkeyPatch) -> Iterator[Ear]:
-    monkeypatch.setattr(notices, "_throttle", notices.Throttle(1_000))
+    monkeypatch.setattr(notifications, "_throttle", notifications.Throttle(1_000))
     ear = Ear()
     ear.job_thread.start()
     assert ear.hears()  # the connect
@@ -83,7 +83,7 @@ def test_a_burst_of_notifications_is_followed_by_one_more_poll():
     listener = Listener("default", lambda: calls.append("poll"))
     listener.tick()
     with connection.cursor() as cursor:
-        for _ in range(notices.PER_SECOND):
+        for _ in range(notifications.PER_SECOND):
             cursor.execute("NOTIFY durable_line")
     calls.clear()
     until(lambda: listener.tick() == 0 and len(calls) == 2)

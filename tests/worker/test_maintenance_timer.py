@@ -9,8 +9,8 @@ from django.contrib.postgres.functions import TransactionNow
 
 from django_durable import Status
 from django_durable.models import WorkflowStatus
-from django_durable.worker.maintenance_timer import LONGEST_SLEEP, MaintenanceTimer
-from django_durable.worker.polls_after_notices import LONGEST_BACKOFF
+from django_durable.worker.services.maintenance import LONGEST_SLEEP, MaintenanceTimer
+from django_durable.worker.services.timing import LONGEST_BACKOFF
 from tests.factories import QueueFactory, WorkflowFactory
 from tests.mutants import in_sql
 from tests.still_clock import StillClock

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from django.db.migrations.recorder import MigrationRecorder
 
-from django_durable.worker import pending_migrations
-from django_durable.worker.pending_migrations import await_migrations, pending
-from django_durable.worker.stop_signals import StopRequests
+from django_durable.worker import startup
+from django_durable.worker.signals import StopRequests
+from django_durable.worker.startup import await_migrations, pending
 
 pytestmark = pytest.mark.django_db
 MISSING = "sessions.0001_initial"
@@ -54,5 +54,5 @@ def test_a_stop_request_ends_the_wait_for_migrations(applied):
 
 
 def test_a_separate_database_needs_only_the_migrations_of_this_app(applied, monkeypatch):
-    monkeypatch.setattr(pending_migrations, "DEFAULT_DB_ALIAS", "another")
+    monkeypatch.setattr(startup, "DEFAULT_DB_ALIAS", "another")
     assert pending("default") == []

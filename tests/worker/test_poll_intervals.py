@@ -6,12 +6,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from django_durable.claims.claim_runs import ClaimResult
-from django_durable.queues.claim_plan import Planner
-from django_durable.queues.free_capacity import FreeCapacity
-from django_durable.queues.waiting_run import Candidate
-from django_durable.worker.poll_intervals import EARLY_SHARE, SLOWEST, QueueState
-from django_durable.worker.served_queues import ServedQueue
+from django_durable.claims.claimer import ClaimResult
+from django_durable.planner.capacity import Candidate, FreeCapacity
+from django_durable.planner.plan import Planner
+from django_durable.worker.services.timing import EARLY_SHARE, SLOWEST, QueueState, ServedQueue
 
 
 class TestPollInterval:
@@ -47,9 +45,9 @@ class TestQueueState:
     @pytest.fixture
     def state(self, monkeypatch) -> QueueState:
         monkeypatch.setattr(
-            "django_durable.worker.poll_intervals.time", SimpleNamespace(monotonic=lambda: 0.0)
+            "django_durable.worker.services.timing.time", SimpleNamespace(monotonic=lambda: 0.0)
         )
-        monkeypatch.setattr("django_durable.worker.poll_intervals.jitter", lambda: 1.0)
+        monkeypatch.setattr("django_durable.worker.services.timing.jitter", lambda: 1.0)
         return QueueState(ServedQueue("q", 10.0, None))
 
     def test_a_queue_is_polled_at_once_and_then_when_it_is_due(self, state):

@@ -11,16 +11,14 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.claimed_run import Run
+from django_durable.core.run import Run
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.worker.poller import Poller
-from django_durable.worker.polls_after_notices import FOLLOW_UP, LISTENING_INTERVAL, SOON
-from django_durable.worker.releaser import Releaser
-from django_durable.worker.result_writer import ResultWriter
-from django_durable.worker.served_queues import ServedQueues
-from django_durable.worker.slots import Slots
-from django_durable.workflows.active_executions import Execution
+from django_durable.worker.pool.slots import Slots
+from django_durable.worker.services.poller import Poller
+from django_durable.worker.services.timing import FOLLOW_UP, LISTENING_INTERVAL, SOON, ServedQueues
+from django_durable.worker.services.writer import Releaser, ResultWriter
+from django_durable.workflows.runner import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
 from tests.still_clock import StillClock
@@ -137,14 +135,14 @@ def test_a_freed_slot_does_not_wake_a_poller_that_already_has_free_slots():
 
 
 def test_a_change_of_queues_right_after_they_were_read_is_read_within_a_second(monkeypatch):
-    monkeypatch.setattr("django_durable.worker.served_queues.INTERVAL", 3600.0)
+    monkeypatch.setattr("django_durable.worker.services.timing.INTERVAL", 3600.0)
     served = ServedQueues("default", 1.0, is_listening=lambda: True)
     assert served.tick() == LISTENING_INTERVAL
     QueueFactory.create(name="new")
     served.notice()
     assert 3000 < served.tick() <= 3600
     assert "new" not in served.queues
-    monkeypatch.setattr("django_durable.worker.served_queues.INTERVAL", 0.0)
+    monkeypatch.setattr("django_durable.worker.services.timing.INTERVAL", 0.0)
     assert served.tick() == LISTENING_INTERVAL
     assert "new" in served.queues
 
@@ -390,7 +388,7 @@ def test_a_waiting_run_is_claimed_when_it_wakes(clock):
 
 
 def test_a_run_that_suspends_here_wakes_on_time_despite_a_long_poll_interval(monkeypatch):
-    monkeypatch.setattr("django_durable.worker.poller.LEARN_WAKES", 0.0)
+    monkeypatch.setattr("django_durable.worker.services.poller.LEARN_WAKES", 0.0)
     watch = Watch(slots=1, interval=100.0)
     watch.tick()
     assert watch.tick() > 90

@@ -7,11 +7,11 @@ import math
 import pytest
 
 from django_durable import Status
-from django_durable.claimed_run import Completed, Run
+from django_durable.core.run import Completed, Run
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.worker.claim_ahead import LONGEST_AHEAD, STALLED
-from django_durable.worker.write_and_claim import ENOUGH, GATHER, WriteAndClaim
+from django_durable.worker.pool.slots import LONGEST_AHEAD, STALLED
+from django_durable.worker.services.poller import ENOUGH, GATHER, WriteAndClaim
 from tests.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready
 from tests.worker_jobs import claim_ready
@@ -87,7 +87,7 @@ def test_a_checkpoint_ends_the_wait_early(full):
 
 def ahead(full: Full, monkeypatch, clock) -> None:
     """Let runs end fast enough, twice in a row, for more to be claimed than there are slots."""
-    monkeypatch.setattr("django_durable.worker.claim_ahead.BATCH", 100.0)
+    monkeypatch.setattr("django_durable.worker.pool.slots.BATCH", 100.0)
     for _ in range(3):
         full.end(ENOUGH)
         clock.now += 0.15
@@ -141,7 +141,7 @@ def test_a_run_that_is_claimed_right_after_a_release_is_not_released_too(full, g
 
 
 def test_runs_that_were_claimed_ahead_are_released_if_runs_end_slowly(full, given_back, clock, monkeypatch):
-    monkeypatch.setattr("django_durable.worker.claim_ahead.STALLED", 30.0)
+    monkeypatch.setattr("django_durable.worker.pool.slots.STALLED", 30.0)
     clock.now += 2 * LONGEST_AHEAD
     full.tick()
     assert given_back

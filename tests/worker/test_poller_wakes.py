@@ -10,7 +10,7 @@ from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.worker.polls_after_notices import FOLLOW_UP
+from django_durable.worker.services.timing import FOLLOW_UP
 from tests.factories import QueueFactory, WorkflowFactory
 from tests.worker.test_poller import LONGEST, Watch, ready
 
@@ -94,7 +94,7 @@ def test_a_run_that_wakes_behind_a_run_of_a_full_partition_is_claimed_when_it_wa
 
 
 def test_woken_runs_are_claimed_before_a_backlog_of_queued_runs(monkeypatch):
-    monkeypatch.setattr("django_durable.worker.poller.LEARN_WAKES", 0.0)
+    monkeypatch.setattr("django_durable.worker.services.poller.LEARN_WAKES", 0.0)
     ready(20)
     watch = Watch(slots=1, interval=100.0)
     watch.tick()

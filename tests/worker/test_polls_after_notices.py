@@ -4,13 +4,7 @@ from __future__ import annotations
 
 import random
 
-from django_durable.worker.polls_after_notices import (
-    EXTRA_BACKOFFS,
-    FOLLOW_UP,
-    LONGEST_BACKOFF,
-    SOON,
-    PollTimer,
-)
+from django_durable.worker.services.timing import EXTRA_BACKOFFS, FOLLOW_UP, LONGEST_BACKOFF, SOON, PollTimer
 
 
 def latest(low: float, high: float) -> float:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from django_durable.models import WorkflowStatus
-from django_durable.worker.releaser import Releaser
+from django_durable.worker.services.writer import Releaser
 from tests.race import Side
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready

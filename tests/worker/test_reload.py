@@ -6,9 +6,8 @@ import os
 import sys
 import threading
 
-from django_durable.worker.autoreload import CodeChanges
-from django_durable.worker.child_processes import ProcessSupervisor
-from django_durable.worker.stop_signals import StopRequests
+from django_durable.worker.signals import StopRequests
+from django_durable.worker.supervisor import CodeChanges, ProcessSupervisor
 from tests.testapp import workflows as known
 
 CHILD = """
@@ -60,7 +59,7 @@ def test_a_worker_that_cannot_start_is_started_again_after_a_code_change(tmp_pat
 
 
 def test_changed_and_new_files_of_the_projects_apps_are_noticed(tmp_path, monkeypatch):
-    monkeypatch.setattr("django_durable.worker.autoreload.INTERVAL", 0)
+    monkeypatch.setattr("django_durable.worker.supervisor.INTERVAL", 0)
     changes = CodeChanges()
     assert changes.next() is None
     stat = os.stat(known.__file__)

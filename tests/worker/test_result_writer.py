@@ -12,15 +12,15 @@ import pytest
 from django.db import connection
 
 from django_durable import Status, sql
-from django_durable.claimed_run import Completed, Deferred, Fence, NoLongerOwned, Run
-from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
+from django_durable.core.run import Completed, Deferred, Fence, NoLongerOwned, Run
+from django_durable.database.statements import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
 from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.runs.save_results import settle_params
-from django_durable.worker.background_loop import JobThread
-from django_durable.worker.result_writer import ResultWriter
+from django_durable.runs.results import settle_params
+from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.faults import ENDS, fault
 from tests.testapp.workflows import echo

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.claimed_run import Completed, Deferred, Failed, Waiting
-from django_durable.worker.run_counts import word_for
+from django_durable.core.run import Completed, Deferred, Failed, Waiting
+from django_durable.worker.pool.slots import word_for
 
 
 @pytest.mark.parametrize(

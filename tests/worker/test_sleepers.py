@@ -10,12 +10,12 @@ from django.core.management import call_command
 from django.db import OperationalError
 
 from django_durable import Status, asleep, sleep, step, workflow
-from django_durable.claims.claim_runs import Claimer
+from django_durable.claims.claimer import Claimer
 from django_durable.database import statements
 from django_durable.models import Limit, Queue, StepOutput
-from django_durable.runs.group_commit import record_and_settle
+from django_durable.runs.results import record_and_settle
 from django_durable.testing import shift
-from django_durable.workflows.history import FEW_STEPS, SMALL
+from django_durable.workflows.replay.history import FEW_STEPS, SMALL
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -106,7 +106,7 @@ def test_runs_go_on_if_their_histories_cannot_be_read_together(monkeypatch, capl
         raise OperationalError("gone")
 
     runs = due(sleeps, [[1], [2]])
-    monkeypatch.setattr("django_durable.worker.slots.read_short_histories", fail)
+    monkeypatch.setattr("django_durable.worker.pool.slots.read_short_histories", fail)
     burst()
     assert ([run.result(timeout=1) for run in runs], called) == ([[1], [2]], [])
     assert "own history" in caplog.text

@@ -16,14 +16,13 @@ from django.utils import timezone, translation
 from psycopg import IsolationLevel
 
 from django_durable import Snooze, Status, workflow
-from django_durable.claimed_run import Run
+from django_durable.core.run import Run
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
-from django_durable.worker import clean_between_runs
-from django_durable.worker.background_loop import JobThread
-from django_durable.worker.releaser import Releaser
-from django_durable.worker.result_writer import ResultWriter
-from django_durable.worker.slots import Slots
+from django_durable.worker.pool import connections as clean_between_runs
+from django_durable.worker.pool.slots import Slots
+from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.writer import Releaser, ResultWriter
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from django_durable.worker.stop_signals import StopRequests
+from django_durable.worker.signals import StopRequests
 
 SECONDS = 30
 

@@ -8,7 +8,7 @@ import pytest
 
 from django_durable import control
 from django_durable.models import Executor, Queue
-from django_durable.worker.stuck_work import ReportHeldSlots, ReportUnservedQueues
+from django_durable.worker.services.monitors import ReportHeldSlots, ReportUnservedQueues
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.worker.test_poller import Watch, ready
 

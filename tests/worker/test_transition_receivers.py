@@ -10,7 +10,7 @@ import pytest
 from django.db import DatabaseError, connection
 
 from django_durable import Status, recv, send, workflow
-from django_durable.claimed_run import Completed, Deferred, Failed
+from django_durable.core.run import Completed, Deferred, Failed
 from django_durable.exceptions import Refused
 from django_durable.models import WorkflowStatus
 from django_durable.signals import transition

@@ -11,7 +11,7 @@ import pytest
 from django.db import OperationalError, connection, transaction
 
 from django_durable import Status, control, send, step, workflow, workflow_id
-from django_durable.database.outages import is_outage
+from django_durable.database.retry import is_outage
 from django_durable.models import Message
 from tests.testapp.models import Ledger
 from tests.worker_jobs import claim_ready, execute_claimed

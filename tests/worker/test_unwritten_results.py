@@ -9,8 +9,8 @@ import psycopg.errors
 import pytest
 from django.db import DataError, IntegrityError, InternalError, OperationalError
 
-from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
-from django_durable.worker.unwritten_results import (
+from django_durable.database.statements import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
+from django_durable.worker.services.writer import (
     LONGEST_PAUSE,
     SHORTEST_PAUSE,
     TRIES,

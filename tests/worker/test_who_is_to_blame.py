@@ -11,10 +11,11 @@ from django.db import DatabaseError, connection
 
 from django_durable import Status, set_event, step, workflow
 from django_durable.models import WorkflowStatus
-from django_durable.worker import crash_suspects, stop_lost_runs, watchdog
-from django_durable.worker.background_loop import Job, JobThread
 from django_durable.worker.in_web_server import BackgroundWorker
-from django_durable.workflows import lost_connections
+from django_durable.worker.pool import suspects
+from django_durable.worker.services import monitors
+from django_durable.worker.services.base import Job, JobThread
+from django_durable.workflows.runtime import context as lost_connections
 from tests.lifecycle.workers import until
 from tests.testapp.workflows import echo
 
@@ -57,7 +58,7 @@ def test_a_step_is_blamed_for_lost_connections_only_if_it_alone_loses_them(
     worker, monkeypatch, ends_all, status
 ):
     monkeypatch.setattr(lost_connections, "FIRST_PAUSE", 0.02)
-    monkeypatch.setattr(stop_lost_runs, "INTERVAL", 0.01)
+    monkeypatch.setattr(monitors, "INTERVAL", 0.01)
     tries = []
 
     @step
@@ -86,7 +87,7 @@ def test_a_step_is_blamed_for_lost_connections_only_if_it_alone_loses_them(
 @pytest.mark.parametrize("patience", [30, 0.02], ids=["quick", "slow"])
 def test_runs_on_their_last_attempt_are_executed_one_at_a_time(worker, settings, monkeypatch, patience):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
-    monkeypatch.setattr(crash_suspects, "PATIENCE", patience)
+    monkeypatch.setattr(suspects, "PATIENCE", patience)
     alone = threading.Lock()
 
     @workflow(name="test.suspect")
@@ -110,10 +111,10 @@ def test_a_stall_of_the_process_is_not_taken_for_a_database_that_does_not_answer
             return 60.0
 
     now, cuts = [time.monotonic()], []
-    monkeypatch.setattr(watchdog, "time", type("Clock", (), {"monotonic": lambda: now[0]}))
+    monkeypatch.setattr(monitors, "time", type("Clock", (), {"monotonic": lambda: now[0]}))
     monkeypatch.setattr(JobThread, "stuck_for", 100.0)
     thread = JobThread("poller", Waits(), using="default")
-    dog = watchdog.Watchdog({"poller": thread}, 10, on_cut=lambda: cuts.append(1), on_heartbeat_waiting=list)
+    dog = monitors.Watchdog({"poller": thread}, 10, on_cut=lambda: cuts.append(1), on_heartbeat_waiting=list)
     query("SELECT pg_advisory_lock(7)")
     thread.start()
     try:

@@ -18,12 +18,11 @@ from django.db import connection
 
 from django_durable import Status, asleep, workflow
 from django_durable.models import Executor, Queue, WorkflowStatus
-from django_durable.worker.command_line import WorkerOptions
-from django_durable.worker.poller import FullPoll
-from django_durable.worker.polls_after_notices import LISTENING_INTERVAL
-from django_durable.worker.stop_signals import StopRequests
-from django_durable.worker.when_to_exit import resident_megabytes
-from django_durable.worker.worker import Worker
+from django_durable.worker.options import WorkerOptions
+from django_durable.worker.services.poller import FullPoll
+from django_durable.worker.services.timing import LISTENING_INTERVAL
+from django_durable.worker.signals import StopRequests
+from django_durable.worker.worker import Worker, resident_megabytes
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.lifecycle.workers import until
 from tests.races.executions import running
@@ -212,7 +211,7 @@ def test_a_job_thread_that_died_is_started_again(caplog):
 
 
 def test_a_worker_logs_its_options_at_the_start_and_its_counts_at_the_end(caplog, monkeypatch):
-    monkeypatch.setattr("django_durable.worker.connection_budget.isolated_steps", set())
+    monkeypatch.setattr("django_durable.worker.startup.isolated_steps", set())
     echo.enqueue(1)
     with caplog.at_level(logging.INFO, "django_durable"):
         burst("--queue=default")

@@ -25,7 +25,7 @@ from django_durable import (
 from django_durable.exceptions import UnorderedTask
 from django_durable.models import Message, StepOutput
 from django_durable.testing import freeze, shift
-from django_durable.workflows.step_numbers import FIRST, LAST, SCATTERED, WIDTH, number_of
+from django_durable.workflows.replay.numbering import FIRST, LAST, SCATTERED, WIDTH, number_of
 from tests.worker_jobs import end_delays
 
 pytestmark = pytest.mark.django_db

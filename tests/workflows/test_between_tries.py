@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from django_durable import Status, step, workflow
-from django_durable.runs import cancel as cancels
+from django_durable.runs import commands as cancels
 from tests.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db

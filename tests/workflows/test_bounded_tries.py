@@ -14,8 +14,9 @@ from django.db import connection
 from django_durable import Status, step, workflow, workflow_id
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.models import StepOutput
-from django_durable.workflows import lost_connections, sleep
-from django_durable.workflows.step_attempts import KEPT_ERRORS
+from django_durable.workflows.calls import sleep
+from django_durable.workflows.runtime import context as lost_connections
+from django_durable.workflows.steps.attempts import KEPT_ERRORS
 from tests.crashes import die
 from tests.worker_jobs import claim_ready, execute_claimed, recover_all
 

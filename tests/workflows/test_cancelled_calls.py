@@ -9,8 +9,8 @@ import pytest
 
 from django_durable import Status, arecv, control, send, step, workflow
 from django_durable.models import Message, StepOutput
-from django_durable.workflows import async_tasks
-from django_durable.workflows.context import GIVEN_UP, enclosing_workflow
+from django_durable.workflows.runtime import tasks as async_tasks
+from django_durable.workflows.runtime.context import GIVEN_UP, enclosing_workflow
 from tests.testapp.models import Ledger
 from tests.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all
 

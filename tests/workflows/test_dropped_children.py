@@ -7,7 +7,7 @@ import pytest
 from django_durable import Status, gather, recv, send, step, workflow
 from django_durable.models import WorkflowStatus
 from django_durable.runs import enqueue
-from django_durable.runs.run_and_child_ids import free_ids
+from django_durable.runs.ids import free_ids
 from django_durable.testing import fail_step
 from tests.factories import WorkflowFactory
 from tests.worker_jobs import claim_ready, end_delays, execute_claimed

@@ -292,7 +292,7 @@ def interval():
 
 
 def test_async_runs_share_a_bounded_number_of_processes_and_waiting_for_one_uses_no_timeout(run, monkeypatch):
-    monkeypatch.setattr("django_durable.workflows.isolated_steps.ASYNC_PROCESSES", 1)
+    monkeypatch.setattr("django_durable.workflows.steps.isolated.ASYNC_PROCESSES", 1)
 
     @workflow
     async def body():
@@ -347,7 +347,7 @@ def ends_its_connection(path):
 def test_an_isolated_step_that_keeps_ending_its_own_connection_fails_after_a_few_tries(
     run, tmp_path, monkeypatch
 ):
-    monkeypatch.setattr("django_durable.workflows.isolated_steps.FIRST_PAUSE", 0.0)
+    monkeypatch.setattr("django_durable.workflows.steps.isolated.FIRST_PAUSE", 0.0)
 
     @workflow
     def body():

@@ -19,9 +19,10 @@ from django_durable import (
 )
 from django_durable.database import statements
 from django_durable.models import StepOutput
-from django_durable.runs.save_results import DirectRecorder
-from django_durable.workflows import history, sync_and_async
+from django_durable.runs.results import DirectRecorder
+from django_durable.workflows.replay import history
 from django_durable.workflows.runner import Runner
+from django_durable.workflows.runtime import driver
 from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
@@ -137,8 +138,8 @@ async def every_call(rounds):
 def test_an_async_body_replays_waits_and_effects_without_a_thread(drain, monkeypatch):
     run = every_call.enqueue(2)
     drain()
-    on_thread, calls = sync_and_async.on_thread, []
-    monkeypatch.setattr(sync_and_async, "on_thread", lambda *given: calls.append(1) or on_thread(*given))
+    on_thread, calls = driver.on_thread, []
+    monkeypatch.setattr(driver, "on_thread", lambda *given: calls.append(1) or on_thread(*given))
     send(run, "end")
     drain()
     assert (run.result(), len(calls)) == ([0, 0, 0, 1, 1, 1], 1)

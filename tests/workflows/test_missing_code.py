@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.workflows.missing_code import A_SECOND, Deferrals
+from django_durable.workflows.outcome import A_SECOND, Deferrals
 
 LEAST = 5.0
 

@@ -8,7 +8,7 @@ from uuid import uuid4
 import pytest
 
 from django_durable import Cancel, Fail, Snooze, Status, retrieve, step, workflow
-from django_durable.claimed_run import NoLongerOwned
+from django_durable.core.run import NoLongerOwned
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from tests.testapp.models import Ledger

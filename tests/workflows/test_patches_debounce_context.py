@@ -12,7 +12,7 @@ import pytest
 from django.utils import timezone, translation
 
 from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
-from django_durable.claims.allowed_versions import WorkerIdentity
+from django_durable.claims.identity import WorkerIdentity
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.models import AppVersion, StepOutput, WorkflowStatus
 from django_durable.signals import workflow_enqueued

@@ -6,7 +6,7 @@ import pytest
 
 from django_durable import cancelled, control, progress, step, workflow, workflow_id
 from django_durable.testing import drain
-from django_durable.workflows.context import running_workflow
+from django_durable.workflows.runtime.context import running_workflow
 
 pytestmark = pytest.mark.django_db
 

@@ -11,8 +11,8 @@ import pytest
 from django_durable import Status, arecv, asleep, retrieve, send, step, workflow
 from django_durable.testing import drain as drain_all
 from django_durable.testing import shift
-from django_durable.workflows import suspend_branches
-from django_durable.workflows.async_tasks import ignore_control_flow
+from django_durable.workflows.runtime import tasks as suspend_branches
+from django_durable.workflows.runtime.tasks import ignore_control_flow
 
 pytestmark = pytest.mark.django_db
 

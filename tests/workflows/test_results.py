@@ -15,7 +15,7 @@ from django.test import TestCase
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status, control, gather, retrieve, workflow
-from django_durable.database.bulk_rows import CHARACTERS_A_STATEMENT
+from django_durable.database.statements import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import (
     InsideTransaction,
     InvalidOption,
@@ -26,7 +26,7 @@ from django_durable.exceptions import (
     WorkflowParked,
 )
 from django_durable.testing import adrain, drain
-from django_durable.workflows.wait_for_result import RESULT
+from django_durable.workflows.calls.results import RESULT
 from tests.factories import WorkflowFactory
 from tests.testapp.workflows import echo
 from tests.workflows.test_steps import DeclaredFault

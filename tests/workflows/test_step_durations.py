@@ -7,7 +7,7 @@ from types import SimpleNamespace
 from django_durable import step, workflow
 from django_durable.models import StepOutput
 from django_durable.payloads import serializer
-from django_durable.workflows import step_attempts
+from django_durable.workflows.steps import attempts
 
 
 def test_the_duration_of_a_step_leaves_out_the_encoding_of_its_result(drain, monkeypatch):
@@ -25,7 +25,7 @@ def test_the_duration_of_a_step_leaves_out_the_encoding_of_its_result(drain, mon
     def body():
         work()
 
-    monkeypatch.setattr(step_attempts, "time", SimpleNamespace(monotonic=lambda: sum(spent)))
+    monkeypatch.setattr(attempts, "time", SimpleNamespace(monotonic=lambda: sum(spent)))
     monkeypatch.setattr(serializer, "encode", encode_slowly)
     body.enqueue()
     drain()

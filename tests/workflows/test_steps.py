@@ -11,7 +11,7 @@ import pytest
 from django_durable import control, step, step_context, workflow, workflow_id
 from django_durable.exceptions import NotSerializable, OutsideWorkflow, StepRetriesExhausted
 from django_durable.models import StepOutput
-from django_durable.workflows.history import read_history
+from django_durable.workflows.replay.history import read_history
 
 RESULTS: list[object] = [
     None,

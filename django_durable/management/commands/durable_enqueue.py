@@ -11,15 +11,14 @@ from django.utils import timezone
 from django.utils.module_loading import import_string
 
 from django_durable import control
-from django_durable.management.command import DurableCommand
-from django_durable.management.run_filters import plain
-from django_durable.management.show_run import failure
-from django_durable.management.times_and_durations import length
+from django_durable.core.states import Status
+from django_durable.decorators import Enqueuer
+from django_durable.exceptions.messages import escape_controls_in_json
+from django_durable.management.arguments import length, plain
+from django_durable.management.base import DurableCommand
+from django_durable.management.output import failure
 from django_durable.registry import WorkflowDeclaration, workflows
-from django_durable.statuses import Status
-from django_durable.text import escape_controls_in_json
-from django_durable.workflow_function import Enqueuer
-from django_durable.workflows.handle import Handle
+from django_durable.workflows.calls.handle import Handle
 
 OPTIONS = ("queue", "priority", "delay", "id")
 

@@ -10,9 +10,9 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
 from django_durable.health import problems
-from django_durable.management.databases import add_database_option, chosen
-from django_durable.management.table import printable
-from django_durable.management.times_and_durations import length
+from django_durable.management.arguments import length
+from django_durable.management.base import add_database_option, chosen
+from django_durable.management.output import printable
 
 
 class Command(BaseCommand):

@@ -8,12 +8,12 @@ from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
 
-from django_durable.durations import in_words, read
-from django_durable.management.command import DurableCommand
-from django_durable.management.table import printable, table
+from django_durable.core.durations import in_words, read
+from django_durable.exceptions.messages import quoted
+from django_durable.management.base import DurableCommand
+from django_durable.management.output import printable, table
 from django_durable.models import Limit
 from django_durable.models.limit import LimitInUse
-from django_durable.text import quoted
 
 NONE = "none"  # takes a limit away
 HEADS = ("key", "running", "max", "starts", "max", "within", "waiting")

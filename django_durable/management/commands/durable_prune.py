@@ -8,15 +8,13 @@ from django.core.management.base import CommandError, CommandParser
 from django.utils import timezone
 
 from django_durable.conf import settings
-from django_durable.durations import in_words
+from django_durable.core.durations import in_words
+from django_durable.core.states import FINAL, LABELS, Status
 from django_durable.maintenance.retention import Pruner
-from django_durable.management.command import DurableCommand
-from django_durable.management.databases import add_database_option
-from django_durable.management.progress_bar import ProgressBar
-from django_durable.management.run_filters import status_named
-from django_durable.management.times_and_durations import length
+from django_durable.management.arguments import length, status_named
+from django_durable.management.base import DurableCommand, add_database_option
+from django_durable.management.output import ProgressBar
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import FINAL, LABELS, Status
 
 
 class Command(DurableCommand):

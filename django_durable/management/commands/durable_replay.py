@@ -9,9 +9,8 @@ from typing import Any
 from django.core.management.base import CommandError, CommandParser
 
 from django_durable import control
-from django_durable.management.command import DurableCommand
-from django_durable.management.databases import add_database_option
-from django_durable.management.table import printable
+from django_durable.management.base import DurableCommand, add_database_option
+from django_durable.management.output import printable
 
 
 class Command(DurableCommand):

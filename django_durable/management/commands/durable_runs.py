@@ -9,18 +9,14 @@ from django.core.management.base import CommandError, CommandParser
 from django.utils import timezone
 
 from django_durable import control
+from django_durable.core.states import LABELS, Status
 from django_durable.exceptions import TransitionRefused
-from django_durable.management.command import DurableCommand
-from django_durable.management.databases import add_database_option
-from django_durable.management.export_and_import import read_document, run_document, write_run
-from django_durable.management.progress_bar import ProgressBar
-from django_durable.management.run_filters import SelectedRuns, add_filters, filters
-from django_durable.management.show_run import describe, facts
-from django_durable.management.table import printable
-from django_durable.management.times_and_durations import ago
+from django_durable.management.arguments import SelectedRuns, add_filters, ago, filters
+from django_durable.management.base import DurableCommand, add_database_option
+from django_durable.management.export import read_document, run_document, write_run
+from django_durable.management.output import ProgressBar, describe, facts, printable
 from django_durable.models import WorkflowStatus
-from django_durable.statuses import LABELS, Status
-from django_durable.workflows import database_of_run
+from django_durable.workflows.calls.base import database_of, find
 
 HEADS = ("workflow", "status", "queue", "age", "id")
 VERBS = {
@@ -95,7 +91,7 @@ class Command(DurableCommand):
         chosen = SelectedRuns(verb, options, using)
         total = len(chosen.ids) or chosen.rows().count()
         if options["dry_run"]:
-            databases = set(database_of_run.find(chosen.ids).values()) or {using}
+            databases = set(find(chosen.ids).values()) or {using}
             count = sum(chosen.rows().using(alias).count() for alias in databases)
             self.stdout.write(f"{count:,} would be {done}")
             return
@@ -135,9 +131,7 @@ class Command(DurableCommand):
 
 
 def _find(run_id: str) -> WorkflowStatus:
-    run: WorkflowStatus | None = (
-        WorkflowStatus.objects.using(database_of_run.database_of(run_id)).filter(pk=run_id).first()
-    )
+    run: WorkflowStatus | None = WorkflowStatus.objects.using(database_of(run_id)).filter(pk=run_id).first()
     if run is None:
         raise CommandError(f"there is no run {run_id!r}")
     return run

@@ -9,16 +9,14 @@ from typing import Any
 from django.core.management.base import CommandError, CommandParser
 
 from django_durable import schedules
-from django_durable.database.aware_datetimes import aware
-from django_durable.management.command import DurableCommand
-from django_durable.management.databases import add_database_option
-from django_durable.management.progress_bar import ProgressBar
-from django_durable.management.table import printable
-from django_durable.management.times_and_durations import instant, shown
+from django_durable.core.cron import time_zone
+from django_durable.database.clock import aware
+from django_durable.management.arguments import instant, shown
+from django_durable.management.base import DurableCommand, add_database_option
+from django_durable.management.output import ProgressBar, printable
 from django_durable.models.schedule import Schedule
-from django_durable.schedule_times import time_zone
 from django_durable.schedules import celery_beat
-from django_durable.schedules.set_pause_backfill import (
+from django_durable.schedules.management import (
     BACKFILL,
     backfill_in_parts,
     is_in_code,
@@ -26,7 +24,7 @@ from django_durable.schedules.set_pause_backfill import (
     schedule_named,
     upcoming,
 )
-from django_durable.schedules.sync_with_code import sync
+from django_durable.schedules.sync import sync
 
 HEADS = ("schedule", "next", "last", "when")
 VERBS = "list | next | run | pause | resume | delete | backfill | import-beat"

@@ -11,17 +11,15 @@ from typing import Any
 from django.core.management.base import CommandParser
 from django.db.models import Count
 
-from django_durable.claims.workers_for_a_run import AbleWorkers
-from django_durable.database.aware_datetimes import aware
-from django_durable.find_failures import recent_failures
-from django_durable.find_queues import queues_at_work
-from django_durable.management.command import DurableCommand
-from django_durable.management.databases import add_database_option
-from django_durable.management.table import printable, table
-from django_durable.management.times_and_durations import ago, shown
+from django_durable.database.clock import aware
+from django_durable.diagnostics.reasons import AbleWorkers
+from django_durable.diagnostics.stats import queues_at_work, recent_failures
+from django_durable.management.arguments import ago, shown
+from django_durable.management.base import DurableCommand, add_database_option
+from django_durable.management.output import printable, table
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.models.schedule import Schedule
-from django_durable.schedules.set_pause_backfill import is_in_code
+from django_durable.schedules.management import is_in_code
 
 MOST_COUNTED = 10_000  # failures that are counted
 MOST_FAILURES = 10

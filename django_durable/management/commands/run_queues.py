@@ -22,19 +22,16 @@ from django.db import (
 )
 
 from django_durable import logs
+from django_durable.checks import REMEDY, fault_of_driver
 from django_durable.database import routing
-from django_durable.database.error_codes import code_of
-from django_durable.management.databases import require_postgres
-from django_durable.management.missing_migrations import NOT_MIGRATED, missing_migrations
-from django_durable.text import first_line
-from django_durable.worker import child_processes
-from django_durable.worker.autoreload import CodeChanges, watch_late_imports
-from django_durable.worker.child_processes import ProcessSupervisor, start_again
-from django_durable.worker.command_line import WorkerOptions, add_arguments, child_arguments, worker_options
-from django_durable.worker.connecting import bound_waits, refused_for_good
-from django_durable.worker.missing_psycopg import REMEDY, fault_of_driver
-from django_durable.worker.pending_migrations import await_migrations
-from django_durable.worker.stop_signals import ExitStatus, StopRequests
+from django_durable.database.errors import code_of
+from django_durable.exceptions.messages import first_line
+from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
+from django_durable.worker import supervisor
+from django_durable.worker.options import WorkerOptions, add_arguments, child_arguments, worker_options
+from django_durable.worker.signals import ExitStatus, StopRequests
+from django_durable.worker.startup import await_migrations, bound_waits, refused_for_good
+from django_durable.worker.supervisor import CodeChanges, ProcessSupervisor, start_again, watch_late_imports
 
 UNSEEN = (
     "A transaction is open here on {!r}, as in a TestCase: workers see nothing of it, so nothing that was "
@@ -102,7 +99,7 @@ class Command(BaseCommand):
 
     def _worker(self, options: dict[str, Any]) -> ExitStatus:
         # these imports need the driver, which has been checked by now
-        from django_durable.worker.connection_budget import TooFewConnections, within_budget
+        from django_durable.worker.startup import TooFewConnections, within_budget
         from django_durable.worker.worker import Worker
 
         parsed = _parse_options(options)
@@ -115,7 +112,7 @@ class Command(BaseCommand):
             logger.warning("could not count the available connections: %s", first_line(error))
         _close_idle_connections()
         if options["child"]:
-            child_processes.watch_parent(self.requests, child_processes.detach_stdin())
+            supervisor.watch_parent(self.requests, supervisor.detach_stdin())
             if options["reload"]:
                 watch_late_imports(self.requests)
         if options["metrics_port"] is not None:

@@ -1,5 +1,5 @@
 -- Notify the workers when this transaction commits, unless another open transaction has done so: their commits would
--- wait for each other. The value says whether it notifies. See database/notices.py.
+-- wait for each other. The value says whether it notifies. See database/notifications.py.
 (
         SELECT CASE
             WHEN NOT %(notify)s::boolean THEN false

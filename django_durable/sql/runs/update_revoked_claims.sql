@@ -1,4 +1,4 @@
--- Revoke the claims of executions whose commits were lost, by replacing their tokens. See runs/witnesses.py.
+-- Revoke the claims of executions whose commits were lost, by replacing their tokens. See runs/ownership.py.
 -- Under REPEATABLE READ, a checkpoint that is younger than this transaction may be invisible. It cannot have been
 -- lost, because the transaction would not have survived the failover.
 --   rides on   durable_step_output_pkey, durable_workflow_status_pkey

@@ -10,7 +10,7 @@ from django.db import connections
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.admin import run_page
+from django_durable.admin.runs import detail
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 from tests.admin.runs import altered, call_step, run_in, three_steps
@@ -111,7 +111,7 @@ def test_8_an_operator_retries_only_the_runs_with_one_error(hands):
 
 
 def test_9_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
-    monkeypatch.setattr(run_page, "REFRESH", 1)
+    monkeypatch.setattr(detail, "REFRESH", 1)
     QueueFactory(name="mail", paused_at=Now())
     echo.using(queue="mail").enqueue_many([((), {})] * 150)
     hands.open().click("link", "150", within="#durable-queues")

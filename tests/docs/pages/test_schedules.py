@@ -8,7 +8,7 @@ import pytest
 
 from django_durable import enqueue_by_name, schedules
 from django_durable.models import Schedule
-from django_durable.schedules.sync_with_code import sync
+from django_durable.schedules.sync import sync
 from django_durable.testing import drain
 
 

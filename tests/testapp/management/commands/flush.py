@@ -12,7 +12,7 @@ from django.core.management.commands import flush
 from django.db import connections, transaction
 from django.db.backends.utils import CursorWrapper
 
-from django_durable.models.queues_from_settings import sync_queues
+from django_durable.models.sync import sync_queues
 
 KEPT = {"django_content_type", "auth_permission"}  # a migrate would write the same rows again
 LITTLE = 128 * 1024  # bytes

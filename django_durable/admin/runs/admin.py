@@ -1,0 +1,221 @@
+"""The admin for runs: the list, the page of a run, and commands on one or many runs."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any, cast
+
+from django.contrib import admin
+from django.db.models import QuerySet
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import path
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+from django.views.decorators.http import require_POST
+
+from django_durable.admin.base import ReadOnlyAdmin, log, may
+from django_durable.admin.display import Links, length, moment, short, with_query
+from django_durable.admin.runs.actions import (
+    COMMANDS,
+    CommandInput,
+    RunCommand,
+    RunCommands,
+    carry_out,
+    result_messages,
+)
+from django_durable.admin.runs.bulk import ConfirmPage
+from django_durable.admin.runs.changelist import RUN_FILTERS, BoundedList, BoundedPaginator, ListRows, why
+from django_durable.admin.runs.detail import RunPage, RunPageFields, exactly, filled
+from django_durable.admin.runs.filters import FILTERS
+from django_durable.admin.runs.payloads import LONGEST_RECORD, Payload
+from django_durable.database import statements
+from django_durable.database.statements import ClockTimestamp
+from django_durable.models import WorkflowStatus
+
+HEAVY = ("input", "output", "error", "attributes", "headers")
+ALWAYS_SHOWN = ("workflow_id", "function", "queue")
+WHERE_FILLED = (
+    "priority",
+    "claims",
+    "partition_key",
+    "limit_key",
+    "deduplication_id",
+    "app_version",
+    "executor_id",
+    "parent_id",
+    "forked_from",
+    "schedule_name",
+    "wait_topic",
+)
+INSTANTS = (
+    "created_at",
+    "delay_until",
+    "wake_at",
+    "started_at",
+    "completed_at",
+    "deadline",
+    "expires_at",
+)
+PAYLOADS = {"given": "input", "result": "output", "failure": "error"}
+
+
+def _action(command: RunCommand) -> Any:
+    """Build an admin action for a command; selecting all rows leads to the confirmation page."""
+
+    @admin.action(description=_("%(command)s selected runs") % {"command": command.label})
+    def act(model_admin: Any, request: HttpRequest, runs: QuerySet[Any]) -> HttpResponse | None:
+        if request.POST.get("select_across") == "1":
+            return redirect(model_admin.question_url(request, command, request.POST.get("shown_search")))
+        ids = list(runs.order_by("created_at", "pk").values_list("pk", flat=True))
+        model_admin.give(request, command, ids)
+        return None
+
+    act.__name__ = command.name
+    return act
+
+
+@admin.register(WorkflowStatus)
+class RunAdmin(RunPageFields, ReadOnlyAdmin):
+    list_display = ["run", "state", "why", "button", "age"]
+    list_filter = RUN_FILTERS
+    ordering = ["-created_at", "-id"]
+    sortable_by = ["age"]
+    search_fields = ["id"]
+    search_help_text = _("An id or its beginning, a key, or an attribute: order=4711")
+    paginator = BoundedPaginator
+    list_per_page = 25  # kept small, because explaining why each run waits is expensive
+    show_facets = admin.ShowFacets.NEVER
+    actions = [_action(COMMANDS[name]) for name in ("cancel", "resume", "retry")]
+
+    def get_actions(self, request: HttpRequest) -> Any:
+        return {
+            name: action
+            for name, action in super().get_actions(request).items()
+            if name not in COMMANDS or may(request, COMMANDS[name].permission)
+        }
+
+    def get_urls(self) -> list[Any]:
+        """Add the command URLs before Django's, which would match any path as a primary key."""
+        of_run, posted = partial(RunCommands, self), cast("Any", require_POST)
+        pages = [
+            ("ask", "ask/<str:key>/", lambda request, key: ConfirmPage(self, request, key).answer()),
+            (
+                "do",
+                "<path:key>/do/<str:name>/",
+                posted(lambda request, key, name: of_run(request, key).do(name)),
+            ),
+            ("send", "<path:key>/send/", posted(lambda request, key: of_run(request, key).send())),
+            ("again", "<path:key>/again/", lambda request, key: of_run(request, key).again()),
+        ]
+        prefix = f"{self.opts.app_label}_{self.opts.model_name}"
+        own = [
+            path(route, self.admin_site.admin_view(view), name=f"{prefix}_{name}")
+            for name, route, view in pages
+        ]
+        return own + super().get_urls()
+
+    def lookup_allowed(self, lookup: str, value: str, request: HttpRequest | None = None) -> bool:
+        """Allow only known filters: lookups on a payload could reveal it letter by letter."""
+        return lookup in FILTERS
+
+    def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[BoundedList]:
+        return BoundedList
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
+        runs: QuerySet[Any] = super().get_queryset(request).defer(*HEAVY).annotate(clock=ClockTimestamp())
+        return runs
+
+    def get_search_results(
+        self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
+    ) -> tuple[QuerySet[Any], bool]:
+        """Do nothing, because BoundedList applies the search as one of its filters."""
+        return queryset, False
+
+    def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
+        if not statements.is_storable(object_id):
+            return None
+        columns = {
+            **Payload.columns("input"),
+            **Payload.columns("output"),
+            **Payload.columns("error", LONGEST_RECORD),
+        }
+        rows = self.get_queryset(request).defer(None).defer("input", "output", "error").annotate(**columns)
+        return rows.filter(pk=object_id).first()
+
+    def get_fieldsets(self, request: HttpRequest, obj: Any = None) -> Any:
+        attempts = ["attempts"] if obj.attempt else []
+        times = [*map(exactly, filled(obj, INSTANTS)), "duration"]
+        details = [*ALWAYS_SHOWN, *attempts, *filled(obj, WHERE_FILLED), *times]
+        data = [field for field, column in PAYLOADS.items() if Payload.of(obj, column)]
+        data += ["notes"] if obj.attributes else []
+        return [
+            (_("Data"), {"fields": data if may(request, "view_payload") else ["hidden_data"]}),
+            (_("Details"), {"fields": details, "classes": ["durable-details"]}),
+        ]
+
+    def changelist_view(
+        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        """Add links to the commands that can be applied to all listed runs."""
+        response = super().changelist_view(request, extra_context)
+        context = getattr(response, "context_data", None) or {}
+        if "cl" in context:
+            context["durable_commands"] = [
+                (command.label, self.question_url(request, command, context["cl"].shown_search))
+                for command in COMMANDS.values()
+                if may(request, command.permission) and command.fits_list(request.GET.get("status"))
+            ]
+        return response
+
+    def question_url(self, request: HttpRequest, command: RunCommand, search: str | None) -> str:
+        """Return the URL of the confirmation page for this list; `search` has the kind that it showed."""
+        filters = request.GET.copy()
+        if search:
+            filters["q"] = search
+        address = Links(self.admin_site.name).to("workflowstatus", command.name, page="ask")
+        return with_query(address, filters.urlencode())
+
+    def complete_rows(self, request: HttpRequest, runs: list[Any]) -> None:
+        ListRows(request, Links(self.admin_site.name), self.using).complete(runs)
+
+    def render_change_form(
+        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
+    ) -> HttpResponse:
+        page = RunPage(kwargs["obj"], request, Links(self.admin_site.name), self.using)
+        return super().render_change_form(request, context | {"durable": page.context()}, *args, **kwargs)
+
+    def give(self, request: HttpRequest, command: RunCommand, ids: list[str], from_step: int = 1) -> None:
+        """Apply a command to runs, show the result as messages and add to each run's history."""
+        order = CommandInput(by=str(request.user), from_step=from_step)
+        changed = carry_out(command, ids, order, self.using)
+        runs = WorkflowStatus.objects.using(self.using).only("id", "name").filter(pk__in=changed.ids)
+        log(request, runs, str(command.done))
+        for level, text in result_messages(command, changed):
+            self.message_user(request, text, level)
+
+    @admin.display(description=_("run"))
+    def run(self, run: WorkflowStatus) -> SafeString:
+        below = '{}<span class="durable-below">{}</span><code class="durable-below" title="{}">{}</code>'
+        return format_html(below, run.name, run.queue, run.id, short(run.id))
+
+    @admin.display(description=_("age"), ordering="created_at")
+    def age(self, run: Any) -> SafeString:
+        """Show how long ago the run was created, and how long it took from its first start."""
+        age = moment(run.created_at, length(run.clock - run.created_at))
+        if run.first_start is None:
+            return format_html("{}", age)
+        took = length((run.completed_at or run.clock) - run.first_start)
+        return format_html(
+            '{}<span class="durable-below">{}</span>', age, gettext("took %(time)s") % {"time": took}
+        )
+
+    @admin.display(description=_("why"), empty_value="")
+    def why(self, run: Any) -> SafeString | str:
+        return why(run)
+
+    @admin.display(description="", empty_value="")
+    def button(self, run: Any) -> SafeString | str:
+        return run.button  # type: ignore[no-any-return]

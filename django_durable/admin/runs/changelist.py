@@ -1,0 +1,255 @@
+"""The list of runs, which stays fast on large tables."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterable, Sequence
+from datetime import datetime
+from itertools import islice
+from typing import TYPE_CHECKING, Any
+
+from django.contrib import admin
+from django.contrib.admin.options import IncorrectLookupParameters
+from django.contrib.admin.views.main import ORDER_VAR
+from django.core.paginator import Paginator
+from django.db.models import F, Func, QuerySet, TextField
+from django.db.models.functions import Left
+from django.http import HttpRequest
+from django.utils.functional import cached_property
+from django.utils.html import format_html, format_html_join
+from django.utils.safestring import SafeString
+from django.utils.timezone import now
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from django_durable.admin.base import may
+from django_durable.admin.display import WORDS, Links, RowLinks, explain
+from django_durable.admin.runs.actions import COMMANDS
+from django_durable.admin.runs.filters import APPROVAL, BY_END, IN_FLIGHT, SPANS, ChosenRuns, instant
+from django_durable.admin.runs.steps import first_starts
+from django_durable.core.states import Status
+from django_durable.database import routing
+from django_durable.exceptions.messages import legible
+from django_durable.models import Queue, WorkflowStatus
+from django_durable.models.fields import ErrorType
+from django_durable.payloads.redaction import redacts
+from django_durable.registry import workflows
+
+READ = 4000  # characters read from a recorded error
+MESSAGE_CHARACTERS = 120  # characters shown of its message
+OFFERED = ("retry", "resume", "start_now", "cancel")  # a row offers the first that its status allows
+
+
+if TYPE_CHECKING:
+    Pages = Paginator[Any]
+else:
+    Pages = Paginator
+
+MOST_ROWS = 1_000  # rows that pagination reaches; users filter the list to find others
+MOST_CHOICES = 100
+FURTHER = 20  # each click on the link to older runs multiplies the time range by this
+
+
+class BoundedPaginator(Pages):
+    """A paginator that counts up to MOST_ROWS, and skips the count if all rows fit on one page."""
+
+    @cached_property
+    def first(self) -> list[Any]:
+        """The rows of the first page, and one more if there are more."""
+        rows: Any = self.object_list
+        return list(rows[: self.per_page + 1])
+
+    @cached_property
+    def counted(self) -> int:
+        if len(self.first) <= self.per_page:
+            return len(self.first)
+        rows: Any = self.object_list
+        return int(rows.order_by().values("pk")[: MOST_ROWS + 1].count())
+
+    @cached_property
+    def count(self) -> int:
+        return min(self.counted, MOST_ROWS)
+
+    @property
+    def is_capped(self) -> bool:
+        return self.counted > MOST_ROWS
+
+
+class BoundedList(RowLinks):
+    """A change list that reuses the paginator's rows, because a rare value can cost a full scan."""
+
+    def get_ordering(self, request: HttpRequest, queryset: QuerySet[Any]) -> list[Any]:
+        """Sort unsuccessful runs by their end time by default."""
+        if self.params.get(ORDER_VAR) is None and request.GET.get("status") in BY_END:
+            return ["-completed_at", "-pk"]
+        return super().get_ordering(request, queryset)
+
+    def get_filters_params(self, params: Any = None) -> Any:
+        """Leave out `since`, which is set by a link above the list and is not a sidebar filter."""
+        found = super().get_filters_params(params)
+        found.pop("since", None)
+        return found
+
+    def get_queryset(self, request: HttpRequest, *args: Any, **kwargs: Any) -> QuerySet[Any]:
+        """Filter through ChosenRuns, so that the list and bulk commands select the same runs."""
+        if any("__" in name and "\0" in value for name, value in request.GET.items()):
+            raise IncorrectLookupParameters  # PostgreSQL rejects NUL; treat it as any invalid lookup
+        rows: QuerySet[Any] = super().get_queryset(request, *args, **kwargs)
+        chosen = ChosenRuns.of(request.GET, now(), rows.db)
+        self.since = instant(chosen.filters.get("since", ""))
+        self.shown_search = chosen.filters.get("q", "")
+        return chosen.of_these(rows)
+
+    @property
+    def scanned_back_to(self) -> datetime | None:
+        """The time back to which ended runs were searched; None if no run is older."""
+        runs = WorkflowStatus.objects.using(self.queryset.db)
+        return self.since if self.since and runs.filter(created_at__lt=self.since).exists() else None
+
+    @property
+    def further_back(self) -> str:
+        """The query string of this list with a longer time range for ended runs."""
+        at = now()
+        since = at - FURTHER * (at - (self.since or at))
+        return str(self.get_query_string({"since": since.isoformat()}))
+
+    def get_results(self, request: HttpRequest) -> None:
+        super().get_results(request)
+        paginator: Any = self.paginator
+        if self.page_num == 1 and not (self.show_all and self.can_show_all):
+            self.result_list = paginator.first[: self.list_per_page]
+        self.result_list = list(self.result_list)
+        admin: Any = self.model_admin
+        admin.complete_rows(request, self.result_list)
+
+
+class RunFilter(admin.SimpleListFilter):
+    """Offers the choices of a filter. BoundedList applies the filter, and accepts other values too."""
+
+    offered: Callable[[], Iterable[tuple[str, Any]]] | None = None
+
+    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, Any]]:
+        """Return the choices, or only the current value if there would be too many to offer."""
+        value = self.value()
+        set_to = [] if value is None else [(value, value)]
+        return set_to if self.offered is None else list(islice(self.offered(), MOST_CHOICES))
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        return queryset
+
+    def has_output(self) -> bool:
+        return bool(self.lookup_choices) or self.value() is not None
+
+
+def _statuses() -> Iterable[tuple[str, Any]]:
+    return [
+        *WORDS.items(),
+        (APPROVAL, _("Waits for approval")),
+        (IN_FLIGHT, _("Keeps a place in the limits")),
+    ]
+
+
+def _spans() -> Iterable[tuple[str, Any]]:
+    return ((span, words) for span, (_length, words) in SPANS.items())
+
+
+def _queues() -> Iterable[tuple[str, Any]]:
+    names = Queue.objects.using(routing.current()).values_list("name", flat=True)
+    return ((name, name) for name in names[:MOST_CHOICES])
+
+
+def _filter(name: str, title: Any, offered: Any = None) -> type[RunFilter]:
+    of_one = {"parameter_name": name, "title": title, "offered": offered and staticmethod(offered)}
+    return type(f"{name.capitalize()}Filter", (RunFilter,), of_one)
+
+
+RUN_FILTERS: list[Any] = [
+    _filter("status", _("status"), _statuses),
+    _filter("created", _("creation"), _spans),
+    _filter("ended", _("end"), _spans),
+    _filter("queue", _("queue"), _queues),
+    _filter("name", _("workflow"), lambda: sorted((each.name, each.name) for each in workflows)),
+    _filter("version", _("version")),
+    _filter("error", _("error")),
+    _filter("schedule", _("schedule")),
+    _filter("parent", _("parent")),
+    _filter("executor", _("worker")),
+]
+
+
+class ErrorMessage(Func):
+    """Extracts the first message from a recorded error, still escaped as JSON."""
+
+    template = r"""substring(%(expressions)s FROM '"message": ?"((?:[^"\\]|\\.)*)')"""
+    output_field = TextField()
+
+
+class ListRows:
+    """Loads the extra data for all rows of a page at once."""
+
+    def __init__(self, request: HttpRequest, links: Links, using: str) -> None:
+        self.request, self.links, self.using = request, links, using
+        self.commands = [COMMANDS[name] for name in OFFERED if may(request, COMMANDS[name].permission)]
+
+    def complete(self, runs: Sequence[Any]) -> None:
+        """Give each run `reasons`, `first_start`, `error_summary` and `button`."""
+        explain(runs, self.using)
+        starts = first_starts(runs, self.using)
+        errors = self._errors([run.pk for run in runs if run.status == Status.ERROR])
+        for run in runs:
+            run.first_start = starts.get(run.pk)
+            run.error_summary = errors.get(run.pk, "")
+            run.button = self._button(run)
+
+    def _errors(self, failed: Sequence[str]) -> dict[str, SafeString]:
+        if not failed:
+            return {}
+        rows = WorkflowStatus.objects.using(self.using).filter(pk__in=failed)
+        error = Left(F("error"), READ)
+        found = rows.annotate(kind=ErrorType(error), message=ErrorMessage(error)).values_list(
+            "pk", "kind", "message"
+        )
+        may_see = may(self.request, "view_payload") and not redacts()
+        return {pk: _error_summary(kind or "", message if may_see else None) for pk, kind, message in found}
+
+    def _button(self, run: Any) -> SafeString | str:
+        """Render a button that posts the list's form to the command's URL, which redirects back."""
+        command = next((command for command in self.commands if command.allows(run.status)), None)
+        if command is None:
+            return ""
+        address = self.links.to(
+            "workflowstatus", run.pk, command.name, page="do", list=self.request.GET.urlencode()
+        )
+        return format_html(
+            '<button class="durable-button durable-small" formaction="{}" aria-label="{} {}">{}</button>',
+            address,
+            command.label,
+            run.pk,
+            command.label,
+        )
+
+
+def why(run: Any) -> SafeString | str:
+    """Render the first reason why the run waits, or its error."""
+    if not run.reasons:
+        return (
+            gettext("It starts when a worker has a free slot.")
+            if run.status == Status.ENQUEUED
+            else run.error_summary
+        )
+    return format_html_join(
+        "",
+        '<span class="durable-reason{}">{}</span>',
+        ((" durable-alarm" if reason.needs_you else "", reason.text) for reason in run.reasons[:1]),
+    )
+
+
+def _error_summary(kind: str, message: str | None) -> SafeString:
+    name = kind.rpartition(":")[2]
+    if not message:
+        return format_html("<strong>{}</strong>", name)
+    try:
+        text = json.loads(f'"{message}"')
+    except ValueError:  # the text was cut inside an escape sequence
+        text = message
+    return format_html("<strong>{}</strong> {}", name, legible(text[:MESSAGE_CHARACTERS]))

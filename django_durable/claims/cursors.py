@@ -1,0 +1,362 @@
+"""Decides when a claim may start at a cursor, and keeps the cursors valid.
+
+The query compares the transaction that enqueued a row with the snapshot of the last poll. So the next poll
+finds a row of any priority, even if it was committed late. One query serves all queues of a process.
+
+While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
+front reads them all. Cursors skip them. With CURSORS "auto", a queue gets cursors after several reads in a
+row took more than a few milliseconds, unless its full pass shows that they have nothing to skip. The setting
+can also force or forbid cursors.
+
+Cursors are only an optimization. If the server rejects one of their statements, as Amazon Aurora rejects
+pg_control_checkpoint(), the queue is read from the front.
+"""
+
+from __future__ import annotations
+
+import logging
+import math
+import random
+import time
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from typing import Any, NamedTuple, TypeVar
+
+from django.db import Error, connections
+
+from django_durable.conf import settings
+from django_durable.database import statements
+from django_durable.database.errors import ErrorKind, code_of, kind_of
+from django_durable.exceptions.messages import first_line
+from django_durable.instrumentation import instrument
+from django_durable.planner.cursors import WHOLE_QUEUE, Arrival, QueueCursors
+from django_durable.planner.limits import QueueLimits
+
+ResultSets = Sequence[list[tuple[Any, ...]]]
+EXPECTED_ARRIVALS = 1000  # per poll; so few are read in index order whatever the statistics say
+NO_LIMIT = 2**31 - 1
+DUMMY_IDS = (0,)  # a dummy id: with an empty list, PostgreSQL could choose any partial index
+
+SLOW_READ = 0.003  # seconds; cursors are worth their upkeep when a read takes longer
+MOST_CURSORS = 20_000  # cursors per queue; with more, one full pass takes a third of a second
+SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
+BACKOFF_IF_NO_GAIN = 60.0  # seconds of back-off before cursors are tried again where they did not help
+BACKOFF_IF_NO_DEAD_ROWS = 600.0  # seconds, where reads were slow without dead rows, as on a distant server
+BACKOFF_IF_REJECTED = 600.0  # seconds, where the server rejected a statement
+OVERHEAD = 0.03  # the most seconds of a poll and a claim that planning and the network explain
+CLEARLY_SLOWER = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
+POLL_MAX_AGE = 0.02  # seconds for which the first claim after a poll can reuse its result
+JITTER = 0.25  # keeps workers from reading in step; only shortens the interval, so that it stays a bound
+FULL_PASS_FACTOR = 30  # multiplies the interval of full passes: polls find all rows but those edited by hand
+LASTING_ERRORS = frozenset({ErrorKind.BAD_STATEMENT, ErrorKind.BAD_VALUE})
+
+T = TypeVar("T")
+
+LONGEST_GIL_WAIT = 0.03  # seconds; so a slow query is noticed even in a process that is never idle
+
+logger = logging.getLogger("django_durable.worker")
+
+
+class Snapshot(NamedTuple):
+    """A PostgreSQL snapshot: the transactions below `xmax` have ended, except those in `running`."""
+
+    xmax: int
+    running: tuple[int, ...]
+
+    @classmethod
+    def parse(cls, text: str) -> Snapshot:
+        _, xmax, running = text.split(":")
+        return cls(int(xmax), tuple(int(xid) for xid in running.split(",") if xid))
+
+
+class NewArrivals:
+    """Polls for new rows since one snapshot, which all queues share.
+
+    A queue that is added later misses nothing, because its full pass runs after that snapshot.
+    """
+
+    def __init__(self, using: str) -> None:
+        self.using = using
+        self._queues: set[str] = set()
+        self._seen: Snapshot | None = None
+        self._since = ""  # the server has lost no committed transaction since then
+
+    def start(self, queue: str) -> None:
+        """Start tracking the queue; call this before its full pass."""
+        if not self._queues:
+            ((text, self._since),) = statements.fetch("select_snapshot", {}, self.using)
+            self._seen = Snapshot.parse(text)
+        self._queues.add(queue)
+
+    def stop(self, queue: str) -> None:
+        self._queues.discard(queue)
+
+    def queries(self) -> list[statements.Statement]:
+        """Return the statement that finds the rows which became visible since the last poll."""
+        return self._queries(EXPECTED_ARRIVALS)
+
+    def take(self, answers: ResultSets) -> list[Arrival] | None:
+        """Return at least all new rows, given the results of `queries`, and advance the snapshot.
+
+        Returns None if the cursors are no longer valid: a server that crashed behind a pooler may have lost
+        committed claims, which puts their rows back in the queue.
+        """
+        rows = answers[0]
+        if sum(row[6] or 0 for row in rows) >= EXPECTED_ARRIVALS:
+            rows = statements.fetch_all(self._queries(NO_LIMIT), self.using)[0]
+        text, since = rows[0][:2]
+        if since != self._since:
+            return None
+        self._seen = Snapshot.parse(text)
+        return [Arrival(*row[2:6]) for row in rows if row[2] is not None]
+
+    def _queries(self, most: int) -> list[statements.Statement]:
+        if self._seen is None:
+            raise RuntimeError("call start() before reading new arrivals")
+        running = [str(xid) for xid in self._seen.running or DUMMY_IDS]
+        params = {"xmax": str(self._seen.xmax), "running": running, "most": most}
+        return [("select_new_arrivals", params)]
+
+
+class Cursors:
+    """Keeps the cursors of all queues for one claimer, and drops them on a reconnect."""
+
+    def __init__(self, using: str) -> None:
+        self.using = using
+        self.arrivals = NewArrivals(using)
+        self._cursors: dict[str, QueueCursors] = {}
+        self._due: dict[str, float] = {}
+        self._choice = CursorChoice()
+        self._connection: object = None
+        # the time of the last poll, for queues whose next claim may reuse it
+        self._polled_at: dict[str, float] = {}
+        self._has_warned = False
+
+    def with_fallback(self, queues: Sequence[str], read: Callable[[], T]) -> T:
+        """Call `read`. If the server rejects it while these queues use cursors, repeat it without them."""
+        with_cursors = [queue for queue in queues if self.is_used_for(queue)]
+        try:
+            return read()
+        except Error as error:
+            if not with_cursors or code_of(error) is None or kind_of(error) not in LASTING_ERRORS:
+                raise
+            reason = first_line(error)
+        for queue in with_cursors:
+            self._choice.refuse(queue, BACKOFF_IF_REJECTED)
+            self.forget(queue)
+        result = read()
+        if not self._has_warned:
+            self._has_warned = True
+            extra = {"event": "cursors_rejected", "database": self.using}
+            logger.warning("Cannot use cursors, so queues are read from the front: %s", reason, extra=extra)
+        return result
+
+    def is_used_for(self, queue: str) -> bool:
+        """Return whether to read the queue from cursors; never in atomic(), whose writes polls miss."""
+        return not connections[self.using].in_atomic_block and self._choice.includes(queue)
+
+    def knows(self, queue: str) -> bool:
+        return queue in self._cursors
+
+    def note_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
+        """Record how long a claim or a poll took to read from the front."""
+        self._choice.note_front_read(queue, seconds, what)
+
+    def note_cursor_read(self, queue: str, seconds: float) -> None:
+        """Record how long a claim from cursors took, and drop them if they do not help."""
+        if self._choice.note_cursor_read(queue, seconds):
+            self.forget(queue)
+
+    def queries(self) -> list[statements.Statement]:
+        """Return the query for the new arrivals of all queues, or nothing if no queue has cursors."""
+        self._forget_other_connection()
+        return self.arrivals.queries() if self._cursors else []
+
+    def note_poll(self, answers: ResultSets) -> set[str]:
+        """Apply the results of `queries`; return the queues that may have rows or need a full pass.
+
+        A queue's first claim reuses this poll if it starts at once, and leaves later arrivals to the next.
+        """
+        if self._cursors:
+            arrivals = self.arrivals.take(answers)
+            if arrivals is None:
+                self.forget()
+            else:
+                self._note_arrivals(arrivals)
+            self._polled_at = dict.fromkeys(self._cursors, time.monotonic())
+        return {queue for queue, known in self._cursors.items() if len(known) or self._is_due(queue)}
+
+    def of_queue(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
+        """Return the queue's cursors, after a full pass if one is due; None to read from the front.
+
+        A paused queue gets an empty set of cursors.
+        """
+        self._poll_unless_fresh(queue)
+        by_group = limits.any_keys or not limits.is_plain
+        if limits.paused and self._is_still_paused(queue):
+            return QueueCursors((), by_group=by_group)
+        known = self._cursors.get(queue)
+        if known is None or self._is_due(queue) or (by_group and not known.by_group):
+            known = self._full_pass(queue, by_group)
+        if known is not None:
+            known.fair = limits.fair
+        return known
+
+    def current_cursors(self, queue: str) -> QueueCursors | None:
+        """Return the queue's cursors if they are not per group and need no full pass, else None."""
+        self._forget_other_connection()
+        known = self._cursors.get(queue)
+        return None if known is None or known.by_group or self._is_due(queue) else known
+
+    def forget(self, queue: str | None = None) -> None:
+        """Drop the cursors of this queue, or of all, so that the next claim begins with a full pass."""
+        for name in [queue] if queue is not None else list(self._cursors):
+            self._cursors.pop(name, None)
+            self.arrivals.stop(name)
+
+    def _poll_unless_fresh(self, queue: str) -> None:
+        self._forget_other_connection()
+        if time.monotonic() - self._polled_at.pop(queue, -POLL_MAX_AGE) >= POLL_MAX_AGE:
+            queries = self.queries()
+            self.note_poll(statements.fetch_all(queries, self.using) if queries else [])
+            self._polled_at.pop(queue, None)
+
+    def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
+        """Rebuild the cursors by reading the whole queue; `cursor_positions` says what this can find."""
+        self.arrivals.start(queue)
+        try:
+            with instrument("claim.full_pass", queue=queue) as facts:
+                found, seconds = self._read_whole_queue(queue, by_group)
+                facts["places"] = len(found)
+        except BaseException:
+            self.forget(queue)  # or polls would keep using the snapshot above, even on a new connection
+            raise
+        if len(found) > MOST_CURSORS:
+            self._choice.refuse(queue)
+            self.forget(queue)
+            return None
+        # cursors of groups also skip the runs that limits hold back
+        skips_only_dead_rows = not (by_group and found)
+        if skips_only_dead_rows and self._choice.note_full_pass(queue, seconds):
+            self.forget(queue)
+            return None
+        self._due[queue] = time.monotonic() + self._interval()
+        self._cursors[queue] = QueueCursors(found, by_group=by_group)
+        return self._cursors[queue]
+
+    def _interval(self) -> float:
+        """Return the seconds until the next full pass.
+
+        It is shorter with APP_VERSION: a row skipped for its version may fit later, and no poll reports that.
+        """
+        spared = FULL_PASS_FACTOR if settings().app_version is None else 1
+        return settings().full_discovery_interval * spared * (1 - random.random() * JITTER)
+
+    def _is_still_paused(self, queue: str) -> bool:
+        rows = statements.fetch("select_queue_limits", {"queue": queue}, self.using)
+        return not rows or QueueLimits(*rows[0]).paused
+
+    def _read_whole_queue(self, queue: str, by_group: bool) -> tuple[list[Arrival], float]:
+        """Return the first position of each group and rank, and the seconds that the server took."""
+        walk = "select_waiting_groups_and_priorities" if by_group else "select_waiting_priorities"
+        clock: statements.Statement = ("select_time", {})
+        queries = [clock, (walk, {"queue": queue, "most": MOST_CURSORS + 1}), clock]
+        [(began,)], rows, [(ended,)] = statements.fetch_all(queries, self.using)
+        group = () if by_group else (WHOLE_QUEUE,)
+        return [Arrival(queue, *group, *row) for row in rows], (ended - began).total_seconds()
+
+    def _note_arrivals(self, arrivals: list[Arrival]) -> None:
+        by_queue = defaultdict(list)
+        for arrival in arrivals:
+            by_queue[arrival.queue].append(arrival)
+        for queue in by_queue.keys() & self._cursors.keys():
+            self._cursors[queue].move_back(by_queue[queue])
+
+    def _is_due(self, queue: str) -> bool:
+        return time.monotonic() >= self._due.get(queue, 0.0)
+
+    def _forget_other_connection(self) -> None:
+        connection = connections[self.using].connection
+        if connection is not self._connection:
+            self.forget()
+            self._connection = connection
+
+
+class CursorChoice:
+    """Decides which queues use cursors: those that are slow to read from the front, and faster with them."""
+
+    def __init__(self) -> None:
+        # Times of consecutive slow reads, by queue and kind.
+        self._slow: dict[tuple[str, str], list[float]] = {}
+        self._last: dict[str, dict[str, float]] = {}  # the last time of each kind of read from the front
+        self._front_seconds: dict[str, float] = {}  # the sum of these times when cursors were turned on
+        self._worse: dict[str, int] = {}
+        self._refused_until: dict[str, float] = {}
+        # The time of a claim with cursors when they were given up as slower, or of the reads from the front
+        # when they had nothing to skip. Clearly slower reads end the back-off.
+        self._seconds_to_exceed: dict[str, float] = {}
+
+    def includes(self, queue: str) -> bool:
+        mode = settings().cursors
+        if mode == "always":
+            return time.monotonic() >= self._refused_until.get(queue, 0.0)
+        return mode == "auto" and queue in self._front_seconds
+
+    def note_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
+        self._last.setdefault(queue, {})[what] = seconds
+        costly = SLOW_READ
+        if time.monotonic() < self._refused_until.get(queue, 0.0):
+            # dead rows pile up during the back-off, so cursors that were slower may soon be much faster
+            costly = CLEARLY_SLOWER * self._seconds_to_exceed.get(queue, math.inf)
+        if seconds <= costly:
+            self._slow.pop((queue, what), None)
+            return
+        slow = self._slow.setdefault((queue, what), [])
+        slow.append(seconds)
+        if len(slow) >= SLOW_READS:
+            self._last[queue][what] = min(self._slow.pop((queue, what)))
+            self._front_seconds[queue] = sum(self._last[queue].values())
+
+    def note_cursor_read(self, queue: str, seconds: float) -> bool:
+        """Record a claim's time; return True if cursors stay slower than a poll and claim without them."""
+        if settings().cursors != "auto" or seconds <= self._front_seconds.get(queue, seconds):
+            self._worse.pop(queue, None)
+            return False
+        self._worse[queue] = self._worse.get(queue, 0) + 1
+        if self._worse[queue] < SLOW_READS:
+            return False
+        self.refuse(queue)
+        self._seconds_to_exceed[queue] = seconds
+        return True
+
+    def note_full_pass(self, queue: str, seconds: float) -> bool:
+        """Record the server's time for a full pass; return True if there are too few dead rows to skip.
+
+        The reads were slow for another reason then, such as planning or the network. Cursors would only add
+        a round trip to each claim.
+        """
+        front_seconds = self._front_seconds.get(queue, SLOW_READ)
+        if settings().cursors != "auto" or seconds > SLOW_READ or front_seconds > OVERHEAD:
+            return False
+        self.refuse(queue, BACKOFF_IF_NO_DEAD_ROWS)
+        self._seconds_to_exceed[queue] = front_seconds
+        return True
+
+    def refuse(self, queue: str, seconds: float = BACKOFF_IF_NO_GAIN) -> None:
+        self._front_seconds.pop(queue, None)
+        self._seconds_to_exceed.pop(queue, None)
+        self._worse.pop(queue, None)
+        self._refused_until[queue] = time.monotonic() + seconds
+
+
+class Stopwatch:
+    """Times queries without the work of this process's other threads, which hold the GIL meanwhile."""
+
+    def __init__(self) -> None:
+        self._began = time.monotonic()
+        self._others_before = time.process_time() - time.thread_time()
+
+    @property
+    def seconds(self) -> float:
+        others = time.process_time() - time.thread_time() - self._others_before
+        return max(time.monotonic() - self._began - min(others, LONGEST_GIL_WAIT), 0.0)

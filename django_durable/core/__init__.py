@@ -1,0 +1,1 @@
+"""The basic types and rules that all other layers use."""

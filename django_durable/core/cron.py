@@ -1,0 +1,221 @@
+"""Computes when a schedule runs, from a cron expression in a time zone or from an interval.
+
+Clocks that are put forward or back are treated as people expect it of a timetable:
+
+* A time of day that does not exist on that day counts as the first instant after the gap.
+* A time of day that comes twice counts once, the first time.
+* Where the hour is `*`, the schedule follows elapsed time: it goes on through both hours of the same name.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from copy import copy
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from functools import lru_cache
+from typing import Protocol
+from zoneinfo import ZoneInfo
+
+from cronsim import CronSim, CronSimError
+
+from django_durable.core.durations import LONGEST_DURATION, in_words
+from django_durable.exceptions import InvalidOption
+from django_durable.exceptions.messages import quoted
+
+SECOND = timedelta(seconds=1)
+EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+SOME_DAY = datetime(2001, 1, 1)
+NICKNAMES = {
+    "@hourly": "0 * * * *",
+    "@daily": "0 0 * * *",
+    "@midnight": "0 0 * * *",
+    "@weekly": "0 0 * * 0",
+    "@monthly": "0 0 1 * *",
+    "@yearly": "0 0 1 1 *",
+    "@annually": "0 0 1 1 *",
+}
+MOST_OF_FIELD = {5: (60, 24, 31, 12, 7), 6: (60, 60, 24, 31, 12, 7)}  # the largest step of each field
+MACHINE_ZONES = ("localtime", "posixrules", "Factory")  # these differ from machine to machine
+
+
+class Times(Protocol):
+    """The instants of one schedule, in UTC."""
+
+    def after(self, instant: datetime) -> datetime:
+        """Return the first occurrence strictly after `instant`."""
+
+    def in_words(self) -> str:
+        """Describe the schedule in plain English."""
+
+
+@dataclass(frozen=True)
+class Cron:
+    """A cron expression: five fields, or six with seconds first. Raises InvalidOption if it is never due."""
+
+    expression: str
+    timezone: str = "UTC"
+    zone: ZoneInfo = field(init=False, repr=False, compare=False)
+    follows_elapsed_time: bool = field(init=False, repr=False, compare=False)
+    _parsed: CronSim = field(init=False, repr=False, compare=False)
+
+    def __post_init__(self) -> None:
+        parsed = _parsed(self.expression)
+        object.__setattr__(self, "_parsed", parsed)
+        object.__setattr__(self, "zone", time_zone(self.timezone))
+        is_every_hour = parsed.parts[2].startswith("*") and len(parsed.hours) == 24  # not `*/2`
+        object.__setattr__(self, "follows_elapsed_time", is_every_hour)
+
+    def after(self, instant: datetime) -> datetime:
+        local = instant.astimezone(self.zone)
+        if self.follows_elapsed_time:
+            return self._after_by_elapsed_time(instant, local)
+        for wall in self._wall_times(local):
+            found = self._on_the_clock(wall)
+            if found > instant:
+                return found
+        raise _never(self.expression)
+
+    def in_words(self) -> str:
+        zone = "" if self.follows_elapsed_time else f" ({self.timezone})"
+        return f"{self._parsed.explain()}{zone}"
+
+    def _wall_times(self, local: datetime) -> Iterator[datetime]:
+        """Iterate over the later matching wall-clock times, ignoring daylight saving time."""
+        later = copy(self._parsed)  # parsing the expression again would take longer than the search
+        later.dt = local.replace(tzinfo=None, fold=0, microsecond=0)
+        return later
+
+    def _on_the_clock(self, wall: datetime) -> datetime:
+        """Return the instant at which the local clock first shows or skips this time."""
+        found = wall.replace(tzinfo=self.zone).astimezone(UTC)
+        if self._shows(found, wall):
+            return found
+        return self._change(wall.replace(tzinfo=self.zone, fold=1).astimezone(UTC), found)
+
+    def _after_by_elapsed_time(self, instant: datetime, local: datetime) -> datetime:
+        again = local.replace(fold=1).astimezone(UTC)
+        if again <= instant.astimezone(UTC):
+            return self._next_shown(instant, local)
+        found = self._next_shown(instant, local)  # this time of day comes again
+        change = self._change(instant.astimezone(UTC), again)
+        if found < change:
+            return found
+        return self._next_shown(change - SECOND, change.astimezone(self.zone) - SECOND)
+
+    def _next_shown(self, instant: datetime, local: datetime) -> datetime:
+        for wall in self._wall_times(local):
+            for fold in (0, 1):
+                found = wall.replace(tzinfo=self.zone, fold=fold).astimezone(UTC)
+                if found > instant and self._shows(found, wall):
+                    return found
+        raise _never(self.expression)
+
+    def _shows(self, instant: datetime, wall: datetime) -> bool:
+        return instant.astimezone(self.zone).replace(tzinfo=None) == wall
+
+    def _change(self, before: datetime, after: datetime) -> datetime:
+        """Find the first instant that has the UTC offset of `after`, to the second."""
+        offset = after.astimezone(self.zone).utcoffset()
+        while after - before > SECOND:
+            middle = before + (after - before) // 2 // SECOND * SECOND
+            if middle.astimezone(self.zone).utcoffset() == offset:
+                after = middle
+            else:
+                before = middle
+        return after
+
+
+@dataclass(frozen=True)
+class Every:
+    """A fixed interval, counted from `origin` so that all workers compute the same times."""
+
+    length: timedelta
+    origin: datetime = EPOCH
+
+    def __post_init__(self) -> None:
+        if not isinstance(self.length, timedelta) or not SECOND <= self.length <= LONGEST_DURATION:
+            raise InvalidOption(
+                f"every must be a timedelta from one second to {LONGEST_DURATION.days} days; "
+                f"it is {quoted(self.length)}"
+            )
+
+    def after(self, instant: datetime) -> datetime:
+        return self.origin + ((instant - self.origin) // self.length + 1) * self.length
+
+    def in_words(self) -> str:
+        since = "" if self.origin == EPOCH else f" since {self.origin:%Y-%m-%d %H:%M:%S} UTC"
+        return f"Every {in_words(self.length)}{since}"
+
+
+@lru_cache(maxsize=4096)
+def times_of(
+    cron: str | None, every: timedelta | None, timezone: str, origin: datetime | None = None
+) -> Times:
+    """Return a schedule's times from either `cron` or `every`; raises InvalidOption."""
+    if (cron is None) == (every is None):
+        raise InvalidOption('give one of the two: cron="0 9 * * mon-fri" or every=timedelta(minutes=5)')
+    if cron is not None:
+        return Cron(cron, timezone)
+    return Every(every, (origin or EPOCH).astimezone(UTC))  # type: ignore[arg-type]
+
+
+def between(times: Times, start: datetime, end: datetime) -> Iterator[datetime]:
+    """Yield the occurrences from `start` (inclusive) to `end` (exclusive)."""
+    found = times.after(start - timedelta(microseconds=1))
+    while found < end:
+        yield found
+        found = times.after(found)
+
+
+def latest(times: Times, start: datetime, end: datetime) -> datetime | None:
+    """Return the last occurrence from `start` to `end`, both inclusive; fast even with millions."""
+    back = timedelta(minutes=1)
+    while True:
+        since = max(start, end - back)
+        found = max(between(times, since, end + timedelta(microseconds=1)), default=None)
+        if found is not None or since == start:
+            return found
+        back *= 2
+
+
+def time_zone(name: object) -> ZoneInfo:
+    """Return the named time zone; raises InvalidOption if it is unknown or depends on the machine."""
+    if isinstance(name, str) and name not in MACHINE_ZONES:
+        try:
+            return ZoneInfo(name)
+        except (LookupError, OSError, ValueError):
+            pass
+    raise InvalidOption(
+        f'there is no time zone {quoted(name)}; name one as "Europe/Berlin" or "UTC" '
+        "(if all are missing, install the package tzdata)"
+    )
+
+
+def _parsed(expression: object) -> CronSim:
+    if not isinstance(expression, str):
+        raise InvalidOption(
+            f"cron must be a text as in {quoted('0 9 * * mon-fri')}; it is {quoted(expression)}"
+        )
+    text = NICKNAMES.get(expression.strip().lower(), expression)
+    try:
+        _check_steps(text.split())
+        next(CronSim(text, SOME_DAY))
+        return CronSim(text, SOME_DAY)
+    except (CronSimError, ValueError) as error:  # int() rejects a number with thousands of digits
+        raise InvalidOption(f"the cron expression {quoted(expression)} cannot be read: {error}") from None
+    except StopIteration:
+        raise _never(expression) from None
+
+
+def _check_steps(fields: list[str]) -> None:
+    """Reject steps larger than their field: `*/90` in minutes would silently mean once an hour."""
+    for text, most in zip(fields, MOST_OF_FIELD.get(len(fields), ()), strict=False):
+        for part in text.split(","):
+            step = part.partition("/")[2]
+            if step.isdecimal() and int(step) > most:
+                raise CronSimError(f"a step of {step} is longer than the field, which has {most}")
+
+
+def _never(expression: str) -> InvalidOption:
+    return InvalidOption(f"the cron expression {quoted(expression)} names a time that never comes")

@@ -1,0 +1,93 @@
+"""Sets up database sessions, and recognizes SQL that changes one.
+
+Only the text is read, so a change that a stored function or procedure makes is not seen.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from django.db.backends.signals import connection_created
+
+from django_durable import sql
+from django_durable.database import routing
+
+_STATEMENT = re.compile(
+    r"""
+    \s*(?:
+        set\b(?!\s*(?:local|constraints|transaction)\s)
+        | (?:reset|listen|prepare|discard|load|do)\b
+        | create\s+(?:or\s+replace\s+)?(?:global\s+|local\s+)?temp
+        | declare\b.*\bwith\s+hold\b
+    )
+    """,
+    re.IGNORECASE | re.VERBOSE | re.DOTALL,
+)
+_CLAUSE = re.compile(
+    r"\b(?:set_config\b|pg_(?:try_)?advisory_lock|pg_temp\b|into\s+(?:global\s+|local\s+)?temp(?:orary)?\s)",
+    re.IGNORECASE,
+)
+_TOKEN = re.compile(
+    r"""
+    \be'(?:[^'\\]|\\.|'')*+'
+    | '[^']*'
+    | (?<![\w$])(?P<tag>\$(?:[^\W\d]\w*)?\$).*?(?P=tag)
+    | "(?P<name>[^"]*)"
+    | --[^\n\r]*
+    | (?P<comment>/\*)
+    """,
+    re.IGNORECASE | re.VERBOSE | re.DOTALL,
+)
+_COMMENT_MARK = re.compile(r"/\*|\*/")
+_HINTS = (";", "--", "/*")
+
+READ = "postgres"  # the only IntervalStyle that psycopg can parse
+
+
+def changes_session(sql: str) -> bool:
+    """Return whether any statement of a query may change the session."""
+    if any(hint in sql for hint in _HINTS) or _CLAUSE.search(sql):
+        sql = "".join(_strip_literals_and_comments(sql))
+        return bool(_CLAUSE.search(sql)) or any(map(_STATEMENT.match, sql.split(";")))
+    return bool(_STATEMENT.match(sql))
+
+
+def _strip_literals_and_comments(sql: str) -> Iterator[str]:
+    position = 0
+    while token := _TOKEN.search(sql, position):
+        yield sql[position : token.start()]
+        yield f" {(token['name'] or '').replace(';', '')} "
+        position = _find_comment_end(sql, token.start()) if token["comment"] else token.end()
+    yield sql[position:]
+
+
+def _find_comment_end(sql: str, start: int) -> int:
+    """Return the position after a block comment. PostgreSQL lets them nest."""
+    depth = 0
+    for mark in _COMMENT_MARK.finditer(sql, start):
+        depth += 1 if mark[0] == "/*" else -1
+        if not depth:
+            return mark.end()
+    return len(sql)
+
+
+def register() -> None:
+    connection_created.connect(_write_intervals_plainly, dispatch_uid="django_durable.intervals")
+
+
+def _write_intervals_plainly(connection: Any, **_: object) -> None:
+    """Set IntervalStyle if needed. The server reports it on connect, so the check needs no query."""
+    if connection.vendor != "postgresql" or _style(connection) in (READ, None):
+        return
+    if connection.alias in routing.aliases():
+        with connection.cursor() as cursor:
+            cursor.execute(sql.load("set_interval_style"))
+        if not connection.get_autocommit():
+            connection.commit()  # or a rollback would undo it
+
+
+def _style(connection: Any) -> str | None:
+    style: str | None = connection.connection.info.parameter_status("IntervalStyle")
+    return style

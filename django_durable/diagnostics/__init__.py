@@ -1,0 +1,1 @@
+"""Explains the state of runs and queues. Nothing here changes them."""

@@ -1,0 +1,57 @@
+"""Checks the rules that hold for the stored runs after every commit, and names the runs that break one."""
+
+from __future__ import annotations
+
+from typing import Any, NamedTuple
+
+from django_durable.conf import settings
+from django_durable.database import statements
+from django_durable.exceptions.messages import quoted
+from django_durable.registry import workflows
+
+MOST_NAMED = 20
+LEASES_TO_RECOVER = 3  # recovery waits up to one lease for a worker that may be alive, and runs in intervals
+INVARIANTS = {
+    "lost_wake_up": "runs wait for something that has already happened or will never wake them",
+    "lost_worker": "runs have not been recovered from a lost worker; a transaction may be locking their rows",
+    "hole": "runs have recorded a step although the record of an earlier step is missing",
+    "lost_message": "runs have received a message without recording it",
+    "exceeded_limit": "more runs are in flight than their limit allows",
+    "wrong_slot": "runs hold a slot in a limit without being in flight, or execute without one",
+    "missing_run": "steps, messages, events or streams belong to runs that do not exist",
+}
+
+
+class Violation(NamedTuple):
+    """A broken invariant, with the number of runs that break it and the first of their ids."""
+
+    invariant: str
+    total: int
+    ids: list[str]
+
+    def __str__(self) -> str:
+        named = ", ".join(quoted(run, limit=300) for run in self.ids)
+        more = f" and {self.total - len(self.ids)} more" if self.total > len(self.ids) else ""
+        return f"{INVARIANTS[self.invariant]}: {named}{more}"
+
+
+def violations(using: str) -> list[Violation]:
+    """Check all invariants in one snapshot. This reads all runs, but writes and locks nothing."""
+    return [Violation(*row) for row in statements.fetch("select_broken_invariants", parameters(), using)]
+
+
+def unrecovered_runs(using: str) -> list[Violation]:
+    """Check only that the runs of lost workers are recovered, which is cheap enough for a probe."""
+    rows = statements.fetch("select_unrecovered_runs", parameters(), using)
+    return [Violation("lost_worker", *row) for row in rows]
+
+
+def parameters() -> dict[str, Any]:
+    """Return the SQL parameters of the checks."""
+    return {
+        "most": MOST_NAMED,
+        "patience": settings().lease * LEASES_TO_RECOVER,
+        "sync_workflows": [
+            name for each in workflows if not each.is_async for name in (each.name, *each.aliases)
+        ],
+    }

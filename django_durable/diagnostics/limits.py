@@ -1,0 +1,211 @@
+"""Explains which limits keep a queued run from starting, with the same counts and rules as a claim."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from datetime import datetime, timedelta
+from functools import cached_property
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.db.models import Count, Q, QuerySet
+from django.utils.translation import gettext as _
+
+from django_durable.claims.rates import seconds_to_next_start
+from django_durable.claims.usage import OldestInFlight, UsageCounter
+from django_durable.core.durations import in_words
+from django_durable.core.states import Status
+from django_durable.diagnostics.reasons import Cause, Reason
+from django_durable.models import Executor, Limit, Queue, WorkflowStatus
+from django_durable.planner.limits import ScopeLimits, ScopeUsage
+from django_durable.planner.ordering import StoppedBy
+
+MOST_HOLDERS = 5  # the most runs that a reason names as holding a limit
+MOST_EXAMINED = 200  # a limit with more holders is not checked for whether they block each other
+MANY_SLOTS = 100
+NO_EXECUTOR = UUID(int=0)
+NOTHING_STOPPED = StoppedBy(queue_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
+
+
+class Scope(NamedTuple):
+    """A queue, a partition or a limit key: its name in messages, its limits and its runs."""
+
+    name: str
+    limits: ScopeLimits
+    runs: QuerySet[Any]  # these count toward the limit while they are in flight
+    names: dict[str, Any]  # the name of the queue or the limit key, for a link
+
+
+class FullLimits:
+    """Finds the full limits of one queue, its partitions and the limit keys of its runs."""
+
+    def __init__(self, queue: Queue, runs: Sequence[Any], using: str) -> None:
+        """Count the limits of all these runs at once, as an idle worker would."""
+        self.queue = queue
+        self.using = using
+        self.limits = queue.as_limits
+        self.counter = UsageCounter(
+            queue.name, self.limits, MANY_SLOTS, executor=NO_EXECUTOR, using=using, oldest=OldestInFlight()
+        )
+        self.counter.read({run.limit_key for run in runs}, {run.partition_key for run in runs})
+        self.capacity = self.counter.capacity
+        self._reasons: dict[tuple[str, str | None], list[Reason]] = {}
+
+    def of(self, run: Any) -> Iterator[Reason]:
+        """Yield a reason for each limit that has no capacity for this run."""
+        if self.capacity.queue is not None and self.capacity.queue <= 0:
+            yield from self._once("queue", None, lambda: self._of_queue(run.clock))
+        partition, key = run.partition_key, run.limit_key
+        if self.capacity.of_partition(partition).is_full:
+            yield from self._once("partition", partition, lambda: self._of_partition(partition, run.clock))
+        if key is not None and self.capacity.keys.get(key, 1) <= 0:
+            yield from self._once("key", key, lambda: self._of_key(key, run.clock))
+
+    def _once(self, kind: str, name: str | None, find: Callable[[], Iterator[Reason]]) -> list[Reason]:
+        """Return the reasons for one limit, cached for all runs that share it."""
+        if (kind, name) not in self._reasons:
+            self._reasons[kind, name] = list(find())
+        return self._reasons[kind, name]
+
+    def of_workers(self, run: Any, workers: Sequence[Executor]) -> Reason | None:
+        """Return a reason if each of the workers is at the per-worker limit of queue or partition."""
+        most, of_partition = self.limits.worker_concurrency, self.limits.partition_worker_concurrency
+        if not workers or (most is None and of_partition is None):
+            return None
+        mine = Count("pk", filter=_in_partition(run.partition_key))
+        running = self._runs().filter(claim_seq__isnull=False, executor__in=[worker.pk for worker in workers])
+        rows = running.order_by().values_list("executor").annotate(runs=Count("pk"), of_partition=mine)
+        full = [
+            executor
+            for executor, runs, of_its_partition in rows
+            if (most is not None and runs >= most)
+            or (of_partition is not None and of_its_partition >= of_partition)
+        ]
+        if len(full) < len(workers):
+            return None
+        text = _("Every worker of queue '%(queue)s' has reached its limit for this queue.")
+        return Reason(
+            cause=Cause.WORKERS_FULL,
+            text=text % {"queue": self.queue.name},
+            limit=most,
+            queue=self.queue.name,
+            holders=_longest(running),
+        )
+
+    def _of_queue(self, now: datetime) -> Iterator[Reason]:
+        names = {"queue": self.queue.name}
+        scope = Scope(_("queue '%(queue)s'") % names, self.limits.of_queue, self._runs(), names)
+        return self._of_scope(scope, self.counter.usage.queue, NOTHING_STOPPED._replace(queue=True), now)
+
+    def _of_partition(self, partition: str | None, now: datetime) -> Iterator[Reason]:
+        names = {"queue": self.queue.name}
+        name = _("partition '%(partition)s' of queue '%(queue)s'") % {"partition": partition or "", **names}
+        scope = Scope(name, self.limits.of_partition, self._runs().filter(_in_partition(partition)), names)
+        stopped = NOTHING_STOPPED._replace(partitions=(partition,))
+        return self._of_scope(scope, self.counter.usage.partitions[partition], stopped, now)
+
+    def _of_key(self, key: str, now: datetime) -> Iterator[Reason]:
+        limit = self._limits_of_keys.get(key)
+        if limit is None:  # deleted meanwhile
+            return
+        runs = WorkflowStatus.objects.using(self.using).filter(limit_key=key)
+        scope = Scope(_("limit key '%(key)s'") % {"key": key}, limit.as_limits, runs, {"limit_key": key})
+        use = ScopeUsage(limit.running, starts=limit.starts)
+        yield from self._of_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), now)
+
+    def _of_scope(self, scope: Scope, use: ScopeUsage, stopped: StoppedBy, now: datetime) -> Iterator[Reason]:
+        limits = scope.limits
+        if limits.concurrency is not None and use.fleet >= limits.concurrency:
+            yield self._full(scope, use.fleet, limits.concurrency)
+        if limits.rate_limit is not None and use.starts >= limits.rate_limit:
+            yield _rate(scope, use.starts, self._opens(stopped, now))
+
+    @cached_property
+    def _limits_of_keys(self) -> dict[str, Any]:
+        full = [key for key, free in self.capacity.keys.items() if free <= 0]
+        return Limit.objects.using(self.using).with_usage().in_bulk(full)
+
+    def _runs(self) -> QuerySet[Any]:
+        runs: QuerySet[Any] = WorkflowStatus.objects.using(self.using).filter(queue=self.queue.name)
+        return runs
+
+    def _opens(self, stopped: StoppedBy, now: datetime) -> datetime | None:
+        seconds = seconds_to_next_start(self.queue.name, self.limits, stopped, 0.0, self.using)
+        return None if seconds is None else now + timedelta(seconds=max(seconds, 0.0))
+
+    def _full(self, scope: Scope, count: int, most: int) -> Reason:
+        if most <= 0:
+            return _zero(scope.name, scope.names)
+        words = {"count": count, "most": most, "name": scope.name}
+        facts: dict[str, Any] = {"used": count, "limit": most, **scope.names}
+        if _blocks_itself(scope):
+            return Reason(
+                cause=Cause.LIMIT_BLOCKS_ITSELF,
+                text=_("All %(most)s places of %(name)s are held by runs that wait for runs without one.")
+                % words,
+                todo=_("raise the limit, or start the children under another queue or limit key."),
+                holders=_longest(scope.runs),
+                **facts,
+            )
+        text = _("%(count)s of %(most)s run for %(name)s.") % words
+        latest = scope.runs.filter(claim_seq__isnull=False).order_by("-claim_seq")
+        return Reason(
+            cause=Cause.LIMIT_FULL,
+            text=text,
+            since=latest.values_list("started_at", flat=True).first(),
+            holders=_longest(scope.runs),
+            **facts,
+        )
+
+
+def _in_partition(partition: str | None) -> Q:
+    return Q(partition_key__isnull=True) if partition is None else Q(partition_key=partition)
+
+
+def _rate(scope: Scope, starts: int, opens: datetime | None) -> Reason:
+    rate = scope.limits.rate
+    if rate is None or rate.limit <= 0:
+        return _zero(scope.name, scope.names)
+    words = {"count": starts, "most": rate.limit, "period": in_words(rate.period), "name": scope.name}
+    text = _("%(count)s of %(most)s starts in %(period)s for %(name)s.") % words
+    return Reason(cause=Cause.RATE_FULL, text=text, until=opens, used=starts, limit=rate.limit, **scope.names)
+
+
+def _zero(name: str, names: dict[str, Any]) -> Reason:
+    text = _("The limit of %(name)s is 0.") % {"name": name}
+    return Reason(cause=Cause.LIMIT_IS_ZERO, text=text, todo=_("raise the limit."), limit=0, **names)
+
+
+def _longest(runs: QuerySet[Any]) -> tuple[str, ...]:
+    running = runs.filter(claim_seq__isnull=False)
+    return tuple(running.order_by("claim_seq").values_list("pk", flat=True)[:MOST_HOLDERS])
+
+
+def _blocks_itself(scope: Scope) -> bool:
+    """Return whether all holders of a limit wait only for runs that hold it too, or need it to start."""
+    running = scope.runs.filter(claim_seq__isnull=False)
+    holders = list(running.values("pk", "status", "wake_at", "wait_topic")[: MOST_EXAMINED + 1])
+    if not 0 < len(holders) <= MOST_EXAMINED:
+        return False
+    awaited = Q()
+    for holder in holders:
+        waits_for = _awaited(holder)
+        if waits_for is None:
+            return False
+        awaited |= waits_for
+    others = scope.runs.model._default_manager.using(scope.runs.db).filter(awaited, completed_at=None)
+    needs_a_place = scope.runs.filter(claim_seq__isnull=True, status__in=[Status.ENQUEUED, Status.DELAYED])
+    free = others.exclude(pk__in=[holder["pk"] for holder in holders]).exclude(
+        pk__in=needs_a_place.values("pk")
+    )
+    return not free.exists()
+
+
+def _awaited(holder: dict[str, Any]) -> Q | None:
+    """Return a filter for the runs that the holder waits for, or None if it can go on without them."""
+    if holder["status"] != Status.WAITING or holder["wake_at"] is not None:
+        return None
+    kind, _space, workflow_id = (holder["wait_topic"] or "").partition(" ")
+    if kind == "run":
+        return Q(pk=workflow_id)
+    return Q(parent=holder["pk"]) if kind == "children" else None

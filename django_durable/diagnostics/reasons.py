@@ -1,0 +1,169 @@
+"""The reasons why a run is not running, and the workers that could run it."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from enum import StrEnum
+from typing import Any
+
+from django.utils.formats import date_format
+from django.utils.timezone import is_aware, localtime
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from django_durable.claims.identity import WorkerIdentity
+from django_durable.database import routing
+from django_durable.database.statements import ClockTimestamp
+from django_durable.models import AppVersion, Executor, WorkflowStatus
+
+NAMED = 3  # the most versions that a message names
+
+
+class Cause(StrEnum):
+    """What keeps a run from running."""
+
+    NO_QUEUE = "no_queue"
+    PAUSED = "paused"
+    NO_WORKER = "no_worker"
+    NO_VERSION = "no_version"
+    NO_CODE = "no_code"
+    LIMIT_IS_ZERO = "limit_is_zero"
+    LIMIT_BLOCKS_ITSELF = "limit_blocks_itself"
+    LIMIT_FULL = "limit_full"
+    RATE_FULL = "rate_full"
+    WORKERS_FULL = "workers_full"
+    IN_LINE = "in_line"
+    NEXT = "next"
+    DELAYED = "delayed"
+    RETRY = "retry"
+    SLEEPING = "sleeping"
+    MESSAGE = "message"
+    EVENT = "event"
+    RUN = "run"
+    WORKER_SILENT = "worker_silent"
+    EXPIRED = "expired"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Reason:
+    """One reason why a run is not running, as a sentence and as separate fields.
+
+    `todo` says what a person has to do. If it is empty, the wait ends by itself, at `until` if that is known.
+    `holders` are the ids of the runs that hold the limit, oldest first. `runs` are the ids of the runs that
+    this one waits for, and `because` says why the first of them is waiting.
+    """
+
+    cause: Cause
+    text: str
+    todo: str = ""
+    since: datetime | None = None
+    until: datetime | None = None
+    used: int | None = None
+    limit: int | None = None
+    queue: str | None = None
+    limit_key: str | None = None
+    topic: str | None = None
+    holders: tuple[str, ...] = ()
+    runs: tuple[str, ...] = ()
+    because: tuple[Reason, ...] = ()
+
+    @property
+    def needs_you(self) -> bool:
+        """Whether the wait ends only if a person acts."""
+        return bool(self.todo)
+
+    @property
+    def ending(self) -> str:
+        """A sentence that says how the wait ends: by an action, at a time, or by itself."""
+        if self.todo:
+            return _("Needs you: %(todo)s") % {"todo": self.todo}
+        time = {"time": "" if self.until is None else in_full(self.until)}
+        if self.cause in BY_OTHERS:
+            latest = _("Ends when that comes, at %(time)s at the latest.") % time
+            return latest if self.until else _("Ends when that comes.")
+        return _("Ends at %(time)s.") % time if self.until else _("Ends by itself.")
+
+    def because_of(self, run: str, because: tuple[Reason, ...]) -> Reason:
+        """Return a copy that lists the awaited `run` first, with the reasons why that run waits."""
+        return replace(self, runs=(run, *(other for other in self.runs if other != run)), because=because)
+
+    def __str__(self) -> str:
+        since = [_("Since %(time)s.") % {"time": in_full(self.since)}] if self.since is not None else []
+        return " ".join([self.text, *since, self.ending])
+
+
+BY_OTHERS = frozenset({Cause.MESSAGE, Cause.EVENT, Cause.RUN})
+
+
+def in_full(instant: datetime) -> str:
+    """The time of day, with the date unless that is today, in the current time zone."""
+    local = localtime(instant) if is_aware(instant) else instant
+    if local.date() == (localtime() if is_aware(instant) else datetime.now()).date():
+        return f"{local:%H:%M:%S}"
+    return f"{date_format(local, 'DATE_FORMAT')}, {local:%H:%M:%S}"
+
+
+class AbleWorkers:
+    """A snapshot of the registered workers, and of which ones hold a valid lease."""
+
+    def __init__(self, using: str) -> None:
+        self.using = using
+        workers: list[Any] = list(Executor.objects.using(using).annotate(clock=ClockTimestamp()))
+        self.registered = {worker.pk: worker for worker in workers}
+        self.with_lease = [worker for worker in workers if worker.lease_expires_at > worker.clock]
+        self.alive = [worker for worker in self.with_lease if worker.is_worker]
+        newest = AppVersion.objects.using(using).order_by("-promoted_at").values_list("name", flat=True)
+        self.newest: str | None = newest.first()
+
+    def serving(self, queue: str) -> list[Executor]:
+        return [worker for worker in self.alive if worker.serves(queue)]
+
+    def missing(self, run: WorkflowStatus) -> Reason | None:
+        """Return why no live worker could claim the run, or None if one could."""
+        if self.able(run):
+            return None
+        serving = self.serving(run.queue)
+        return self._other_versions(run, serving) if serving else self._nobody(run.queue)
+
+    def able(self, run: WorkflowStatus) -> list[Executor]:
+        """Return the live workers that could claim the run if they had a free slot."""
+        return [
+            worker for worker in self.serving(run.queue) if self._identity(worker).may_start(run.app_version)
+        ]
+
+    def have(self, version: str, queue: str) -> bool:
+        """Return whether a live worker serves the queue and accepts runs of this version."""
+        return any(self._identity(worker).may_start(version) for worker in self.serving(queue))
+
+    def _identity(self, worker: Executor) -> WorkerIdentity:
+        return WorkerIdentity(worker.id, worker.app_version, self.newest in (None, worker.app_version))
+
+    def _nobody(self, queue: str) -> Reason:
+        if self.alive:
+            text = _("No worker serves queue '%(queue)s'.") % {"queue": queue}
+            todo = _("start a worker for this queue.")
+        else:
+            text = _("No worker is alive.")
+            todo = _("start a worker: manage.py run_queues.")
+            if self.using != routing.main():
+                todo = todo.replace("run_queues", f"run_queues --database {self.using}")
+        return Reason(cause=Cause.NO_WORKER, text=text, todo=todo, queue=queue)
+
+    def _other_versions(self, run: WorkflowStatus, serving: Sequence[Executor]) -> Reason:
+        wanted = run.app_version or self.newest
+        counted = Counter(worker.app_version for worker in serving).most_common(NAMED)
+        there = ", ".join(
+            ngettext("%(count)s has %(version)s", "%(count)s have %(version)s", count)
+            % {"count": count, "version": version}
+            for version, count in counted
+        )
+        return Reason(
+            cause=Cause.NO_VERSION,
+            text=_("No worker of the queue has version %(wanted)s; %(there)s.")
+            % {"wanted": wanted, "there": there},
+            todo=_("start a worker of that version, or fork the run to another one."),
+            queue=run.queue,
+        )

@@ -1,0 +1,65 @@
+"""Warns when parents hold all places of a limit while they wait for children that need one."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Sequence
+from functools import lru_cache
+
+from django_durable.core.run import Run
+from django_durable.diagnostics.reasons import Cause
+from django_durable.diagnostics.waiting import why_waiting
+from django_durable.models import Queue, WorkflowStatus
+
+logger = logging.getLogger("django_durable.enqueue")
+_logged: set[tuple[str, str]] = set()  # the database and the limit
+
+
+def warn_of_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
+    """Warn, once per limit, if a run holds a place in a limit while it waits for runs that need one."""
+    if awaited:
+        _warn_of_queue(run.queue, awaited, using)
+        _warn_of_limit(run, awaited, using)
+
+
+def _warn_of_limit(run: Run, awaited: Sequence[str], using: str) -> None:
+    """Warn if waiting runs, including this one, fill a key's limit, so that none can continue."""
+    if run.limit_key is None or (using, f"limit {run.limit_key}") in _logged:
+        return
+    same_key = WorkflowStatus.objects.using(using).filter(pk__in=awaited, limit_key=run.limit_key)
+    for workflow_id in same_key.filter(claim_seq=None, completed_at=None).values_list("pk", flat=True)[:1]:
+        if any(reason.cause is Cause.LIMIT_BLOCKS_ITSELF for reason in why_waiting(workflow_id, using)):
+            _logged.add((using, f"limit {run.limit_key}"))
+            logger.warning(
+                "workflow %r waits forever for %r: both have the limit key %r, and runs that wait take all "
+                "its places; raise that limit, or start what is waited for without this key",
+                run.id,
+                workflow_id,
+                run.limit_key,
+                extra={"event": "starvation", "workflow_id": run.id, "limit_key": run.limit_key},
+            )
+
+
+def _warn_of_queue(queue: str, awaited: Sequence[str], using: str) -> None:
+    """Warn of a wait within a queue that counts waiting runs: enough such parents deadlock it."""
+    if (using, f"queue {queue}") in _logged:
+        return
+    concurrency = _counting_those_that_wait(queue, using)
+    if concurrency is None:
+        return
+    if WorkflowStatus.objects.using(using).filter(pk__in=awaited, queue=queue).exists():
+        _logged.add((using, f"queue {queue}"))
+        logger.warning(
+            "in queue %r runs that wait count toward its concurrency of %s, so that many parents that wait "
+            "for children in it wait forever: start the children in another queue, or set "
+            "waiting_holds_slot=False",
+            queue,
+            concurrency,
+        )
+
+
+@lru_cache(maxsize=1000)
+def _counting_those_that_wait(queue: str, using: str) -> int | None:
+    """Return the queue's concurrency if waiting runs count toward it. The first result is cached."""
+    counting = Queue.objects.using(using).filter(pk=queue, waiting_holds_slot=True)
+    return counting.values_list("concurrency", flat=True).first()

@@ -1,0 +1,302 @@
+"""Explains why a run or a queue is waiting."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from functools import cached_property
+from typing import Any
+from uuid import UUID
+
+from django.db.models import QuerySet
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from django_durable.claims.identity import WorkerIdentity
+from django_durable.claims.limited import LimitedClaim
+from django_durable.claims.readers import FrontReader
+from django_durable.claims.usage import OldestInFlight, UsageCounter
+from django_durable.conf import settings
+from django_durable.core.states import FINAL, Status
+from django_durable.database import statements
+from django_durable.database.statements import ClockTimestamp
+from django_durable.diagnostics.limits import FullLimits
+from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, in_full
+from django_durable.exceptions import WorkflowNotFound
+from django_durable.models import Queue, WorkflowStatus
+from django_durable.payloads.errors import summary
+from django_durable.planner.limits import QueueLimits
+
+NO_CODE = ("UnknownWorkflow", "UnknownSerialization")
+MISSED_HEARTBEATS = 2  # after this many, a worker is reported as silent
+MOST_RUNS = 5  # the most awaited runs that a reason names
+MOST_SPACES = 20  # bounds the spaces that are tried when a run id is parsed from a topic
+
+IDLE_WORKER = WorkerIdentity(UUID(int=0))  # an imaginary idle worker that may start any version
+SLOTS = 100
+MOST_AHEAD = 10_000  # the most runs that are counted ahead of a run
+MOST_LEFT = 10_000  # the most rows that `left_behind` reads
+DEEPEST = 5  # how far to follow a chain of runs that wait for other runs
+NOT_READ = ("input", "output", "attributes", "headers")
+
+
+def why_delayed(run: Any) -> Reason:
+    """Explain why a delayed run is not queued yet."""
+    if run.seq is not None and run.error and summary(run.error).type.endswith(NO_CODE):
+        text = _("No worker that tried it has the code of workflow '%(name)s'.") % {"name": run.name}
+        todo = _("start a worker that has the code, or cancel the run.")
+        return Reason(cause=Cause.NO_CODE, text=text, todo=todo, until=run.delay_until)
+    if run.delay_until <= run.clock:
+        text = _("It is due: a worker will queue it.")
+        return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
+    if run.attempt:
+        text = _("It failed %(attempt)s of %(most)s times, and is tried again.")
+        words = {"attempt": run.attempt, "most": run.max_attempts}
+        return Reason(cause=Cause.RETRY, text=text % words, until=run.delay_until)
+    return Reason(cause=Cause.DELAYED, text=_("It starts later."), until=run.delay_until)
+
+
+def why_suspended(run: Any, using: str) -> Reason:
+    """Explain what a suspended run waits for."""
+    if run.wake_at is not None and run.wake_at <= run.clock:
+        text = _("Its wait is over: it continues when a worker has a free slot.")
+        return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
+    if not run.wait_topic:
+        return Reason(cause=Cause.SLEEPING, text=_("It sleeps."), until=run.wake_at)
+    kind, _space, rest = run.wait_topic.partition(" ")
+    if kind == "message":
+        text = _("It waits for a message on topic '%(topic)s'.") if rest else _("It waits for a message.")
+        return Reason(cause=Cause.MESSAGE, text=text % {"topic": rest}, topic=rest, until=run.wake_at)
+    if kind == "event":
+        return _event(rest, run, using)
+    return _runs(kind, rest, run, using)
+
+
+def silent_worker(run: Any, workers: AbleWorkers) -> Reason | None:
+    """Return a reason if the run's worker is gone or has missed its heartbeats, else None."""
+    worker = workers.registered.get(run.executor_id)
+    longest_silence = MISSED_HEARTBEATS * settings().heartbeat_interval
+    if worker is None:
+        text, since, until = _("The worker that ran it is gone."), None, None
+    elif (
+        run.clock - worker.heartbeat_at
+    ).total_seconds() <= longest_silence and worker in workers.with_lease:
+        return None
+    else:
+        text = _("Its worker %(worker)s is silent.") % {"worker": worker}
+        since = worker.heartbeat_at
+        until = worker.lease_expires_at if worker in workers.with_lease else None
+    others = [other for other in workers.alive if other is not worker]
+    todo = "" if others else _("start a worker: it recovers the runs of the lost one.")
+    if others:
+        text = " ".join([text, _("Another one takes over.")])
+    return Reason(cause=Cause.WORKER_SILENT, text=text, todo=todo, since=since, until=until)
+
+
+def _event(rest: str, run: Any, using: str) -> Reason:
+    """Explain a wait for an event; `rest` is the publisher's run id and the key, which may have spaces."""
+    words = rest.split(" ")
+    ids = [" ".join(words[:count]) for count in range(1, min(len(words), MOST_SPACES))]
+    found = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("pk", flat=True).first()
+    publisher = found or words[0]
+    key = rest.removeprefix(publisher).strip()
+    text = _("It waits for event '%(key)s' of run %(id)s.") % {"key": key, "id": publisher}
+    return Reason(cause=Cause.EVENT, text=text, topic=key, runs=(publisher,), until=run.wake_at)
+
+
+def _runs(kind: str, rest: str, run: Any, using: str) -> Reason:
+    if kind == "run":
+        text = _("It waits for the result of run %(id)s.") % {"id": rest}
+        return Reason(cause=Cause.RUN, text=text, runs=(rest,), until=run.wake_at)
+    children = WorkflowStatus.objects.using(using).filter(parent=run.pk, completed_at=None)
+    ids = tuple(children.order_by("created_at", "pk").values_list("pk", flat=True)[: MOST_RUNS + 1])
+    if kind == "children":
+        count = len(ids) if len(ids) <= MOST_RUNS else children.count()
+        text = ngettext(
+            "It waits for %(count)s run that it started.",
+            "It waits for %(count)s runs that it started.",
+            count,
+        )
+        facts = {"used": count, "runs": ids[:MOST_RUNS], "until": run.wake_at}
+        return Reason(cause=Cause.RUN, text=text % {"count": count}, **facts)
+    others = [topic.partition(" ")[2] for topic in run.wait_topics or () if topic.startswith("run ")]
+    text = _("It waits for the first of several: messages, events or other runs.")
+    runs = tuple(dict.fromkeys([*others, *ids]))[:MOST_RUNS]
+    return Reason(cause=Cause.MESSAGE, text=text, runs=runs, until=run.wake_at)
+
+
+def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
+    """Return why a run is waiting, reasons that need a person first; empty if it runs or has ended."""
+    run = _readable(WorkflowStatus.objects.using(using).filter(pk=workflow_id)).first()
+    if run is None:
+        raise WorkflowNotFound(workflow_id)
+    return WhyWaiting([run], using).of(run)
+
+
+def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
+    """Return why the first queued run of a queue is waiting; empty if no run is queued."""
+    line = WorkflowStatus.objects.using(using).filter(queue=queue, line__isnull=False)
+    first = _readable(line.order_by("rank", "line")).first()
+    return () if first is None else WhyWaiting([first], using).of(first)
+
+
+def reasons_in_brief(ids: Sequence[str], using: str) -> dict[str, tuple[Reason, ...]]:
+    """Return why each of these runs is waiting, for lists: without positions in the queue."""
+    runs = list(_readable(WorkflowStatus.objects.using(using).filter(pk__in=ids)))
+    why = WhyWaiting(runs, using, in_brief=True)
+    return {run.pk: why.of(run) for run in runs}
+
+
+def _next_to_start(queue: str, using: str) -> list[str]:
+    """Return the ids that a worker with many free slots would claim now, without taking any."""
+    found = statements.fetch("select_queues_with_work", {"queues": [queue], **IDLE_WORKER.ready}, using)
+    if not found or (limits := QueueLimits(*found[0][1:])).paused:
+        return []
+    counter = UsageCounter(
+        queue, limits, SLOTS, executor=IDLE_WORKER.executor, using=using, oldest=OldestInFlight()
+    )
+    planner = LimitedClaim(FrontReader(queue, IDLE_WORKER.ready, using), counter, IDLE_WORKER).preview()
+    return [row.id for row in planner.plan]
+
+
+class WhyWaiting:
+    """Explains why several runs are waiting, and reads the data that they share only once.
+
+    Each run needs an attribute `clock`: the database time at which it was read.
+    """
+
+    def __init__(self, runs: Sequence[Any], using: str, *, in_brief: bool = False, depth: int = 0) -> None:
+        """With `in_brief`, for lists, skip positions in the queue and the reasons of awaited runs."""
+        self.runs = [run for run in runs if run.status not in FINAL]
+        self.using = using
+        self.in_brief = in_brief
+        self.depth = depth
+        self._limits: dict[str, FullLimits] = {}
+
+    def of(self, run: Any) -> tuple[Reason, ...]:
+        """Return why the run is waiting, with the reasons that need a person first."""
+        found = list(self._reasons(run)) if run.status not in FINAL else []
+        return tuple(sorted(found, key=lambda reason: not reason.needs_you))
+
+    @cached_property
+    def workers(self) -> AbleWorkers:
+        return AbleWorkers(self.using)
+
+    @cached_property
+    def queues(self) -> dict[str, Queue]:
+        names = {run.queue for run in self.runs}
+        return {queue.name: queue for queue in Queue.objects.using(self.using).filter(pk__in=names)}
+
+    def _reasons(self, run: Any) -> Iterator[Reason]:
+        if run.status == Status.PENDING:
+            silent = silent_worker(run, self.workers)
+            if silent is not None:
+                yield silent
+            return
+        obstacles = list(self._obstacles(run))
+        yield from obstacles
+        if run.status == Status.ENQUEUED:
+            yield from self._in_line(run, is_held=bool(obstacles))
+        elif run.status == Status.DELAYED:
+            yield why_delayed(run)
+        else:
+            yield self._awaits(run)
+
+    def _obstacles(self, run: Any) -> Iterator[Reason]:
+        """Yield the reasons that need a person: a missing or paused queue, or no suitable worker."""
+        queue = self.queues.get(run.queue)
+        if queue is None:
+            text = _("There is no queue '%(queue)s'.") % {"queue": run.queue}
+            yield Reason(cause=Cause.NO_QUEUE, text=text, todo=_("make the queue."), queue=run.queue)
+        elif queue.paused_at is not None:
+            text = _("Queue '%(queue)s' is paused.") % {"queue": run.queue}
+            todo, since = _("unpause the queue."), queue.paused_at
+            yield Reason(cause=Cause.PAUSED, text=text, todo=todo, since=since, queue=run.queue)
+        missing = self.workers.missing(run)
+        if missing is not None:
+            yield missing
+
+    def _in_line(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
+        if run.expires_at is not None and run.expires_at <= run.clock:
+            text = _("It has expired, and will be cancelled.")
+            yield Reason(cause=Cause.EXPIRED, text=text, since=run.expires_at)
+            return
+        full = self._full_limits(run) if run.queue in self.queues else []
+        yield from full
+        if not self.in_brief:
+            yield from self._position(run, is_held=is_held or bool(full))
+
+    def _full_limits(self, run: Any) -> list[Reason]:
+        if run.queue not in self._limits:
+            of_queue = [each for each in self.runs if each.queue == run.queue]
+            self._limits[run.queue] = FullLimits(self.queues[run.queue], of_queue, self.using)
+        limits = self._limits[run.queue]
+        found = list(limits.of(run))
+        of_workers = limits.of_workers(run, self.workers.able(run))
+        return found if of_workers is None else [*found, of_workers]
+
+    def _position(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
+        """Yield how many runs are ahead of this one, or that the next claim would take it."""
+        if not is_held and run.pk in _next_to_start(run.queue, self.using):
+            yield self._next(run)
+            return
+        line = WorkflowStatus.objects.using(self.using).filter(queue=run.queue, line__isnull=False)
+        count = sum(
+            ahead[: MOST_AHEAD + 1].count()
+            for ahead in (line.filter(rank__lt=run.rank), line.filter(rank=run.rank, line__lt=run.line))
+        )
+        if count:
+            first = line.order_by("rank", "line").values_list("created_at", flat=True).first()
+            yield _behind(run.queue, count, "" if first is None else in_full(first))
+
+    def _next(self, run: Any) -> Reason:
+        able = self.workers.able(run)
+        running = WorkflowStatus.objects.using(self.using).filter(executor__in=[worker.pk for worker in able])
+        count = running.count()
+        text = ngettext(
+            "It is next: the worker of the queue takes it when a slot is free; %(count)s run there now.",
+            "It is next: one of %(workers)s workers takes it when a slot is free; %(count)s run there now.",
+            len(able),
+        )
+        words = {"workers": len(able), "count": count}
+        return Reason(cause=Cause.NEXT, text=text % words, queue=run.queue, used=count)
+
+    def _awaits(self, run: Any) -> Reason:
+        wait = why_suspended(run, self.using)
+        if not wait.runs or self.in_brief or self.depth >= DEEPEST:
+            return wait
+        others = _readable(WorkflowStatus.objects.using(self.using).filter(pk__in=wait.runs))
+        for other in others.order_by("created_at", "pk"):
+            because = WhyWaiting([other], self.using, depth=self.depth + 1).of(other)
+            if because:
+                return wait.because_of(other.pk, because)
+        return wait
+
+
+def left_behind(queue: str, using: str) -> Counter[str]:
+    """Count by version the suspended runs that hold limit capacity and whose version no worker has."""
+    waiting = WorkflowStatus.objects.using(using).filter(
+        queue=queue, status=Status.WAITING, claim_seq__isnull=False, app_version__isnull=False
+    )
+    found = Counter(waiting.values_list("app_version", flat=True)[:MOST_LEFT])
+    workers = AbleWorkers(using)
+    return Counter({version: count for version, count in found.items() if not workers.have(version, queue)})
+
+
+def _behind(queue: str, count: int, since: str) -> Reason:
+    words = {"count": count, "queue": queue, "since": since}
+    if count > MOST_AHEAD:
+        words["count"] = MOST_AHEAD
+        text = _("More than %(count)s are ahead in queue '%(queue)s'; the first waits since %(since)s.")
+    else:
+        text = ngettext(
+            "%(count)s is ahead in queue '%(queue)s', and waits since %(since)s.",
+            "%(count)s are ahead in queue '%(queue)s'; the first waits since %(since)s.",
+            count,
+        )
+    return Reason(cause=Cause.IN_LINE, text=text % words, queue=queue, used=count)
+
+
+def _readable(runs: QuerySet[Any]) -> QuerySet[Any]:
+    readable: QuerySet[Any] = runs.defer(*NOT_READ).annotate(clock=ClockTimestamp())
+    return readable

@@ -1,0 +1,117 @@
+"""Shortens and escapes values for messages, and suggests names for misspelled ones."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Mapping
+from difflib import get_close_matches
+from typing import Any
+
+# Characters that break a line, control a terminal or reorder the text around them, and lone surrogates.
+CONTROLS = re.compile(r"[\x00-\x08\x0a-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
+
+# option names of other job queues, and their equivalents here
+OTHER_NAMES = {
+    "attempts": "max_attempts",
+    "autoretry_for": "retry_on",
+    "concurrency": "max_running",
+    "countdown": "delay",
+    "dedup_id": "deduplication_id",
+    "eta": "run_at",
+    "expires": "expires_in",
+    "job_id": "id",
+    "max_retries": "max_attempts",
+    "max_running": "concurrency",
+    "queue_name": "queue",
+    "queueing_lock": "deduplication_id",
+    "retries": "max_attempts",
+    "retry": "max_attempts",
+    "retry_backoff": "backoff",
+    "retry_delay": "interval",
+    "schedule_at": "run_at",
+    "schedule_in": "delay",
+    "soft_time_limit": "timeout",
+    "state": "status",
+    "task_id": "id",
+    "time_limit": "timeout",
+    "tries": "max_attempts",
+    "wait": "delay",
+}
+OF_LIMITS = "a queue or a limit_key has the limits: DURABLE['QUEUES'], Limit.objects.set()"
+ELSEWHERE = {  # options that are configured somewhere else
+    "concurrency": OF_LIMITS,
+    "cron": "@schedule(cron=…) starts a workflow by the clock",
+    "max_running": OF_LIMITS,
+    "rate_limit": OF_LIMITS,
+}
+OF_ATTEMPTS = "; it counts the first call, so 3 retries are max_attempts=4"
+
+
+def excerpt(text: str, limit: int) -> str:
+    """Return the text as a plain str, without its middle if it is longer than `limit` characters."""
+    text = "".join(["", text])
+    if len(text) <= limit:
+        return text
+    half = limit // 2
+    return f"{text[:half]}\n… {len(text) - 2 * half} characters left out …\n{text[-half:]}"
+
+
+def legible(text: str) -> str:
+    """Escape lone surrogates and NUL, so that any column, page or log accepts the text."""
+    return text.encode("utf-8", "backslashreplace").decode("utf-8").replace("\0", "\\x00")
+
+
+def escape_controls(text: str, *, newline: str = "\\n") -> str:
+    """Escape the characters that could forge a line or control a terminal; `newline` replaces line feeds."""
+    return CONTROLS.sub(lambda found: newline if found[0] == "\n" else ascii(found[0])[1:-1], text)
+
+
+def escape_controls_in_json(text: str) -> str:
+    """Escape the control characters that `json.dumps(ensure_ascii=False)` leaves in one line of JSON."""
+    return CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
+
+
+def shown(name: str) -> str:
+    """Quote an id or name for an error message; one of valid length is not shortened."""
+    return quoted(name, 260)
+
+
+def quoted(value: object, limit: int = 80) -> str:
+    """Return a shortened repr for an error message, or the value's type if repr() raises."""
+    try:
+        text = repr(value)
+    except Exception:
+        return f"of type {type(value).__name__}"
+    return text if len(text) <= limit else f"{text[:limit]}…"
+
+
+def first_line(error: BaseException) -> str:
+    """Return the first line of an error's message, or of its repr if the message is empty."""
+    return (str(error).strip() or repr(error)).splitlines()[0]
+
+
+def closest(name: str, known: Iterable[str]) -> str | None:
+    """Return the known name that is most like `name`, or None if none is similar."""
+    return next(iter(get_close_matches(name, known, n=1)), None)
+
+
+def did_you_mean(name: str | None, *, as_sentence: bool = False) -> str:
+    """Return a clause that suggests `name` at the end of a message; empty without a name."""
+    return f"{'Did' if as_sentence else '; did'} you mean {shown(name)}?" if name else ""
+
+
+def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
+    """Return a hint for an unknown name: the closest match, where to set it, or all known names."""
+    meant = OTHER_NAMES.get(name)
+    close = meant if meant in known else closest(name, known)
+    if not close and name in ELSEWHERE:
+        return f"; {ELSEWHERE[name]}"
+    if not close:
+        return f"; known {kind}: {', '.join(known)}"
+    return did_you_mean(close) + (OF_ATTEMPTS if meant == close == "max_attempts" else "")
+
+
+def refuse_unknown(decorator: str, given: Mapping[str, Any], known: Collection[str]) -> None:
+    """Raise TypeError for options that a decorator does not have."""
+    for name in given:
+        raise TypeError(f"@{decorator} has no option {name!r}{suggestion(name, known)}")

@@ -1,0 +1,220 @@
+"""Requeues the runs of workers that have crashed or are stopping.
+
+An executor is lost when its lease has expired. One worker at a time recovers it: the worker locks the
+executor's row while it requeues a batch of runs, and deletes the row when no run is left. An owner of runs
+that has no executor row (an *orphan*) is lost too, after one lease period in which it may prove alive.
+A frozen worker may still hold locks on its runs; recovery ends the sessions that hold them.
+
+No worker can renew its lease during a database outage. So a worker that was cut off gives the others a grace
+period to renew theirs before it treats any as lost.
+"""
+
+from __future__ import annotations
+
+import logging
+import math
+import time
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from uuid import UUID
+
+from django.db import Error
+
+from django_durable.claims.rates import uncount_starts
+from django_durable.conf import settings
+from django_durable.core.run import Run
+from django_durable.core.states import PARKED
+from django_durable.database import statements
+from django_durable.database.errors import ErrorKind, kind_of
+from django_durable.database.notifications import give_notice
+from django_durable.database.statements import uuid_array
+from django_durable.models import Executor
+from django_durable.models.transitions import announce, skipping_refused_runs
+from django_durable.runs.tasks import send_finished_on_commit
+from django_durable.runs.waits import wake_waiters
+from django_durable.signals import executor_lost
+
+BATCH = 200
+LONGEST_PASS = 1.0  # seconds that one pass may take
+LONGEST_GAP = 0.5  # fraction of a lease; a longer gap between passes may be an outage that hit others too
+ENDED = "Ended database session %d, in which a worker that lost its lease kept runs locked"
+NOT_ENDED = "A worker that lost its lease keeps runs locked, and its database session cannot be ended: %s"
+
+logger = logging.getLogger("django_durable.worker")
+
+
+@dataclass(slots=True)
+class Recovered:
+    """The result of one recovery pass; executors whose runs are locked are `left` to the next pass."""
+
+    executors: list[UUID] = field(default_factory=list)
+    left: set[UUID] = field(default_factory=set)
+    returned: int = 0
+    parked: int = 0
+    is_cut_short: bool = False
+
+    @property
+    def runs(self) -> int:
+        return self.returned + self.parked
+
+
+class Recovery:
+    """Recovers the runs of lost workers; needs no slot or leader, so any number of workers can run it."""
+
+    def __init__(
+        self,
+        using: str,
+        lease: float,
+        batch: int = BATCH,
+        *,
+        grace: float = 0.0,
+        clock: Callable[[], float] = time.monotonic,
+    ) -> None:
+        """Times are seconds; the database must be reachable for `grace` before a worker counts as lost."""
+        self.using = using
+        self.lease = lease
+        self.batch = batch
+        self.grace = grace
+        self.clock = clock
+        self._orphans: dict[UUID, float] = {}
+        self._reached_since = -math.inf  # since when the database has been reachable without a long gap
+        self._reached_last = math.inf
+
+    def run_once(self) -> Recovered:
+        """Recover the runs of lost workers for up to about a second, one batch per transaction."""
+        try:
+            lost = statements.fetch("select_lost_workers", {}, self.using)
+            return self._recover(lost) if self._could_all_renew() else Recovered()
+        except Error:
+            self._reached_last = -math.inf
+            raise
+
+    def _could_all_renew(self) -> bool:
+        """Return whether the database was reachable for `grace`; a stall of this process restarts it."""
+        now = self.clock()
+        if now - self._reached_last > self.lease * LONGEST_GAP:
+            self._reached_since = now
+            self._orphans.clear()
+        self._reached_last = now
+        return now - self._reached_since >= self.grace
+
+    def _recover(self, lost: list[tuple[UUID, bool]]) -> Recovered:
+        done = Recovered()
+        until = time.monotonic() + LONGEST_PASS
+        orphans = self._expired_orphans([executor for executor, is_registered in lost if not is_registered])
+        has_crashed = any(is_registered for _, is_registered in lost)
+        while has_crashed and self._recover_one(done):
+            if time.monotonic() > until:
+                done.is_cut_short = True
+                break
+        for orphan in orphans:
+            while not done.is_cut_short and self._recover_orphan(orphan, done):
+                done.is_cut_short = time.monotonic() > until
+        for executor in done.executors:
+            executor_lost.send_robust(Executor, executor=executor, successor=None)
+        if done.left:
+            self._end_frozen_sessions(done.left)
+        return done
+
+    def _end_frozen_sessions(self, executors: set[UUID]) -> None:
+        """Roll back transactions that these executors have left idle, so the next pass gets their runs."""
+        params = {"executors": uuid_array(executors), "seconds": self.lease}
+        try:
+            sessions = statements.fetch("delete_frozen_sessions", params, self.using)
+        except Error as error:
+            if kind_of(error) is not ErrorKind.BAD_STATEMENT:  # such as a missing privilege
+                raise
+            logger.warning(NOT_ENDED, error, extra={"event": "frozen_session"})
+            return
+        for pid, was_ended in sessions:
+            if was_ended:
+                logger.warning(ENDED, pid, extra={"event": "frozen_session"})
+
+    def _recover_one(self, done: Recovered) -> bool:
+        """Lock one lost executor and recover a batch of its runs; return False if none is available."""
+        return skipping_refused_runs(partial(self._recover_first, done), self.using)
+
+    def _recover_first(self, done: Recovered, refused: list[str]) -> bool:
+        lost = statements.fetch("lock_crashed_workers", {"batch": len(done.left) + 1}, self.using)
+        executor = next((found for (found,) in lost if found not in done.left), None)
+        if executor is None:
+            return False
+        if self._requeue(executor, done, refused):
+            return True
+        if forget(executor, self.using):
+            done.executors.append(executor)
+        else:
+            done.left.add(executor)
+        return True
+
+    def _recover_orphan(self, orphan: UUID, done: Recovered) -> bool:
+        return skipping_refused_runs(partial(self._requeue, orphan, done), self.using)
+
+    def _requeue(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
+        """Requeue or park one batch of the executor's runs; return whether more may be left."""
+        rows = requeue_runs_of(executor, self.batch, self.using, refused=refused)
+        parked = sum(status == PARKED for _, status in rows)
+        done.parked += parked
+        done.returned += len(rows) - parked
+        return len(rows) >= self.batch
+
+    def _expired_orphans(self, found: list[UUID]) -> list[UUID]:
+        """Return the owners that have had no executor row for at least one lease period."""
+        now = self.clock()
+        self._orphans = {orphan: self._orphans.get(orphan, now) for orphan in found}
+        return [orphan for orphan, since in self._orphans.items() if now - since >= self.lease]
+
+
+def requeue_runs_of(
+    executor: UUID, batch: int, using: str, *, refused: Sequence[str] = ()
+) -> list[tuple[str, str]]:
+    """Requeue or park an executor's runs in the open transaction; return their ids and new statuses."""
+    params = {
+        "executor": executor,
+        "batch": batch,
+        "max_claims": settings().max_recovery_attempts + 1,
+        "refused": list(refused),
+    }
+    rows = statements.fetch("update_runs_of_crashed", params, using)
+    parked = [workflow_id for workflow_id, status in rows if status == PARKED]
+    returned = [workflow_id for workflow_id, status in rows if status != PARKED]
+    wake_waiters(parked, using)
+    announce("park", parked, using)
+    send_finished_on_commit(parked, using)
+    announce("recover", returned, using)
+    if returned:
+        give_notice(using)
+    return rows
+
+
+def forget(executor: UUID, using: str) -> bool:
+    """Remove the row of an executor that owns nothing; False if it still owns a run."""
+    return bool(statements.fetch("delete_worker", {"executor": executor}, using))
+
+
+def release(runs: Sequence[Run], using: str, unstarted: Collection[Run] = ()) -> set[str]:
+    """Requeue the runs without counting their claims; return the ids of those the worker still owned.
+
+    The starts of the `unstarted` runs no longer count toward rate limits either.
+    """
+    if not runs:
+        return set()
+    return skipping_refused_runs(lambda refused: _release(runs, refused, unstarted, using), using)
+
+
+def _release(
+    runs: Sequence[Run], refused: Collection[str], unstarted: Collection[Run], using: str
+) -> set[str]:
+    given = [run for run in runs if run.id not in refused]
+    uncount_starts([run.fence for run in unstarted if run.id not in refused], using)
+    params = {
+        "ids": [run.id for run in given],
+        "tokens": [run.token for run in given],
+        "unstarted": [run.id for run in unstarted],
+    }
+    released = {workflow_id for (workflow_id,) in statements.fetch("update_released", params, using)}
+    announce("release", released, using)
+    if released:
+        give_notice(using)
+    return released

@@ -1,0 +1,74 @@
+"""Queues the runs that are due, and cancels those that are overdue."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass
+
+from django_durable.database import statements
+from django_durable.database.notifications import give_notice
+from django_durable.exceptions import WorkflowCancelled
+from django_durable.models.transitions import announce, skipping_refused_runs
+from django_durable.payloads.errors import describe
+from django_durable.runs.tasks import send_finished
+from django_durable.runs.waits import wake_waiters
+
+BATCH = 500
+
+
+@dataclass(frozen=True, slots=True)
+class OverdueRuns:
+    """The ids of the runs that one pass cancelled; after a full batch, more may be left."""
+
+    timed_out: tuple[str, ...]
+    expired: tuple[str, ...]
+
+    @property
+    def total(self) -> int:
+        return len(self.timed_out) + len(self.expired)
+
+
+def cancel_overdue(using: str, batch: int = BATCH) -> OverdueRuns:
+    """Cancel one batch of timed-out runs and one of expired runs, the longest overdue first."""
+    timed_out = _cancel("time_out", "update_past_deadline", "deadline", using, batch)
+    if timed_out:
+        give_notice(using)  # A waiting run may have held a slot of a limit.
+    return OverdueRuns(timed_out, _cancel("expire", "update_expired", "expired", using, batch))
+
+
+def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> tuple[str, ...]:
+    params = {"batch": batch, "error": describe(WorkflowCancelled("", reason))}
+
+    def cancel(refused: list[str]) -> tuple[str, ...]:
+        rows = statements.fetch(statement, params | {"refused": refused}, using)
+        cancelled = tuple(workflow_id for (workflow_id,) in rows)
+        wake_waiters(cancelled, using)
+        announce(verb, cancelled, using)
+        return cancelled
+
+    cancelled = skipping_refused_runs(cancel, using)
+    send_finished(cancelled, using)
+    return cancelled
+
+
+def enqueue_delayed(using: str, batch: int = BATCH) -> Counter[str]:
+    """Queue the delayed runs that are due, at most `batch` in all; returns how many joined each queue."""
+    return _enqueue("promote", "update_delayed_now_due", using, batch)
+
+
+def enqueue_woken(using: str, batch: int = BATCH) -> Counter[str]:
+    """Queue the woken runs that gave up their place, at most `batch` for each queue; returns how many."""
+    return _enqueue("wake", "update_woken_now_due", using, batch)
+
+
+def _enqueue(verb: str, statement: str, using: str, batch: int) -> Counter[str]:
+    """Move one batch, the earliest first. All workers can do so at once, as only one gets each row."""
+
+    def move(refused: list[str]) -> list[tuple[str, str]]:
+        rows = statements.fetch(statement, {"batch": batch, "refused": refused}, using)
+        announce(verb, [workflow_id for workflow_id, _ in rows], using)
+        if rows:
+            give_notice(using)
+        return rows
+
+    return Counter(queue for _, queue in skipping_refused_runs(move, using))

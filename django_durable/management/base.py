@@ -1,0 +1,118 @@
+"""The base class of the commands: their database, their errors and their output."""
+
+from __future__ import annotations
+
+import pkgutil
+from argparse import ArgumentParser
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext
+from importlib import import_module
+from typing import Any
+
+from django.core.exceptions import ImproperlyConfigured, ObjectDoesNotExist
+from django.core.management.base import BaseCommand, CommandError, OutputWrapper
+from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connections
+from django.db.migrations.loader import MigrationLoader
+from django.db.migrations.recorder import MigrationRecorder
+
+from django_durable.database import routing
+from django_durable.database.errors import OLD_TABLES, code_of
+from django_durable.exceptions import DurableError
+from django_durable.exceptions.messages import escape_controls, first_line
+from django_durable.management.broken_pipe import exit_on_broken_pipe
+from django_durable.management.output import table
+from django_durable.models import Queue
+
+NOT_MIGRATED = (
+    "the tables in the database {!r} are older than this release ({} is missing): run `manage.py migrate{}`"
+)
+
+
+def require_postgres(alias: str) -> None:
+    """Raise CommandError unless the alias exists and is a PostgreSQL database."""
+    if alias not in connections:
+        raise CommandError(f"DATABASES has no {alias!r}; it has {', '.join(connections)}")
+    vendor = connections[alias].vendor
+    if vendor != "postgresql":
+        raise CommandError(f"database {alias!r} is {vendor}; the queues need PostgreSQL")
+
+
+def add_database_option(*parsers: ArgumentParser, default: str = "the main one") -> None:
+    for parser in parsers:
+        parser.add_argument("--database", metavar="ALIAS", help=f"the database to work on ({default})")
+
+
+@contextmanager
+def chosen(given: str | None) -> Iterator[str]:
+    """Yield the alias to work on, and turn database errors in the block into a one-line CommandError."""
+    try:
+        alias = given or routing.current()
+        require_postgres(alias)
+        with routing.DatabaseScope(alias, pinned=True) if given else nullcontext():
+            yield alias
+    except ImproperlyConfigured as error:
+        raise CommandError(str(error)) from None
+    except (DatabaseError, InterfaceError) as error:
+        hint = _migrate(given or routing.current()) if code_of(error) in OLD_TABLES else ""
+        raise CommandError(f"database error: {first_line(error)}{hint}") from None
+
+
+def _migrate(alias: str) -> str:
+    where = "" if alias == DEFAULT_DB_ALIAS else f" --database {alias}"
+    return f"; run `manage.py migrate{where}`"
+
+
+class EscapedOutput(OutputWrapper):
+    """Escapes control characters, which stored text may contain. Colours and `ending` are not escaped."""
+
+    def __init__(self, output: OutputWrapper) -> None:
+        super().__init__(output._out, output.ending)
+        self.style_func = output.style_func
+
+    def write(
+        self, msg: str = "", style_func: Callable[[str], str] | None = None, ending: str | None = None
+    ) -> None:
+        super().write(escape_controls(msg, newline="\n"), style_func, ending)
+
+
+class DurableCommand(BaseCommand):
+    """A command whose subclasses implement `work()`; the package's errors become a CommandError."""
+
+    requires_system_checks = ["durable"]  # other checks may query a database that is down
+
+    def handle(self, *args: Any, **options: Any) -> None:
+        self.stdout, self.stderr = EscapedOutput(self.stdout), EscapedOutput(self.stderr)
+        try:
+            with chosen(options.get("database")) as using, exit_on_broken_pipe():
+                self.work(using, options)
+        except (DurableError, ObjectDoesNotExist) as error:
+            raise CommandError(escape_controls(str(error))) from None
+        except CommandError as error:
+            error.args = (escape_controls(str(error), newline="\n"),)
+            raise
+
+    def work(self, using: str, options: dict[str, Any]) -> None:
+        raise NotImplementedError
+
+    def write_table(self, heads: tuple[str, ...], rows: Sequence[Sequence[object]]) -> None:
+        head, *lines = table(heads, rows)
+        self.stdout.write(head, self.style.MIGRATE_HEADING)
+        for line in lines:
+            self.stdout.write(line)
+
+
+def missing_migrations(using: str) -> list[str]:
+    """Return the migrations of this app that the database lacks.
+
+    The list is empty if the tables are created without migrations, as in some projects' tests.
+    """
+    label = Queue._meta.app_label
+    module, _ = MigrationLoader.migrations_module(label)
+    connection = connections[using]
+    if module is None:
+        return []
+    own = {each.name for each in pkgutil.iter_modules(import_module(module).__path__) if each.name[0] != "_"}
+    applied = {name for app, name in MigrationRecorder(connection).applied_migrations() if app == label}
+    if not applied and Queue._meta.db_table in connection.introspection.table_names():
+        return []
+    return sorted(own - applied)

@@ -1,0 +1,138 @@
+"""Exports and imports a run with all its records as one JSON document."""
+
+from __future__ import annotations
+
+import json
+import sys
+from datetime import MAXYEAR, MINYEAR, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+from django.core.exceptions import ValidationError
+from django.core.management.base import CommandError
+from django.db import DataError, IntegrityError, models, transaction
+from django.utils import timezone
+
+from django_durable.core.durations import LONGEST_DURATION
+from django_durable.core.states import FINAL, Status
+from django_durable.core.validators import check_identifier
+from django_durable.database.clock import aware
+from django_durable.exceptions.messages import first_line, quoted
+from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
+
+VERSION = 1
+PARTS: dict[str, type[models.Model]] = {
+    "steps": StepOutput,
+    "events": Event,
+    "event_history": EventHistory,
+    "messages": Message,
+    "streams": StreamEntry,
+}
+BAD_VALUE = (OverflowError, RecursionError, TypeError, ValueError)
+KEYS_OF_PARTS = {"id", "workflow_id"}
+# Columns that tie a run to its queue position, its worker and its wait; they mean nothing elsewhere.
+OF_THIS_PLACE = {
+    *(
+        "seq",
+        "line",
+        "group_line",
+        "enqueued_xid",
+        "claim_token",
+        "cancelled_claim",
+        "claim_seq",
+        "deadline_before_claim",
+        "version_before_claim",
+        "executor_id",
+    ),
+    *("wake_at", "wait_topic", "wait_topics", "deduplication_id", "deadline", "delay_until", "expires_at"),
+    "awaited",
+}
+
+
+def run_document(run: WorkflowStatus) -> dict[str, Any]:
+    using = run._state.db
+    recorded = {
+        name: [
+            _columns(row, KEYS_OF_PARTS) for row in model._default_manager.using(using).filter(workflow=run)
+        ]
+        for name, model in PARTS.items()
+    }
+    return {"django_durable_run": VERSION, "run": _columns(run, OF_THIS_PLACE), **recorded}
+
+
+def read_document(path: str) -> dict[str, Any]:
+    """Read an exported run from a file, or from standard input for "-", in UTF-8, UTF-16 or UTF-32."""
+    try:
+        text = sys.stdin.buffer.read() if path == "-" else Path(path).read_bytes()
+        document = json.loads(text)  # detects the encoding from the first bytes
+    except OSError as error:
+        raise CommandError(f"{path} cannot be read: {error.strerror}") from None
+    except UnicodeDecodeError:
+        raise CommandError(f"{path} is neither in UTF-8 nor in UTF-16 or UTF-32: save it as UTF-8") from None
+    except (RecursionError, ValueError) as error:
+        raise CommandError(f"{path} is not a JSON document: {error}") from None
+    if not isinstance(document, dict) or "django_durable_run" not in document:
+        raise CommandError(f"{path} is not an exported run")
+    if document["django_durable_run"] != VERSION:
+        raise CommandError(f"{path} comes from a newer version, which this one cannot read")
+    return document
+
+
+def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None) -> WorkflowStatus:
+    """Insert an exported run atomically. An unfinished run is imported as cancelled and can be resumed."""
+    try:
+        run: WorkflowStatus = _row(WorkflowStatus, document["run"], OF_THIS_PLACE)
+        run.pk = check_identifier("workflow id", new_id or run.pk)
+        if run.status not in FINAL:
+            run.status, run.completed_at = Status.CANCELLED, timezone.now()
+        rows = [
+            _row(model, row, KEYS_OF_PARTS, workflow_id=run.pk)
+            for name, model in PARTS.items()
+            for row in document[name]
+        ]
+    except KeyError as error:
+        raise CommandError(f"the document is incomplete: it lacks {error}") from None
+    except (*BAD_VALUE, AttributeError, ValidationError) as error:
+        raise CommandError(f"the document cannot be read: {quoted(error, 300)}") from None
+    with transaction.atomic(using=using):
+        if WorkflowStatus.objects.using(using).filter(pk=run.pk).exists():
+            raise CommandError(f"there is a run {run.pk!r} already; give another id by --id")
+        try:
+            run.save(using=using, force_insert=True)
+            for row in rows:
+                row.save(using=using, force_insert=True)
+        except (*BAD_VALUE, DataError, IntegrityError) as error:
+            raise CommandError(f"the document does not fit: {first_line(error)}") from None
+    return run
+
+
+def _columns(row: models.Model, without: set[str]) -> dict[str, Any]:
+    fields = [field for field in row._meta.concrete_fields if not field.generated]
+    return {field.attname: _plain(row, field) for field in fields if field.attname not in without}
+
+
+def _plain(row: models.Model, field: Any) -> Any:
+    value = getattr(row, field.attname)
+    if isinstance(value, datetime):
+        return aware(value).isoformat()
+    if value is None or isinstance(value, str | int | float | dict | list):
+        return value
+    return field.value_to_string(row)
+
+
+def _row(model: type[models.Model], columns: dict[str, Any], without: set[str], **more: Any) -> Any:
+    fields = {field.attname: field for field in model._meta.concrete_fields if field.attname not in without}
+    read = {name: _read(fields[name], value) for name, value in columns.items() if name in fields}
+    return model(**read, **more)
+
+
+def _read(field: Any, given: Any) -> Any:
+    """Convert a column, and reject values that PostgreSQL accepts but that would break the row's readers."""
+    value = given if isinstance(field, models.JSONField) else field.to_python(given)
+    if field.default is dict and not isinstance(value, dict):
+        raise ValueError(f"{field.name} must be a JSON object")
+    if isinstance(value, datetime) and not MINYEAR < value.year < MAXYEAR:
+        raise ValueError(f"{field.name} is out of range")
+    if isinstance(value, timedelta) and abs(value) > LONGEST_DURATION:
+        raise ValueError(f"{field.name} is longer than {LONGEST_DURATION.days} days")
+    return value

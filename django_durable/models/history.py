@@ -1,0 +1,137 @@
+"""The records of a run: its checkpoints, events, messages and streams."""
+
+from __future__ import annotations
+
+from django.db import models
+from django.db.models import Q
+
+from django_durable.models.base import OnPostgreSQL
+from django_durable.models.workflow import WorkflowStatus
+
+
+class StepOutput(models.Model):
+    """One checkpoint: the result or error of a run's durable call number `step`."""
+
+    pk = models.CompositePrimaryKey("workflow_id", "step")
+    workflow = models.ForeignKey(
+        WorkflowStatus, on_delete=models.CASCADE, db_constraint=False, db_index=False, related_name="steps"
+    )
+    step = models.IntegerField(db_comment="Number of the durable call, from 1")
+    name = models.TextField()
+    output = models.TextField(null=True)
+    error = models.TextField(null=True)
+    serialization = models.TextField(default="json")
+    child = models.TextField(null=True, db_comment="Id of the workflow this step started or awaited")
+    key = models.TextField(
+        null=True, db_comment="Which task called, or the key given; null: the number tells"
+    )
+    fingerprints = models.TextField(null=True, db_comment="Of an enqueue: hashes of its arguments, as JSON")
+    attempts = models.IntegerField(default=1)
+    started_at = models.DateTimeField()
+    completed_at = models.DateTimeField()
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_step_output"
+
+    def __str__(self) -> str:
+        return f"{self.workflow_id} {self.step} {self.name}"
+
+
+class Event(models.Model):
+    """The current value of one key of a run."""
+
+    pk = models.CompositePrimaryKey("workflow_id", "key")
+    workflow = models.ForeignKey(
+        WorkflowStatus, on_delete=models.CASCADE, db_constraint=False, db_index=False, related_name="events"
+    )
+    key = models.TextField()
+    value = models.TextField()
+    serialization = models.TextField(default="json")
+    updated_at = models.DateTimeField()
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_event"
+
+    def __str__(self) -> str:
+        return f"{self.workflow_id} {self.key}"
+
+
+class EventHistory(models.Model):
+    """A value that an event had, and the step that set it. Fork and rewind restore events from these."""
+
+    pk = models.CompositePrimaryKey("workflow_id", "key", "step")
+    workflow = models.ForeignKey(
+        WorkflowStatus,
+        on_delete=models.CASCADE,
+        db_constraint=False,
+        db_index=False,
+        related_name="event_history",
+    )
+    key = models.TextField()
+    step = models.IntegerField()
+    value = models.TextField()
+    serialization = models.TextField(default="json")
+    set_at = models.DateTimeField()
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_event_history"
+
+    def __str__(self) -> str:
+        return f"{self.workflow_id} {self.key} {self.step}"
+
+
+class Message(models.Model):
+    """One message to a run, in the order of `id` within its topic."""
+
+    id = models.BigAutoField(primary_key=True)
+    workflow = models.ForeignKey(
+        WorkflowStatus, on_delete=models.CASCADE, db_constraint=False, db_index=False, related_name="messages"
+    )
+    topic = models.TextField(default="")
+    payload = models.TextField()
+    serialization = models.TextField(default="json")
+    idempotency_key = models.TextField(null=True)
+    sent_at = models.DateTimeField()
+    consumed_step = models.IntegerField(null=True, db_comment="Step that received it; null: not yet received")
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_message"
+        indexes = [
+            models.Index(fields=["workflow", "topic", "id"], name="durable_mailbox"),
+        ]
+        constraints = [
+            models.UniqueConstraint(
+                fields=["workflow", "idempotency_key"],
+                condition=Q(idempotency_key__isnull=False),
+                name="durable_message_once",
+            ),
+        ]
+
+    def __str__(self) -> str:
+        return f"{self.workflow_id} {self.topic} {self.id}"
+
+
+class StreamEntry(models.Model):
+    """One value of a stream; `closes` marks its end."""
+
+    pk = models.CompositePrimaryKey("workflow_id", "key", "position")
+    workflow = models.ForeignKey(
+        WorkflowStatus,
+        on_delete=models.CASCADE,
+        db_constraint=False,
+        db_index=False,
+        related_name="stream_entries",
+    )
+    key = models.TextField()
+    position = models.BigIntegerField()
+    step = models.IntegerField()
+    value = models.TextField(null=True)
+    serialization = models.TextField(default="json")
+    closes = models.BooleanField(default=False)
+    written_at = models.DateTimeField()
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_stream_entry"
+
+    def __str__(self) -> str:
+        return f"{self.workflow_id} {self.key} {self.position}"

@@ -1,0 +1,151 @@
+"""Brings the tables up to date after `migrate` and `loaddata`.
+
+They are written after each migrate. A declared queue is owned by the code: its limits are set anew each time.
+One that is not declared any more keeps its limits and its workflows, and can be edited again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from functools import partial
+from typing import Any
+
+from django.apps import apps as installed
+from django.core.exceptions import ImproperlyConfigured, ValidationError
+from django.db import connections, models, router, transaction
+from django.db.models.signals import post_save
+
+from django_durable.conf import settings
+from django_durable.core.validators import check_identifier
+from django_durable.database import routing, statements
+from django_durable.database.notifications import give_notice
+from django_durable.exceptions import InvalidIdentifier, InvalidOption
+from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.models import DEFAULT_QUEUE, Queue
+from django_durable.models.base import to_field_type
+from django_durable.models.workflow import WorkflowStatus
+from django_durable.registry import workflows
+
+DECLARABLE_FIELDS = {
+    field.name: field for field in Queue._meta.concrete_fields if field.editable and field.name != "name"
+}
+
+
+def declared_queues() -> list[Queue]:
+    """The queues of DURABLE['QUEUES'], unsaved; raises ImproperlyConfigured, naming queue and limit."""
+    return [_declared(name, limits) for name, limits in settings().queues.items()]
+
+
+def sync_queues(*, using: str, apps: Any = installed, **_: object) -> None:
+    """Write the default queue and the declared ones, if this database has their table by now."""
+    try:
+        table = apps.get_model(Queue._meta.app_label, "Queue")
+    except LookupError:
+        return  # all migrations of the app were reversed
+    if connections[using].vendor == "postgresql" and router.allow_migrate_model(using, table):
+        _write(table._default_manager.using(using), _declared_in(using))
+
+
+def make_missing(using: str) -> None:
+    """Create the default and declared queues that are missing, as after a flush or a settings override."""
+    there = set(Queue.objects.using(using).values_list("name", flat=True))
+    missing = [queue for queue in _declared_in(using) if queue.name not in there]
+    for queue in missing:
+        queue.code_owned = True
+    if DEFAULT_QUEUE not in there and routing.holds_queue(using, DEFAULT_QUEUE):
+        missing.append(Queue(name=DEFAULT_QUEUE))
+    Queue.objects.using(using).bulk_create(missing, ignore_conflicts=True)
+    if missing:
+        give_notice(using)
+
+
+def not_as_declared(using: str) -> Iterator[str]:
+    """Describe the queues that differ from the settings, and missing queues that workflows name."""
+    if Queue._meta.db_table not in connections[using].introspection.table_names():
+        return  # not migrated yet
+    rows = {queue.name: queue for queue in Queue.objects.using(using)}
+    declared = _declared_in(using)
+    for queue in declared:
+        row = rows.get(queue.name)
+        limits = [
+            limit for limit in DECLARABLE_FIELDS if row and getattr(row, limit) != getattr(queue, limit)
+        ]
+        if row is None:
+            yield f"queue {queue.name!r} of DURABLE['QUEUES'] is not in the database {using!r}"
+        elif limits:
+            shown = ", ".join(f"{name}={getattr(row, name)}, not {getattr(queue, name)}" for name in limits)
+            yield f"queue {queue.name!r} is not as DURABLE['QUEUES'] says: it has {shown}"
+    known = {DEFAULT_QUEUE, *rows, *(queue.name for queue in declared)}
+    for function in workflows:
+        name = function.options.queue
+        if name is not None and name not in known and routing.holds_queue(using, name):
+            yield (
+                f"workflow {function.name!r} is for the queue {function.options.queue!r}, which does not "
+                "exist: its runs would wait; declare it in DURABLE['QUEUES']"
+            )
+
+
+def _declared_in(using: str) -> list[Queue]:
+    return [queue for queue in declared_queues() if routing.holds_queue(using, queue.name)]
+
+
+def _write(rows: models.QuerySet[Any], declared: list[Queue]) -> None:
+    with transaction.atomic(using=rows.db):
+        if routing.holds_queue(rows.db, DEFAULT_QUEUE):
+            rows.get_or_create(name=DEFAULT_QUEUE)
+        for queue in declared:
+            limits = {limit: getattr(queue, limit) for limit in DECLARABLE_FIELDS}
+            rows.update_or_create(name=queue.name, defaults={**limits, "code_owned": True})
+        left = rows.filter(code_owned=True).exclude(name__in=[queue.name for queue in declared])
+        left.update(code_owned=False)
+
+
+def _declared(name: str, limits: Mapping[str, Any]) -> Queue:
+    place = f"DURABLE['QUEUES'][{quoted(name)}]"
+    if not isinstance(limits, Mapping):
+        raise ImproperlyConfigured(f"{place} must be a dict of limits; it is {quoted(limits)}")
+    queue = Queue(name=name, **{limit: _value(place, limit, value) for limit, value in limits.items()})
+    try:
+        check_identifier("queue name", name)
+        queue.full_clean(validate_unique=False, validate_constraints=False)
+    except ValidationError as error:
+        raise ImproperlyConfigured(f"{place}: {_in_one_line(error)}") from None
+    except InvalidIdentifier as error:
+        raise ImproperlyConfigured(f"{place}: {error}") from None
+    return queue
+
+
+def _value(place: str, limit: str, value: object) -> Any:
+    if limit not in DECLARABLE_FIELDS:
+        hint = suggestion(limit if isinstance(limit, str) else "", DECLARABLE_FIELDS, "limits")
+        raise ImproperlyConfigured(f"{place} has no limit {quoted(limit)}{hint}")
+    try:
+        return to_field_type(f"{place}[{limit!r}]", DECLARABLE_FIELDS[limit], value)
+    except InvalidOption as fault:
+        raise ImproperlyConfigured(str(fault)) from None
+
+
+def _in_one_line(error: ValidationError) -> str:
+    return " ".join(f"{field}: {' '.join(messages)}" for field, messages in error.message_dict.items())
+
+
+def register() -> None:
+    post_save.connect(_note, sender=WorkflowStatus, dispatch_uid="django_durable.loaded_runs")
+
+
+def _note(raw: bool, using: str, **_: Any) -> None:
+    """Schedule `take_over()` for the commit when a run is loaded from a fixture (`raw`)."""
+    connection = transaction.get_connection(using)
+    if raw and not any(isinstance(call, _FollowUp) for _, call, *_ in connection.run_on_commit):
+        transaction.on_commit(_FollowUp(take_over, using), using=using)
+
+
+class _FollowUp(partial[None]):
+    """A commit callback with its own type, so that it is registered only once per transaction."""
+
+
+def take_over(using: str) -> None:
+    """Advance the sequences past the loaded runs, update their transaction ids and notify the workers."""
+    statements.fetch("select_raised_sequences", {}, using)
+    statements.change("update_enqueued_xids", {}, using)
+    give_notice(using)

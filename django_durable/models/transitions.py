@@ -1,0 +1,99 @@
+"""Sends the signal `transition` inside the transaction that changes a run's status."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Callable, Collection, Sequence
+from contextlib import AbstractContextManager, nullcontext
+from typing import Any, TypeVar
+
+from django.db import transaction
+
+from django_durable.core.run import Run
+from django_durable.database import statements
+from django_durable.database.errors import is_connection_lost
+from django_durable.database.retry import bounded
+from django_durable.exceptions import Refused
+from django_durable.models.workflow import WorkflowStatus
+from django_durable.signals import transition
+
+MOST_REFUSALS = 20  # refusals allowed per batch; each one repeats the batch
+
+logger = logging.getLogger("django_durable.maintenance")
+R = TypeVar("R")
+
+
+def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
+    """Call `act(ids_to_skip)` in its own transaction and return the result.
+
+    If a receiver refuses a run, the call is repeated without it. Raises Refused after too many refusals.
+    """
+    refused: list[str] = []
+    while True:
+        try:
+            with bounded(using):
+                return act(refused)
+        except Refused as refusal:
+            if len(refused) >= MOST_REFUSALS:
+                raise
+            refused.append(refusal.workflow_id)
+            _log(refusal)
+
+
+def _log(refusal: Refused) -> None:
+    extra = {"event": "refused", "workflow_id": refusal.workflow_id, "verb": refusal.verb}
+    logger.error("%s; it is tried again later", refusal, exc_info=refusal, extra=extra)
+
+
+SETTLE = "settle"
+CLAIM = "claim"
+
+
+def has_receivers() -> bool:
+    return bool(transition.has_listeners(WorkflowStatus))
+
+
+def together(using: str) -> AbstractContextManager[Any]:
+    """Return a transaction for a change and its receivers, or a no-op if there are no receivers."""
+    return transaction.atomic(using=using) if has_receivers() else nullcontext()
+
+
+def announce(verb: str, ids: Collection[str], using: str) -> None:
+    """Send `transition` for runs changed in the open transaction; raises Refused to roll it back."""
+    if not ids or not has_receivers():
+        return
+    for run in WorkflowStatus.objects.using(using).filter(pk__in=ids).order_by("pk"):
+        try:
+            transition.send(WorkflowStatus, run=run, verb=verb)
+            statements.refuse_undone("outcome" if verb == SETTLE else verb, using)
+        except Exception as error:
+            if is_connection_lost(error):
+                raise
+            raise Refused(run.id, verb) from error
+
+
+def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
+    """Send `transition` for runs claimed in the open transaction; return the refused runs."""
+    refused: list[Run] = []
+    for run in runs if has_claim_receivers() else ():
+        try:
+            _announce_claim(run, using)
+        except Refused as refusal:
+            _log(refusal)
+            refused.append(run)
+    return refused
+
+
+def _announce_claim(run: Run, using: str) -> None:
+    try:
+        with transaction.atomic(using=using):  # a refusal rolls back only the writes for this run
+            transition.send(Run, run=run, verb=CLAIM)
+            statements.refuse_undone(CLAIM, using)
+    except Exception as error:
+        if is_connection_lost(error):
+            raise
+        raise Refused(run.id, CLAIM) from error
+
+
+def has_claim_receivers() -> bool:
+    return bool(transition.has_listeners(Run))

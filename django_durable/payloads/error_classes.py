@@ -1,0 +1,284 @@
+"""Rebuilds a recorded error's class and the objects that it holds, without running code.
+
+A record describes an object as the copy module takes it apart. Whoever writes a record can name any class, so
+only plain containers, dataclasses, named tuples and the classes listed here get their own type back. Every
+other object becomes a StandIn, which has the object's data and none of its methods.
+"""
+
+from __future__ import annotations
+
+from array import array
+from collections import Counter, OrderedDict, UserDict, UserList, deque
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field, fields
+from datetime import timezone
+from fractions import Fraction
+from functools import lru_cache
+from importlib import import_module
+from ipaddress import IPv4Address, IPv4Interface, IPv4Network, IPv6Address, IPv6Interface, IPv6Network
+from pathlib import Path, PurePosixPath, PureWindowsPath
+from time import struct_time
+from types import GetSetDescriptorType, MemberDescriptorType, SimpleNamespace
+from typing import Any
+
+from django.forms.renderers import get_default_renderer
+from django.forms.utils import ErrorDict, ErrorList
+
+from django_durable.payloads.classes import (
+    HEAP_TYPE,
+    find_class,
+    is_dataclass,
+    is_importable,
+    is_namedtuple,
+    native_base,
+    path_of,
+    set_attribute,
+)
+from django_durable.payloads.supported_types import EXACT
+
+# "obj" is the object on which an AttributeError occurred.
+NOT_STATE = {"__notes__", "__durable_traceback__", "__durable_message__", "__dict__", "__weakref__", "obj"}
+# To suggest a spelling, the traceback module imports the module that an ImportError names (Python 3.12), and
+# reads the file that a SyntaxError names (3.14), if these attributes are set.
+SUGGESTION_HINTS = {ImportError: "name_from", SyntaxError: "_metadata"}
+# Maps a module that creates its exception classes lazily to a function that makes it create them.
+MAKERS_OF_CLASSES: dict[str, Callable[[], None]] = {}
+
+BUILT_IN = (dict, list, str, bytes, int, float, tuple, set, frozenset)
+PLAIN = {*BUILT_IN, *EXACT, type(None)}
+# Containers and values of the standard library. Their constructors only store plain arguments.
+CONSTRUCTORS: dict[type, Callable[..., Any]] = {
+    **{kind: kind for kind in (set, frozenset, range, slice, deque, Counter, OrderedDict, SimpleNamespace)},
+    **{kind: kind for kind in (type(Path()), PurePosixPath, PureWindowsPath, timezone, struct_time)},
+    **{
+        kind: kind
+        for kind in (IPv4Address, IPv4Interface, IPv4Network, IPv6Address, IPv6Interface, IPv6Network)
+    },
+    **{kind: kind for kind in (array, complex)},
+    Fraction: lambda numerator, denominator: Fraction(numerator, denominator),  # "1e999999999" takes hours
+}
+# Classes that only hold data and whose methods `except` blocks use, as in `error.response.json()`. They are
+# created empty, and filled by their own `__setstate__` if they have one.
+DATA_CLASSES = {
+    *(f"collections:{name}" for name in ("ChainMap", "UserDict", "UserList", "UserString")),
+    "django.forms.utils:ErrorDict",
+    "django.forms.utils:ErrorList",
+    "django.utils.datastructures:CaseInsensitiveMapping",
+    "email._policybase:Compat32",
+    "email.message:Message",
+    "http.client:HTTPMessage",
+    "http.cookiejar:Cookie",
+    "http.cookiejar:DefaultCookiePolicy",
+    "requests.cookies:RequestsCookieJar",
+    "requests.models:PreparedRequest",
+    "requests.models:Request",
+    "requests.models:Response",
+    "requests.structures:CaseInsensitiveDict",
+    *(
+        f"{httpx}:{name}"
+        for httpx in ("httpx", "httpx2")
+        for name in ("Headers", "Request", "Response", "URL")
+    ),
+    "jsonschema._utils:Unset",
+    "rest_framework.exceptions:ErrorDetail",
+    "urllib3._collections:HTTPHeaderDict",
+    "yaml.error:Mark",
+    "yarl:URL",
+}
+# Containers that keep their members in the attribute `data`, and the type that their stand-ins extend.
+WRAPPERS = {UserDict: dict, UserList: list}
+
+
+def bases_of(kind: type) -> Iterator[str]:
+    """Yield the paths of fallbacks for a class: the importable exceptions that it extends."""
+    for base in kind.__mro__[1:]:
+        if issubclass(base, BaseException) and is_importable(base):
+            yield path_of(base)
+        if base is Exception:
+            return
+
+
+def class_of(data: dict[str, Any], *, in_body: bool) -> type[BaseException] | None:
+    """Return the class of a recorded error, or None if it cannot be restored here.
+
+    In a workflow body, a missing class is replaced by one of the same name that extends the recorded bases.
+    """
+    found = _found(data["type"], importing=in_body)
+    if found is not None:
+        return found if in_body or issubclass(found, Exception) else None
+    bases = [base for path in data.get("bases", []) if (base := _found(path, importing=in_body))]
+    if not in_body or not bases:
+        return None
+    module, _, name = data["type"].partition(":")
+    if module in MAKERS_OF_CLASSES:
+        MAKERS_OF_CLASSES[module]()
+    alike = tuple(kind for kind in _subclasses(bases[0]) if path_of(kind) == data["type"])
+    if len(alike) == 1:
+        return alike[0]
+    names = {"__module__": module, "__qualname__": name}
+    return type(name.rpartition(".")[2], alike or tuple(bases), names)
+
+
+def _found(path: str, *, importing: bool) -> type[BaseException] | None:
+    try:
+        found = find_class(path, importing=importing)
+    except LookupError:
+        return None
+    return found if found is not None and issubclass(found, BaseException) else None
+
+
+def _subclasses(kind: type) -> Iterator[type]:
+    """Yield all subclasses, including those in no module, such as botocore creates for each service."""
+    each: type
+    for each in type.__subclasses__(kind):
+        yield each
+        yield from _subclasses(each)
+
+
+def attributes_of(error: BaseException) -> dict[str, Any]:
+    """Return an error's state apart from `args`: attributes, slots, and C-level fields such as `errno`."""
+    own = {name: value for name, value in vars(error).items() if name not in NOT_STATE}
+    for base in type(error).__mro__:
+        if base.__name__ in ("BaseExceptionGroup", "Exception", "BaseException"):
+            break
+        for name, descriptor in vars(base).items():
+            if isinstance(descriptor, MemberDescriptorType | GetSetDescriptorType) and name not in NOT_STATE:
+                value = getattr(error, name, None)
+                if value is not None or (base.__flags__ & HEAP_TYPE and hasattr(error, name)):
+                    own.setdefault(name, value)
+    return own
+
+
+def drop_suggestion_hints(error: BaseException) -> None:
+    """Make sure that printing a restored error does not open a file or import a module."""
+    for kind, name in SUGGESTION_HINTS.items():
+        if isinstance(error, kind) and hasattr(error, name):
+            set_attribute(error, name, None)
+
+
+def made(kind: type, args: tuple[Any, ...] = ()) -> Any:
+    """Create an error with the `__new__` of its built-in base, so that no code of its own class runs."""
+    native: Any = native_base(kind)
+    return native.__new__(kind, *args)
+
+
+@dataclass
+class Parts:
+    """An object taken apart: the arguments of its class (`call`) or of `__new__`, and what fills it."""
+
+    path: str
+    call: bool
+    new: list[Any]
+    state: Any = None
+    items: list[Any] = field(default_factory=list)
+    pairs: list[tuple[Any, Any]] = field(default_factory=list)
+    texts: dict[str, str] = field(default_factory=dict)  # what "str" and "repr" returned, if known
+
+
+class StandIn:
+    """Replaces an object whose class a record may not instantiate. It has the same name, attributes and text.
+
+    If the object was a kind of dict, list, string or number, so is its stand-in.
+    """
+
+    __parts__: Parts  # to record it again as it was
+
+    def __getattr__(self, name: str) -> Any:
+        if isinstance(self, dict) and name in self:  # many API clients offer their keys as attributes
+            return self[name]
+        raise AttributeError(
+            f"this {type(self).__name__} was restored from a recorded error and has no {name!r}, only stored "
+            "attributes; to get the real class back, register it with register_exception()"
+        )
+
+    def __str__(self) -> str:
+        return self.__parts__.texts.get("str") or super().__str__()
+
+    def __repr__(self) -> str:
+        if "repr" in self.__parts__.texts:
+            return self.__parts__.texts["repr"]
+        if isinstance(self, BUILT_IN):
+            return super().__repr__()
+        return f"<{type(self).__name__} of a recorded error>"
+
+
+def create(parts: Parts, *, is_registered: bool) -> Any:
+    """Create the object before its state is read, because the state may refer back to it."""
+    kind: Any = _find(parts.path)
+    if kind in CONSTRUCTORS:
+        return CONSTRUCTORS[kind](*_plain(parts.new))
+    if kind is not None and not parts.call and is_namedtuple(kind):
+        return tuple.__new__(kind, parts.new)
+    is_passive = kind is not None and not parts.call and (is_registered or is_dataclass(kind))
+    if is_passive and native_base(kind) is object:
+        return object.__new__(kind)
+    base: Any = next((each for each in BUILT_IN if kind is not None and issubclass(kind, each)), object)
+    stored_as = list if base in (set, frozenset) else base
+    content = [argument for argument in parts.new[:1] if type(argument) is stored_as]
+    if kind is not None and parts.path in DATA_CLASSES:
+        return base.__new__(kind, *content)
+    base = next((WRAPPERS[each] for each in WRAPPERS if kind is not None and issubclass(kind, each)), base)
+    stand_in = _stand_in_class(parts.path, base)(*content)
+    stand_in.__parts__ = parts
+    return stand_in
+
+
+def fill(value: Any, parts: Parts) -> None:
+    """Give a newly created object its attributes and members."""
+    if parts.path in DATA_CLASSES and not isinstance(value, StandIn) and hasattr(value, "__setstate__"):
+        value.__setstate__(parts.state)
+        return
+    attributes = _attributes(value, parts.state)
+    if type(value) in (ErrorDict, ErrorList):  # a record must not choose the templates that render them
+        attributes = {name: part for name, part in attributes.items() if not name.startswith("template_name")}
+        attributes["renderer"] = get_default_renderer()
+    for name, part in attributes.items():
+        set_attribute(value, name, part)
+    if isinstance(value, StandIn) or type(value) in (*CONSTRUCTORS, ErrorDict):
+        if isinstance(value, list | deque):
+            value.extend(parts.items or _wrapped(parts, attributes, list))
+        if isinstance(value, dict):
+            for key, part in parts.pairs or _wrapped(parts, attributes, dict).items():
+                value[key] = part
+
+
+def _wrapped(parts: Parts, attributes: dict[str, Any], base: type) -> Any:
+    """Return the members of an object that extends one of WRAPPERS; any other object has none."""
+    kind, data = _find(parts.path), attributes.get("data")
+    return data if kind is not None and issubclass(kind, (*WRAPPERS,)) and type(data) is base else base()
+
+
+def _find(path: str) -> type | None:
+    if path in DATA_CLASSES:
+        with suppress(ImportError):  # without the library, the object becomes a stand-in
+            import_module(path.partition(":")[0])
+    return find_class(path)
+
+
+def _plain(arguments: list[Any]) -> list[Any]:
+    if not PLAIN.issuperset(map(type, arguments)):
+        raise TypeError("a container can only be made of plain values")
+    return arguments
+
+
+@lru_cache(maxsize=256)
+def _stand_in_class(path: str, base: type) -> type:
+    module, _, qualname = path.partition(":")
+    names = {"__module__": module, "__qualname__": qualname}
+    return type(qualname.rpartition(".")[2], (StandIn, base), names)
+
+
+def _attributes(value: Any, state: Any) -> dict[str, Any]:
+    """Find the attributes in the forms of state that Python, dataclasses and pydantic use."""
+    found: dict[Any, Any] = {}
+    if type(state) is list and is_dataclass(type(value)):  # a frozen dataclass with slots
+        found = dict(zip((each.name for each in fields(value)), state, strict=True))
+    else:
+        for part in state if type(state) is tuple else (state,):  # a tuple holds attributes and slots
+            found |= part if type(part) in (dict, OrderedDict) else {}
+    if type(found.get("__dict__")) is dict:
+        found |= found.pop("__dict__")
+    if isinstance(value, StandIn) and type(found.get("__pydantic_extra__")) is dict:
+        found |= found["__pydantic_extra__"]
+    return {name: part for name, part in found.items() if type(name) is str and name != "__parts__"}

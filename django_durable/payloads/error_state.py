@@ -1,0 +1,311 @@
+"""Stores and restores the arguments and attributes of an error.
+
+Each object is written once, so shared and circular references survive. Objects that no other process could
+rebuild are omitted and listed by name. Credentials, such as those in request headers, are masked.
+`held_objects` decides which classes a record may instantiate.
+"""
+
+from __future__ import annotations
+
+import re
+import threading
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from itertools import islice
+from typing import Any, NamedTuple
+
+from django_durable.exceptions.messages import excerpt, legible, quoted
+from django_durable.payloads import error_classes
+from django_durable.payloads.classes import find_class, is_importable, path_of, set_attribute, type_name
+from django_durable.payloads.error_classes import Parts, StandIn, attributes_of, drop_suggestion_hints, made
+from django_durable.payloads.values import ENCODER, from_json, to_json
+
+SECRET = re.compile(r"authorization|cookie|token|secret|password|api.?key", re.IGNORECASE)
+SECRET_HEADER = re.compile(r"[\w-]{0,40}(authorization|cookie|-token|api-key)", re.IGNORECASE)
+HIDDEN = "********"
+
+ARGUMENT = 16 * 1024  # characters of a text argument; a longer one loses its middle
+TEXT = 64 * 1024  # length of a nested string or bytes value; a longer one is shortened
+SHOWN = 2_000  # the longest str() or repr() of a held object that is stored
+MOST_OBJECTS = 5_000
+DEEPEST = 40
+# A lock belongs to one process, so a restored object gets a new one.
+LOCKS: dict[str, Callable[[], Any]] = {
+    type(make()).__name__: make
+    for make in (threading.Lock, threading.RLock, threading.Condition, threading.Event)
+}
+
+Data = dict[str, Any]
+
+
+def may_name_a_header(first: object) -> bool:
+    return isinstance(first, bytes) or (isinstance(first, str) and SECRET_HEADER.fullmatch(first) is not None)
+
+
+def masked(key: object, value: Any) -> Any:
+    """Return the value, or asterisks in its place if its key names a credential."""
+    if not isinstance(key, str | bytes) or not SECRET.search(f"{key!r}"):
+        return value
+    if isinstance(value, str | bytes):
+        return HIDDEN if isinstance(value, str) else HIDDEN.encode()
+    if isinstance(value, tuple) and value:
+        return (*value[:-1], masked(key, value[-1]))
+    return {} if key == "_cookies" else value
+
+
+class Registered(NamedTuple):
+    dump: Callable[[Any], Any]
+    load: Callable[[Any], Any]
+
+
+REGISTERED: dict[str, Registered] = {}
+
+
+def register_exception(kind: type | str, dump: Callable[[Any], Any], load: Callable[[Any], Any]) -> None:
+    """Record errors of this class and its subclasses as `dump(error)`, and rebuild them with `load`.
+
+    Use it for classes written in C or Rust that keep values where Python cannot set them, and for objects
+    that an error holds, which otherwise come back with their attributes but without their methods. `load`
+    gets stored data, so it must not trust it. To avoid importing a class, pass its path:
+    "package.module:Class".
+    """
+    REGISTERED[kind if isinstance(kind, str) else path_of(kind)] = Registered(dump, load)
+
+
+LOST = object()
+
+
+class Unwritable(TypeError):
+    """No other process could rebuild the object: it is a socket, a generator or of an unimportable class."""
+
+
+class ObjectWriter:
+    """Serializes one error into at most `budget` characters; `lost` names the omitted parts."""
+
+    def __init__(self, budget: int) -> None:
+        self.budget = budget
+        self.lost: list[str] = []
+        self._is_cut = False
+        self._has_masked = False
+        self._objects: list[object] = []  # keeps the objects alive, so that their ids are not reused
+        self._numbers: dict[int, int] = {}
+
+    def write(self, value: Any, depth: int = 0) -> Any:
+        """Convert a value to JSON data; raise Unwritable, or any error from inspecting the value."""
+        kind = type(value)
+        if value is None or kind is bool:
+            return value
+        if kind in (str, bytes):
+            self._is_cut = self._is_cut or len(value) > TEXT
+            return _text(excerpt(value, TEXT) if kind is str else value[:TEXT])
+        if id(value) in self._numbers:
+            return {"number": self._numbers[id(value)]}
+        if depth > DEEPEST or len(self._objects) > MOST_OBJECTS:
+            raise Unwritable("it holds too much")
+        if kind is list or kind is tuple:
+            if len(value) > 1 and may_name_a_header(value[0]):
+                value = self._masked(value[0], value)
+            return {kind.__name__: self._parts(value, depth)}
+        if kind is dict:
+            return {"dict": self._pairs(value.items(), depth)}
+        if issubclass(kind, StandIn):
+            return self._taken_apart(value, value.__parts__, depth)
+        if path := _registered_as(kind):
+            return {"registered": path, "of": self.write(REGISTERED[path].dump(value), depth + 1)}
+        return self._object(value, depth) if depth else self._error(value, depth)
+
+    def _error(self, error: BaseException, depth: int) -> Data:
+        written, state = self._begun(error, depth), attributes_of(error)
+        if depth:
+            args = self._parts(error.args, depth)  # before the state, in the order of ObjectReader
+            return written | {"args": args, "state": {name: self._part(state[name], depth) for name in state}}
+        given = () if isinstance(error, BaseExceptionGroup) else error.args  # members are stored separately
+        args = [self._argument(f"args[{index}]", value) for index, value in enumerate(given)]
+        kept = {name: self._held(name, value) for name, value in state.items()}
+        return written | {"args": args, "state": {name: one for name, one in kept.items() if one is not LOST}}
+
+    def _argument(self, name: str, value: Any) -> Any:
+        """Serialize an argument, or a text in its place: `except` needs only the type of the error."""
+        if isinstance(value, str) and (len(value) > ARGUMENT or not _is_storable(value)):
+            value = excerpt(value, ARGUMENT)
+        written = self._held(name, value)
+        return _text("".join(quoted(value, ARGUMENT))) if written is LOST else written
+
+    def _held(self, name: str, value: Any) -> Any:
+        """Serialize an argument or attribute of the error; return LOST if it fails or is too large."""
+        before, label = len(self._objects), f"{name} ({type_name(type(value))})"
+        self._is_cut = False
+        try:
+            written = _text(value) if type(value) is str else self.write(value, 1)  # never cut this string
+            size = len(ENCODER.encode(written))
+        except Exception:  # the error must be recorded even if inspecting one of its values raises
+            written, size = LOST, self.budget + 1
+        if size > self.budget:
+            self._forget(before)
+            self.lost.append(label)
+            return LOST
+        self.budget -= size
+        self.lost += [f"all of {label}"] if self._is_cut else []
+        return written
+
+    def _part(self, value: Any, depth: int) -> Any:
+        """Serialize a nested value, or a text in its place if that fails."""
+        before = len(self._objects)
+        try:
+            return self.write(value, depth + 1)
+        except Exception:
+            self._forget(before)
+            return _text("".join(quoted(value)))
+
+    def _parts(self, values: Iterable[Any], depth: int) -> list[Any]:
+        return [self._part(value, depth) for value in islice(values, MOST_OBJECTS)]
+
+    def _pairs(self, pairs: Iterable[tuple[Any, Any]], depth: int) -> list[Any]:
+        few = islice(pairs, MOST_OBJECTS)
+        return [self._parts((key, self._masked(key, value)), depth) for key, value in few]
+
+    def _masked(self, key: Any, value: Any) -> Any:
+        shown = masked(key, value)
+        self._has_masked = self._has_masked or shown is not value
+        return shown
+
+    def _forget(self, count: int) -> None:
+        """Forget all but the first `count` objects, because the value that held them is dropped."""
+        for forgotten in self._objects[count:]:
+            del self._numbers[id(forgotten)]
+        del self._objects[count:]
+
+    def _object(self, value: Any, depth: int) -> Any:
+        kind = type(value)
+        if kind.__name__ in LOCKS and kind.__module__ in ("_thread", "threading"):
+            return {"lock": kind.__name__}
+        try:
+            return _text(value)
+        except Exception:  # not a supported type: take it apart as the copy module does
+            if isinstance(value, BaseException):
+                return self._error(value, depth)
+            reduced = value.__reduce_ex__(2)
+        make, args, *rest = reduced if isinstance(reduced, tuple) else (None, ())
+        state, items, pairs = (*rest, None, None, None)[:3]
+        if make is not kind and (getattr(make, "__name__", "") != "__newobj__" or args[0] is not kind):
+            raise Unwritable("a function makes it")
+        new = args if make is kind else args[1:]
+        return self._taken_apart(
+            value, Parts(path_of(kind), make is kind, new, state, items or [], pairs or []), depth
+        )
+
+    def _taken_apart(self, value: Any, parts: Parts, depth: int) -> Data:
+        written = self._begun(value, depth) | {"call": parts.call}
+        written["new"] = self._parts(parts.new, depth)
+        written["state"] = self._part(parts.state, depth)
+        written["items"] = self._parts(parts.items, depth)
+        written["pairs"] = self._pairs(parts.pairs, depth)
+        # A message often formats what the error holds directly. The text would reveal a masked credential.
+        if depth == 1 and not self._has_masked:
+            written["texts"] = parts.texts if isinstance(value, StandIn) else _texts_of(value)
+        return written
+
+    def _begun(self, value: object, depth: int) -> Data:
+        is_known = isinstance(value, StandIn) or is_importable(type(value))
+        if depth and (not is_known or hasattr(value, "__next__")):
+            raise Unwritable("another process could not rebuild it")
+        self._numbers[id(value)] = len(self._objects)
+        self._objects.append(value)
+        return {"class": path_of(type(value))}
+
+
+class ObjectReader:
+    """Reads what an ObjectWriter wrote."""
+
+    def __init__(self) -> None:
+        self._objects: list[Any] = []
+
+    @property
+    def has_stand_ins(self) -> bool:
+        return any(isinstance(each, StandIn) for each in self._objects)
+
+    def error(self, written: Data, make: Callable[[], Any]) -> Any:
+        """Rebuild the outermost error; `make` creates the empty instance and so chooses its class."""
+        error = self._filled(make(), written) if "class" in written else self.read(written)
+        if not issubclass(type(error), BaseException):
+            raise TypeError(f"the record holds a {type_name(type(error))}, not an error")
+        return error
+
+    def read(self, written: Any) -> Any:
+        """Rebuild a value; raise LookupError, TypeError or any error of a class that has changed."""
+        match written:
+            case {"value": text}:
+                return from_json(text)
+            case {"number": number}:
+                return self._objects[number]
+            case {"list": parts}:
+                return self._all(parts)
+            case {"tuple": parts}:
+                return tuple(self._all(parts))
+            case {"dict": pairs}:
+                return {self.read(key): self.read(value) for key, value in pairs}
+            case {"registered": path, "of": part}:
+                return REGISTERED[path].load(self.read(part))
+            case {"lock": name}:
+                return LOCKS[name]()
+            case {"class": path}:
+                return self._made(path, written)
+        return written
+
+    def _filled(self, error: Any, written: Data) -> Any:
+        self._objects.append(error)
+        if args := tuple(self._all(written["args"])):
+            vars(BaseException)["args"].__set__(error, args)
+        for name, part in written["state"].items():
+            set_attribute(error, name, self.read(part))
+        drop_suggestion_hints(error)
+        return error
+
+    def _all(self, parts: list[Any]) -> list[Any]:
+        return [self.read(part) for part in parts]
+
+    def _made(self, path: str, written: Data) -> Any:
+        if "args" in written:
+            return self._filled(made(_error_class(path)), written)
+        number = len(self._objects)
+        self._objects.append(None)
+        parts, kind = Parts(path, bool(written["call"]), self._all(written["new"])), find_class(path)
+        parts.texts = {name: f"{text}" for name, text in written.get("texts", {}).items()}
+        value = error_classes.create(parts, is_registered=kind is not None and bool(_registered_as(kind)))
+        self._objects[number] = value
+        parts.state, parts.items = self.read(written["state"]), self._all(written["items"])
+        parts.pairs = [(self.read(key), self.read(part)) for key, part in written["pairs"]]
+        error_classes.fill(value, parts)
+        return value
+
+
+def _registered_as(kind: type) -> str | None:
+    return next((path for path in map(path_of, kind.__mro__) if path in REGISTERED), None)
+
+
+def _text(value: Any) -> Data:
+    return {"value": to_json(value)}
+
+
+def _texts_of(value: Any) -> dict[str, str]:
+    """Return the results of str() and repr() for a stand-in, unless they only name the object's address."""
+    kind, texts = type(value), {}
+    for name, show in (("str", str), ("repr", repr)):
+        if getattr(kind, f"__{name}__") is not getattr(object, f"__{name}__"):
+            with suppress(Exception):  # the object is still worth recording
+                texts[name] = legible(show(value))
+    return {name: text for name, text in texts.items() if len(text) <= SHOWN}
+
+
+def _is_storable(value: Any) -> bool:
+    try:
+        return bool(to_json(value))
+    except Exception:
+        return False
+
+
+def _error_class(path: str) -> type:
+    kind = find_class(path)
+    if kind is None or not issubclass(kind, BaseException):
+        raise LookupError(f"no exception class {path!r} is loaded")
+    return kind

@@ -1,0 +1,314 @@
+"""Stores errors: `describe` serializes one, `summary` reads it for display, and `restore` rebuilds it.
+
+`describe` accepts any exception, even one whose str() raises, that has ten megabytes, or whose class is local
+to a function. The error of a step is always raised as rebuilt from its record, even the first time, so that
+the `except` clauses of a workflow behave the same on replay.
+"""
+
+from __future__ import annotations
+
+import json
+import traceback
+from collections.abc import Mapping, Sequence
+from contextvars import ContextVar
+from inspect import getattr_static
+from types import FunctionType
+from typing import Any, NamedTuple
+
+from django.core.exceptions import ValidationError
+
+from django_durable.exceptions import ControlFlow, StepFailed, StepRetriesExhausted
+from django_durable.exceptions.messages import excerpt, legible
+from django_durable.exceptions.tracebacks import TracebackNote, leave_out_package
+from django_durable.payloads import third_party  # noqa: F401 - it registers them
+from django_durable.payloads.classes import native_base, path_of, set_attribute, shown, type_name
+from django_durable.payloads.error_classes import bases_of, class_of, drop_suggestion_hints, made
+from django_durable.payloads.error_state import Data, ObjectReader, ObjectWriter
+from django_durable.payloads.supported_types import Codec, add_codec
+from django_durable.payloads.values import ENCODER, from_json, storable
+
+# Sizes in characters; a longer text loses its middle.
+MESSAGE = 16 * 1024
+TRACEBACK = 64 * 1024
+NOTES = 50
+FRAMES = 200  # the innermost frames that are kept of each exception
+RELATIVES = 40  # causes, contexts and group members described with one error
+DEPTH = 20  # the longest chain of causes that is kept
+SIZE_BUDGET = 512 * 1024  # for the arguments and attributes of an error and its relatives
+# The errors that StepRetriesExhausted lists get shorter texts, because each level of nesting is escaped once
+# more. Errors in a list within a list can be displayed, but not rebuilt.
+LISTED_TEXT_DIVISOR = 8
+DEEPEST_LIST = 2
+INSIDE_OTHER_ERROR = -1  # there, a nested error is stored as an object, not as a record of its own
+RECORDED_TRACEBACK = "__durable_traceback__"
+RECORDED_MESSAGE = "__durable_message__"  # set if str() of a restored error may differ from the original's
+
+
+_listing: ContextVar[int] = ContextVar("django_durable_listing_errors", default=0)
+
+
+class Failure(NamedTuple):
+    """The readable parts of an error; `type` is the full name of its class."""
+
+    type: str
+    message: str
+    traceback: str
+
+
+def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> str:
+    """Serialize an error as text, and never raise. `beside` is plain JSON that is stored with it."""
+    try:
+        described = _Description(_listing.get())
+        traceback = described.text(_traceback(error), TRACEBACK)
+        data = {**described.of(error), "traceback": traceback, "beside": {**(beside or {})}}
+        return storable(ENCODER.encode(data))
+    except Exception as fault:
+        return _minimal_record(error, fault)
+
+
+def summary(text: str) -> Failure:
+    """Return the readable parts of a recorded error, and never raise; other text becomes the message."""
+    return _summed(_parsed(text))
+
+
+def beside(text: str) -> Data:
+    """Return the data that was passed to `describe` as `beside`."""
+    kept = _parsed(text).get("beside")
+    return kept if isinstance(kept, dict) else {}
+
+
+def restore(text: str, *, in_body: bool = False) -> BaseException:
+    """Rebuild a recorded error as its own type, or else as StepFailed. Never raises.
+
+    `in_body` is for a workflow body that may catch the error. Then its module is imported if needed, errors
+    such as SystemExit keep their type, and a missing class is replaced by one of the same name and base. An
+    attribute that could not be stored is absent, and such an argument becomes a string; a note names them.
+    """
+    data = _parsed(text)
+    try:
+        return _revived(data, in_body=in_body)
+    except Exception:  # the record is damaged: report the parts that are readable
+        return StepFailed(*_summed(data))
+
+
+def as_recorded(error: BaseException, text: str) -> BaseException:
+    """Rebuild `error` from its record `text` as a replay would, but keep its original traceback."""
+    again = restore(text, in_body=True)
+    waiting = [(again, error)]
+    for rebuilt, original in waiting:
+        rebuilt.__traceback__ = original.__traceback__
+        vars(rebuilt).pop(RECORDED_TRACEBACK, None)
+        waiting += zip(_relatives(rebuilt), _relatives(original), strict=False)
+    return again
+
+
+def _relatives(error: BaseException) -> list[BaseException]:
+    listed = getattr(error, "errors", ()) if isinstance(error, StepRetriesExhausted) else ()
+    return [each for each in (error.__cause__, error.__context__, *listed) if each is not None]
+
+
+class _Description:
+    """Serializes an error and a limited number of its causes, contexts and group members, each once.
+
+    `level` is the number of StepRetriesExhausted lists that enclose the error.
+    """
+
+    def __init__(self, level: int) -> None:
+        self.level = level
+        self.budget = SIZE_BUDGET
+        self.left = RELATIVES
+        self.met: set[int] = set()
+
+    def text(self, text: str, limit: int) -> str:
+        return legible(excerpt(text, limit // LISTED_TEXT_DIVISOR if self.level else limit))
+
+    def of(self, error: BaseException, depth: int = 0) -> Data:
+        self.left -= 1
+        self.met.add(id(error))
+        # The error's own data comes first; related errors get the space that is left.
+        own = self._members(error, depth) if isinstance(error, BaseExceptionGroup) else self._parts(error)
+        return {
+            "type": path_of(type(error)),  # must be the first key: SQL statements expect it there
+            **own,
+            "message": self.text(vars(error).get(RECORDED_MESSAGE) or text_of(error), MESSAGE),
+            "notes": [self.text(note, MESSAGE) for note in _notes(error)],
+            "suppress": error.__suppress_context__,
+            "cause": self._relative(error.__cause__, depth),
+            "context": self._relative(error.__context__, depth),
+        }
+
+    def _parts(self, error: BaseException) -> Data:
+        if self.level >= DEEPEST_LIST or isinstance(error, ControlFlow):
+            return {}
+        token = _listing.set(
+            self.level + 1 if isinstance(error, StepRetriesExhausted) else INSIDE_OTHER_ERROR
+        )
+        try:
+            writer = ObjectWriter(self.budget)
+            parts = {"bases": [*bases_of(type(error))], "whole": writer.write(error), "lost": writer.lost}
+        finally:
+            _listing.reset(token)
+        self.budget = writer.budget
+        return parts
+
+    def _relative(self, error: BaseException | None, depth: int) -> Data | None:
+        if error is None or id(error) in self.met or not self.left or depth >= DEPTH:
+            return None
+        return self.of(error, depth + 1)
+
+    def _members(self, group: BaseExceptionGroup[Any], depth: int) -> Data:
+        """Serialize an exception group; return nothing to rebuild it from if any member is omitted."""
+        members = [self._relative(member, depth) for member in group.exceptions]
+        if None in members:
+            return {}
+        parts = self._parts(group)
+        return {**parts, "group": self.text(group.message, MESSAGE), "members": members}
+
+
+def _revived(data: Data, *, in_body: bool) -> BaseException:
+    error = _of_its_class(data, in_body=in_body) or StepFailed(*_summed(data))
+    for name, attribute in (("cause", "__cause__"), ("context", "__context__")):
+        if data.get(name):
+            vars(BaseException)[attribute].__set__(error, _revived(data[name], in_body=in_body))
+    vars(BaseException)["__suppress_context__"].__set__(error, bool(data.get("suppress")))
+    lost = data.get("lost")
+    lost_notes = [f"not stored with this error: {', '.join(lost)}"] if lost else []
+    if notes := [*data.get("notes", []), *lost_notes]:
+        set_attribute(error, "__notes__", [f"{note}" for note in notes])
+    if data.get("traceback"):
+        set_attribute(error, RECORDED_TRACEBACK, f"{data['traceback']}")
+    return error
+
+
+def _of_its_class(data: Data, *, in_body: bool) -> Any:
+    try:
+        kind = class_of(data, in_body=in_body)
+        members = [_revived(member, in_body=in_body) for member in data.get("members", [])]
+        if kind is None:
+            return None
+        group = (data["group"], members) if members else ()
+        if "whole" in data:
+            reader = ObjectReader()
+            error = reader.error(data["whole"], lambda: made(kind, group))
+            if reader.has_stand_ins:
+                set_attribute(error, RECORDED_MESSAGE, f"{data['message']}")
+            return error
+        return _from_first_format(kind, data, group) if "args" in data or members else None
+    except Exception:  # the class has changed since; its record is still readable
+        return None
+
+
+def _from_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
+    """Rebuild an error in the first release's format, with arguments and attributes as separate texts."""
+    args = group or from_json(data["args"])
+    if type(args) not in (list, tuple):
+        raise TypeError("the arguments of an error must be a list")
+    error = made(kind, tuple(args))
+    native: Any = native_base(kind)
+    native.__init__(error, *args)  # which sets errno and the like
+    if data.get("called"):
+        _imitate_constructor(error, args, f"{data['message']}")
+    for name, text in data["state"].items():
+        set_attribute(error, name, from_json(text))
+    drop_suggestion_hints(error)
+    if isinstance(error, ValidationError):
+        _join(error)
+    return error
+
+
+def _imitate_constructor(error: Any, args: Sequence[Any], message: str) -> None:
+    """Fill an error that was recorded as the arguments of its constructor, which a record may not call.
+
+    Constructors usually keep each argument under the name of its parameter, and pass a message to the base.
+    """
+    if isinstance(error, json.JSONDecodeError) and [*map(type, args)] == [str, str, int]:
+        json.JSONDecodeError.__init__(error, *args)
+        return
+    constructor = getattr_static(type(error), "__init__")
+    if isinstance(constructor, FunctionType):
+        code = constructor.__code__
+        for name, value in zip(code.co_varnames[1 : code.co_argcount], args, strict=False):
+            set_attribute(error, name, value)
+        if code.co_argcount > 1:
+            vars(BaseException)["args"].__set__(error, (message,))
+
+
+def _join(error: Any) -> None:
+    """Rebuild the errors inside a Django ValidationError from their message, code and parameters."""
+    if hasattr(error, "error_dict"):
+        lists = dict.items(error.error_dict)
+        error.error_dict = {field: _joined(rows) for field, rows in lists}
+    elif hasattr(error, "message"):
+        error.error_list = [error]
+    else:
+        error.error_list = _joined(error.error_list)
+
+
+def _joined(rows: Any) -> list[ValidationError]:
+    if type(rows) not in (list, tuple) or any(type(row) not in (list, tuple) for row in rows):
+        raise TypeError("expected a message, a code and parameters for each error")
+    return [ValidationError(*row) for row in rows]
+
+
+def text_of(error: BaseException) -> str:
+    """Return str(error), or a placeholder that names the exception which str() raised."""
+    try:
+        return str(error)
+    except Exception as fault:
+        return f"<str() of this error raised {type_name(type(fault))}>"
+
+
+def _notes(error: BaseException) -> list[str]:
+    notes = getattr(error, "__notes__", None)
+    if not isinstance(notes, list):
+        return []
+    texts = [note for note in notes if isinstance(note, str) and not isinstance(note, TracebackNote)]
+    return texts[:NOTES]
+
+
+def _traceback(error: BaseException) -> str:
+    try:
+        leave_out_package(error)
+        report = traceback.TracebackException(
+            type(error), error, error.__traceback__, limit=-FRAMES, compact=True
+        )
+        text = "".join(report.format())
+    except Exception as fault:
+        text = f"<no traceback: rendering it raised {type_name(type(fault))}>"
+    recorded = vars(error).get(RECORDED_TRACEBACK)
+    return f"{recorded}\nRaised again from its record:\n\n{text}" if isinstance(recorded, str) else text
+
+
+def _minimal_record(error: BaseException, fault: Exception) -> str:
+    """Return a minimal record for an error whose attributes raise when they are inspected."""
+    data = {
+        "type": path_of(type(error)),
+        "message": legible(excerpt(text_of(error), MESSAGE)),
+        "traceback": f"<describing this error raised {type_name(type(fault))}>",
+    }
+    return json.dumps(data)
+
+
+def _parsed(text: str) -> Data:
+    """Parse a record, ensuring type, message and traceback; other text becomes an unknown error's message."""
+    try:
+        data = json.loads(text)
+    except (RecursionError, TypeError, ValueError):
+        data = None
+    if not isinstance(data, dict) or not isinstance(data.get("type"), str):
+        return {"type": "unknown", "message": f"{text}", "traceback": ""}
+    texts = {name: data[name] if isinstance(data.get(name), str) else "" for name in ("message", "traceback")}
+    return {**data, **texts}
+
+
+def _summed(data: Data) -> Failure:
+    return Failure(shown(data["type"]), data["message"], data.get("traceback", ""))
+
+
+def _as_value(error: BaseException) -> str:
+    if _listing.get() == INSIDE_OTHER_ERROR:
+        raise TypeError("an error that holds errors keeps them with its attributes")
+    return describe(error)
+
+
+add_codec(Codec("error", BaseException, _as_value, restore, (str,)))

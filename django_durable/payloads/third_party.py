@@ -1,0 +1,107 @@
+"""Registers errors of well-known packages whose state Python can neither copy nor set.
+
+Loading this module imports none of them: a process that records such an error has loaded its package.
+"""
+
+from __future__ import annotations
+
+import gc
+from http.client import HTTPMessage
+from importlib import import_module
+from io import BytesIO
+from types import SimpleNamespace
+from typing import Any
+from urllib.error import HTTPError
+
+from django_durable.payloads.error_classes import MAKERS_OF_CLASSES
+from django_durable.payloads.error_state import TEXT, register_exception
+
+LOG_ENTRY = ("message", "line", "column", "filename", "level_name", "domain_name", "type_name")
+
+
+class ErrorLog(list[SimpleNamespace]):
+    """Replaces the `error_log` of a restored lxml error, with one entry for each problem that lxml found."""
+
+    def __str__(self) -> str:
+        shown = "{filename}:{line}:{column}:{level_name}:{domain_name}:{type_name}: {message}"
+        return "\n".join(shown.format(**vars(entry)) for entry in self)
+
+    @property
+    def last_error(self) -> SimpleNamespace | None:
+        return self[-1] if self else None
+
+
+def _exactly(kind: type, value: Any) -> Any:
+    """Check the type of stored data before using it: any other object would have its methods called."""
+    if type(value) is not kind:
+        raise TypeError(f"expected a {kind.__name__}")
+    return value
+
+
+def _write_log(log: Any) -> list[dict[str, Any]]:
+    return [{name: getattr(entry, name) for name in LOG_ENTRY} for entry in log]
+
+
+def _read_log(entries: list[dict[str, Any]]) -> ErrorLog:
+    return ErrorLog(SimpleNamespace(**_exactly(dict, entry)) for entry in _exactly(list, entries))
+
+
+def _read_pydantic(parts: tuple[Any, ...]) -> Any:
+    return import_module("pydantic_core").ValidationError.from_exception_data(*_exactly(tuple, parts))
+
+
+def _read_pydantic_custom(parts: tuple[Any, ...]) -> Any:
+    return import_module("pydantic_core").PydanticCustomError(*_exactly(tuple, parts))
+
+
+def _write_type_checker(checker: Any) -> str:
+    """Store a jsonschema type checker by name, because it holds anonymous functions."""
+    return next(name for name, each in vars(import_module("jsonschema._types")).items() if each is checker)
+
+
+def _read_type_checker(name: str) -> Any:
+    module = import_module("jsonschema._types")
+    checker = vars(module)[name]
+    if type(checker) is not module.TypeChecker:
+        raise TypeError(f"{name!r} is not a type checker")
+    return checker
+
+
+def _write_response(error: Any) -> tuple[Any, ...]:
+    """Store a urllib HTTPError, which is an open response: read the start of its body and put it back."""
+    try:
+        body = error.file.read(TEXT)
+    except Exception:
+        body = b""
+    parts = (error.filename, error.code, error.msg)
+    error.__init__(*parts, error.hdrs, BytesIO(body))
+    return (*parts, dict(error.hdrs or {}), body)
+
+
+def _read_response(parts: tuple[Any, ...]) -> HTTPError:
+    url, code, message, given, body = _exactly(tuple, parts)
+    headers = HTTPMessage()
+    for name, value in _exactly(dict, given).items():
+        headers[name] = value
+    return HTTPError(url, code, message, headers, BytesIO(body))
+
+
+def _make_botocore_classes() -> None:
+    """Make every botocore client create its exception classes, which it does on first access."""
+    kind = import_module("botocore.client").BaseClient
+    for client in [each for each in gc.get_objects() if issubclass(type(each), kind)]:
+        _ = client.exceptions
+
+
+MAKERS_OF_CLASSES["botocore.errorfactory"] = _make_botocore_classes
+register_exception(
+    "pydantic_core._pydantic_core:ValidationError", lambda error: error.__reduce__()[1], _read_pydantic
+)
+register_exception(
+    "pydantic_core._pydantic_core:PydanticCustomError",
+    lambda error: (error.type, error.message_template, error.context),
+    _read_pydantic_custom,
+)
+register_exception("jsonschema._types:TypeChecker", _write_type_checker, _read_type_checker)
+register_exception("lxml.etree:_ListErrorLog", _write_log, _read_log)
+register_exception(HTTPError, _write_response, _read_response)

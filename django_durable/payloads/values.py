@@ -1,0 +1,392 @@
+"""Converts any storable value to JSON that PostgreSQL can store, and back.
+
+A value that JSON has no type for becomes `{"$": tag, "v": data}`. So does a dict with the key "$" or a
+non-string key, whose data is its pairs. The tree is built without recursion, so that too deep a value gives a
+clear error instead of a crash.
+
+Values that pass `is_plain` go directly to json's C encoder. Other values, and those that the encoder refuses,
+are first converted by `to_tree`.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+from collections.abc import Iterable
+from datetime import date
+from decimal import Decimal
+from types import BuiltinFunctionType, FunctionType, MethodType, ModuleType
+from typing import Any, NamedTuple
+
+from django_durable.exceptions import NotSerializable, PayloadUnreadable
+from django_durable.payloads.classes import Record, type_name
+from django_durable.payloads.supported_types import (
+    BIG_INT,
+    BY_TAG,
+    LEAVES,
+    NON_FINITE,
+    PAIRS,
+    SPLIT_TEXT,
+    Codec,
+    codec_for,
+)
+
+REPLACEABLE = (str, int, float, bytes, tuple, list, dict, set, frozenset, Decimal, date)
+PLAIN = "pass plain data, a dataclass, or an id and load it inside the workflow"
+
+TEXT = frozenset({str})
+
+
+def hint_for(kind: type) -> str:
+    for base in REPLACEABLE:
+        if issubclass(kind, base):
+            return _for_subclass(base)
+    if issubclass(kind, BuiltinFunctionType | FunctionType | MethodType | ModuleType | type):
+        return "code is not stored; pass its name"
+    for attribute, hint in BY_ATTRIBUTE.items():
+        if any(attribute in base.__dict__ for base in kind.__mro__):
+            return hint
+    return PLAIN
+
+
+BY_ATTRIBUTE = {
+    "model_dump": "pass value.model_dump(), and make the model of it again inside the workflow",
+    "__attrs_attrs__": "pass attrs.asdict(value), or declare the class as a dataclass",
+    "fileno": "an open file or socket belongs to one process; pass its name or its content",
+    "read": "an open file or socket belongs to one process; pass its name or its content",
+    "__next__": "it can be read only once; pass a list of what it yields",
+    "to_dict": "pass value.to_dict()",
+    "__array__": "pass value.tolist(), which gives plain data",
+    "__fspath__": "pass str(value)",
+    "tobytes": "pass bytes(value) or a list",
+    "__await__": "await it first and pass what it gives",
+    "__iter__": "pass a list of what it holds",
+}
+
+
+def _for_subclass(base: type) -> str:
+    if base is date:
+        return "it would come back as another type; convert it to a plain date or datetime"
+    return f"it would come back as a plain {base.__name__}; pass {base.__name__}(value) if that is meant"
+
+
+MARK = "$"
+DATA = "v"
+ROOT = "value"
+# json's C code recurses once a level, within the interpreter's 1000 frames; half is left to its callers.
+MAX_DEPTH = 500
+# A shared object is written once per reference, so a few of them could fill all memory. This limit is above
+# what 8 MiB of ordinary JSON hold. A container costs as much memory and time as several scalars.
+MAX_VALUES = 8_000_000
+CONTAINER = 8
+# The lowest limit that a Python process can set on the digits of an int, in bits: any process can read these.
+SAFE_BITS = 2_126
+# JSON would read these two escaped surrogates back as one character.
+SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
+BETWEEN_SURROGATES = re.compile("(?<=[\ud800-\udbff])(?=[\udc00-\udfff])")
+SCALARS = frozenset({str, int, float, bool, type(None)})
+TOO_MANY = f"it holds more than {MAX_VALUES} values, shared ones counted each time; store them elsewhere"
+UNREADABLE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
+
+
+class ValueAtPath(NamedTuple):
+    """A value and its path: `label` extends the path of the parent `above`; `depth` is the JSON nesting."""
+
+    value: Any
+    above: ValueAtPath | None
+    label: str
+    depth: int
+
+    @property
+    def path(self) -> str:
+        return "".join(place.label for place in reversed(self.line()))
+
+    def line(self) -> list[ValueAtPath]:
+        """Return this value and all its parents, innermost first."""
+        places: list[ValueAtPath] = []
+        place: ValueAtPath | None = self
+        while place is not None:
+            places.append(place)
+            place = place.above
+        return places
+
+    def refusal(self, hint: str) -> NotSerializable:
+        return NotSerializable("", self.path, type_name(type(self.value)), hint)
+
+
+def to_tree(value: Any) -> Any:
+    """Convert a value to JSON's own types; raise NotSerializable with an empty `where` on failure."""
+    return _Builder().build(value)
+
+
+class _Builder:
+    """Builds the JSON tree without recursion, from a stack of values that are still to be converted."""
+
+    def __init__(self) -> None:
+        self.waiting: list[tuple[ValueAtPath, Any, Any]] = []
+        self.count = 0
+
+    def build(self, value: Any) -> Any:
+        top: list[Any] = [None]
+        self._put(top, 0, ValueAtPath(value, None, ROOT, 1))
+        while self.waiting:
+            place, holder, key = self.waiting.pop()
+            holder[key] = self._expand(place)
+        return top[0]
+
+    def _put(self, holder: Any, key: Any, place: ValueAtPath) -> None:
+        if type(place.value) in SCALARS:
+            holder[key] = _scalar(place.value)
+        else:
+            self.waiting.append((place, holder, key))
+
+    def _expand(self, place: ValueAtPath) -> Any:
+        self._check(place)
+        value = place.value
+        kind = type(value)
+        if kind is list:
+            return self._list(place, value)
+        if kind is dict:
+            return self._dict(place, value)
+        if kind is Record:
+            return self._record(place, value)
+        codec = codec_for(kind)
+        if codec is None:
+            raise place.refusal(hint_for(kind))
+        return self._coded(place, codec)
+
+    def _check(self, place: ValueAtPath) -> None:
+        if place.depth > MAX_DEPTH:
+            raise _too_deep(place)
+        self.count += CONTAINER
+        if self.count > MAX_VALUES:
+            raise place.refusal(TOO_MANY)
+
+    def _list(self, place: ValueAtPath, values: list[Any]) -> list[Any]:
+        written: list[Any] = [None] * len(values)
+        self.count += len(values)
+        for index, value in enumerate(values):
+            if type(value) in SCALARS:
+                written[index] = _scalar(value)
+            else:
+                self._put(written, index, ValueAtPath(value, place, f"[{index}]", place.depth + 1))
+        return written
+
+    def _dict(self, place: ValueAtPath, values: dict[Any, Any]) -> dict[str, Any]:
+        if MARK in values or not all(type(key) is str and _text(key) is key for key in values):
+            return self._pairs(place, values)
+        written = dict.fromkeys(values)
+        self.count += len(values)
+        for key, value in values.items():
+            if type(value) in SCALARS:
+                written[key] = _scalar(value)
+            else:
+                self._put(written, key, ValueAtPath(value, place, f"[{_shown(key)}]", place.depth + 1))
+        return written
+
+    def _pairs(self, place: ValueAtPath, values: dict[Any, Any]) -> dict[str, Any]:
+        written = []
+        self.count += 2 * len(values)
+        for key, value in values.items():
+            pair: list[Any] = [None, None]
+            written.append(pair)
+            self._put(pair, 0, ValueAtPath(key, place, f".keys()[{len(written) - 1}]", place.depth + 3))
+            self._put(pair, 1, ValueAtPath(value, place, f"[{_shown(key)}]", place.depth + 3))
+        return _tagged(PAIRS, written)
+
+    def _record(self, place: ValueAtPath, record: Record) -> list[Any]:
+        values: dict[str, Any] = dict.fromkeys(record.values)
+        self.count += len(values)
+        for name, value in record.values.items():
+            self._put(values, name, ValueAtPath(value, place, f".{name}", place.depth + 2))
+        return [record.path, values]
+
+    def _coded(self, place: ValueAtPath, codec: Codec) -> dict[str, Any]:
+        try:
+            data = codec.dump(place.value)
+        except (TypeError, ValueError) as error:
+            raise place.refusal(str(error)) from error
+        written = _tagged(codec, None)
+        self._put(written, DATA, ValueAtPath(data, place, "", place.depth + 1))
+        return written
+
+
+def from_object(written: dict[str, Any]) -> Any:
+    """Decode a JSON object that may be a tagged value; its members are already decoded."""
+    if MARK not in written:
+        return written
+    if written.keys() != {MARK, DATA}:
+        raise PayloadUnreadable(
+            f'an object with the key "{MARK}" must have "{DATA}" beside it and nothing else'
+        )
+    tag = written[MARK]
+    codec = BY_TAG.get(tag) if isinstance(tag, str) else None
+    if codec is None:
+        raise PayloadUnreadable(f"no type is registered under the tag {tag!r}; is its app in INSTALLED_APPS?")
+    if codec.stored_as and type(written[DATA]) not in codec.stored_as:
+        expected, found = codec.stored_as[0].__name__, type_name(type(written[DATA]))
+        raise PayloadUnreadable(f"data under the tag {tag!r}: expected a {expected}, got {found}")
+    try:
+        return codec.load(written[DATA])
+    except PayloadUnreadable:
+        raise
+    except UNREADABLE as error:
+        raise PayloadUnreadable(f"data under the tag {tag!r}: {_reason(error)}") from error
+
+
+def tagged_leaf(value: Any) -> dict[str, Any]:
+    """Return the tagged form of a value whose data needs no further codec."""
+    codec = codec_for(type(value))
+    if codec is None:
+        raise TypeError(f"{type_name(type(value))} is not stored")
+    return _tagged(codec, codec.dump(value))
+
+
+def _tagged(codec: Codec, data: Any) -> dict[str, Any]:
+    return {MARK: codec.tag, DATA: data}
+
+
+def _scalar(value: Any) -> Any:
+    kind = type(value)
+    if kind is str:
+        return _text(value)
+    if kind is int:
+        return value if value.bit_length() <= SAFE_BITS else _tagged(BIG_INT, hex(value))
+    if kind is float:
+        return value if math.isfinite(value) else _tagged(NON_FINITE, NON_FINITE.dump(value))
+    return value
+
+
+def _text(value: str) -> Any:
+    if value.isascii() or not SURROGATE_PAIR.search(value):
+        return value
+    return _tagged(SPLIT_TEXT, BETWEEN_SURROGATES.split(value))
+
+
+def _too_deep(place: ValueAtPath) -> NotSerializable:
+    outermost_first = place.line()[::-1]
+    seen: dict[int, ValueAtPath] = {}
+    for inner in outermost_first:
+        outer = seen.setdefault(id(inner.value), inner)
+        if outer is not inner:
+            return inner.refusal(f"it is the same object as {outer.path}, so it holds itself")
+    return outermost_first[0].refusal(f"it is nested deeper than {MAX_DEPTH} levels")
+
+
+def _shown(key: object) -> str:
+    """Format a dict key for a path; call repr only on plain types, where it is harmless."""
+    if type(key) not in (str, int, float, bool, bytes):
+        return f"<{type_name(type(key))}>"
+    if type(key) is int and key.bit_length() > SAFE_BITS:
+        return "<int>"
+    text = ascii(key)
+    return text if len(text) <= 40 else f"{text[:37]}..."
+
+
+def _reason(error: Exception) -> str:
+    return str(error.args[0]) if isinstance(error, KeyError) and error.args else str(error)
+
+
+SINGLE = SCALARS | {codec.type for codec in LEAVES}
+SURROGATE = re.compile("[\ud800-\udfff]")
+WRITTEN, ESCAPED = f'"{MARK}"', f"\\u{ord(MARK):04x}"  # another program may write the mark escaped
+
+# No circular reference reaches the encoder, because `is_plain` and `to_tree` limit the depth.
+ENCODER = json.JSONEncoder(
+    ensure_ascii=False, check_circular=False, allow_nan=False, separators=(",", ":"), default=tagged_leaf
+)
+DECODER = json.JSONDecoder(object_hook=from_object)
+PLAIN_DECODER = json.JSONDecoder()
+
+
+def to_json(value: Any) -> str:
+    """Serialize a value as JSON text; raise NotSerializable with an empty `where` on failure."""
+    if value is None:  # the most frequent result
+        return "null"
+    if type(value) is int and value.bit_length() < 64:  # primary keys and counts are frequent too
+        return str(value)
+    text = _encode_plain(value) if is_plain(value) else None
+    return text if text is not None else storable(_encode_tree(value))
+
+
+def flat_call_to_json(args: tuple[Any, ...], kwargs: dict[str, Any]) -> str | None:
+    """Serialize the arguments of a call if none is a container, as is usual; otherwise return None."""
+    if kwargs and (MARK in kwargs or not TEXT.issuperset(map(type, kwargs))):
+        return None
+    is_flat = SINGLE.issuperset(map(type, (*args, *kwargs.values())))
+    return _encode_plain({"args": args, "kwargs": kwargs}) if is_flat else None
+
+
+def from_json(text: str) -> Any:
+    """Deserialize JSON text; raise PayloadUnreadable on failure."""
+    if text == "null":
+        return None
+    try:
+        return (PLAIN_DECODER if is_plain_text(text) else DECODER).decode(text)
+    except PayloadUnreadable:
+        raise
+    except RecursionError as error:
+        raise PayloadUnreadable("its JSON is nested too deeply") from error
+    except ValueError as error:
+        raise PayloadUnreadable(f"its text is not JSON: {error}") from error
+
+
+def is_plain_text(text: str) -> bool:
+    """Return whether the JSON text is certain to contain no tagged values."""
+    return WRITTEN not in text and ESCAPED not in text
+
+
+def storable(text: str) -> str:
+    """Escape the lone surrogates in JSON text, so that it can be encoded as UTF-8."""
+    return text if text.isascii() else SURROGATE.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
+
+
+def _encode_plain(value: Any) -> str | None:
+    try:
+        text = ENCODER.encode(value)
+    except (RuntimeError, TypeError, ValueError):  # such as NaN, too many digits or an unsupported zone
+        return None
+    if text.isascii():
+        return text
+    try:
+        text.encode("utf-8")  # far quicker than a search
+    except UnicodeEncodeError:
+        return None if SURROGATE_PAIR.search(text) else storable(text)
+    return text
+
+
+def _encode_tree(value: Any) -> str:
+    tree = to_tree(value)
+    try:
+        return ENCODER.encode(tree)
+    except RecursionError:
+        raise NotSerializable(
+            "", ROOT, type(value).__name__, "it is nested too deeply for the stack left"
+        ) from None
+
+
+def is_plain(value: Any) -> bool:
+    """Return whether the encoder can take the value unconverted; checks exact types, level by level."""
+    if type(value) in SINGLE:
+        return True
+    level, seen = [value], 0
+    for _ in range(MAX_DEPTH):
+        below: list[Any] = []
+        for container in level:
+            members: Iterable[Any]
+            if type(container) is list:
+                members = container
+            elif type(container) is dict and MARK not in container and TEXT.issuperset(map(type, container)):
+                members = container.values()
+            else:
+                return False
+            seen += len(container) + CONTAINER
+            if seen > MAX_VALUES:
+                raise NotSerializable("", ROOT, type(value).__name__, TOO_MANY)
+            if not SINGLE.issuperset(map(type, members)):
+                below += [member for member in members if type(member) not in SINGLE]
+        if not below:
+            return True
+        level = below
+    return False

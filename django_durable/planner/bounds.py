@@ -1,0 +1,338 @@
+"""Tracks how far a queue was read, and whether an unread run could change the plan.
+
+A *bucket* of a row is its limit key, partition or group. While windows are read, an unread row stands after
+the cursor, or after the position from which one of its buckets was excluded. Once the directory lists every
+group, an unread row stands after the position noted for its group, or after the position from which its limit
+key was excluded.
+
+Turns increase. Write each turn of a ranking as (rank, load of its group before the turn, line of its row).
+Capacity only shrinks during a ranking: a row without capacity never regains it, and a rank is finished once
+none of its rows has any. Of two turns at one rank, the second row either had capacity at the first turn and
+lost, or follows a row of its own group with more load. So each triple is greater than the one before.
+
+One more row. Add an unread row u of group g at the position (rank, line). Nothing changes until u takes a
+turn. It takes turn i if it has capacity then and (rank, load of g then, line) < turn i. At one rank, a
+group's rows get their turns in queue order, so let `load` count g's runs in flight and its turns at this rank
+before `line` (Ranking.load). Up to the last of these turns, all turns are smaller than (rank, load, line).
+From then until g's next turn, which is greater, g's load is `load`. So the first turn that u can take is the
+first one greater than (rank, load, line), which a bisection finds (Ranking.turn_at). A row further back has
+no smaller load or position, and so no earlier turn: one test at a position covers all rows after it.
+
+Capacity. A bucket *closes* at the turn that fills it. u has capacity at turn i if all its buckets close
+later. The slots and the queue's capacity are buckets of every row. If they stay open, the plan is not full,
+and u can also take the turn after the last. So the whole test is
+
+    turn_at(load, position) < closing(buckets of u)
+
+If no unread row passes, the plan is final: the first turn at which a ranking of the whole queue differed
+would go to an unread row, and that row would pass. In default order every load is 0, so a full plan is final.
+In fair order with a full plan, a row after all rows read, at the rank of the last turn, wins only with a
+lower load than that turn. An unseen group may have load 0, so without a directory such a plan is final only
+if the last turn had load 0.
+
+Exclusions. Every unread row is after the cursor or in an excluded bucket (see `unread_rows`). The same test,
+applied at the cursor, says what later reads can exclude:
+
+* A bucket that is full from the start closes at turn 0 and never passes.
+* A limit key that the plan fills never passes in default order, where no row after the cursor gets an earlier
+  turn. In fair order, a row of a less loaded group may come before the turns that filled the key. So the key
+  is tested with load 0, and excluded only if it closed before any such turn.
+* If the key is the group, its rows share their buckets and get their turns in queue order. Once enough rows
+  are read to fill the key, it closes before the turn of any unread row. Testing the group finds this.
+* A partition is a group: if it closes before the group's next turn, none of its rows passes. The null
+  partition holds many groups and is tested with load 0.
+* A group, seen or not, is excluded if its load at the cursor's rank is at least that of the last turn of a
+  full plan.
+
+Rechecking. All this holds only for the plan so far. If rows have two keys, a new row may take a limit key's
+last capacity from a planned row, whose partition then opens again; the plan may even get shorter. A row held
+by a peer uses no capacity of this worker, a row that is gone uses none at all, and a recount can change any
+capacity. So before a plan is final, each excluded bucket is tested again at the position from which it was
+excluded (`failing`). If its rows could win, the exclusion is lifted and a new pass reads from that position.
+The last pass excludes only buckets that are full from the start, so the number of passes is bounded; only a
+recount can add one.
+
+Held rows. A row with capacity in all its buckets takes its turn whether or not a peer holds it. Only after
+that does it matter that a held row counts toward no limit of this worker. So a plan is right up to the first
+held row that is not known as held, and rows without a turn do not matter: it is enough to lock the planned
+rows.
+
+The directory lists every group, with a position before which none of its rows is unread. From then on each
+group is tested with its own load, capacity and position, and only the next rows of groups that pass are read.
+So a plan becomes final without reading the whole queue even if every key is full, the only group is long, or
+all groups have runs in flight.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+from django_durable.planner.capacity import (
+    END,
+    HEAD,
+    Candidate,
+    FullAtStart,
+    Position,
+    limit_key_of,
+    partition_of,
+)
+from django_durable.planner.ordering import Ranking
+
+AFTER_ALL = (END[0] - 1, 0, 0)  # sorts after the turn of any row, but before END
+
+
+class Exclusions(NamedTuple):
+    """Buckets to leave out of a read, by name; the partition None is all rows without one."""
+
+    keys: list[str]
+    partitions: list[str | None]
+    groups: list[str]
+
+    @property
+    def by_kind(self) -> list[list[Any]]:
+        return [*self]
+
+
+class LeftOut(NamedTuple):
+    """Maps each excluded bucket to the position from which its rows were not read."""
+
+    keys: dict[str, Position]
+    partitions: dict[str | None, Position]
+    groups: dict[str, Position]
+
+    @property
+    def by_kind(self) -> list[dict[Any, Position]]:
+        return [*self]
+
+
+class ReadProgress:
+    """Tracks the cursor of one claim and the buckets that its reads exclude.
+
+    `full` holds the buckets that are full from the start, `left_out` those that the plan so far rules out.
+    """
+
+    __slots__ = ("_positions", "cursor", "full", "left_out", "passes", "unread")
+
+    def __init__(self) -> None:
+        self.cursor = HEAD
+        self.full = LeftOut({}, {}, {})
+        self.left_out = LeftOut({}, {}, {})
+        self.passes = 1
+        self.unread: dict[str, Position] | None = None
+        self._positions: dict[str, Position] = {}
+
+    @property
+    def exclusions(self) -> Exclusions:
+        """The buckets that the next read excludes; a read of single groups excludes only full keys."""
+        if self.unread is not None:
+            return Exclusions([*self.full.keys], [], [])
+        keys, partitions, groups = self.left_out
+        return Exclusions([*self.full.keys, *keys], [*self.full.partitions, *partitions], [*groups])
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether every row has been read, including the rows of excluded buckets."""
+        starts = [[self.cursor], *(out.values() for out in (*self.full, *self.left_out))]
+        starts += [self.unread.values()] if self.unread is not None else []
+        return all(position == END for positions in starts for position in positions)
+
+    def advance(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
+        """Move the cursor past a window that was read."""
+        if ended:
+            self.cursor = END
+        elif reached is not None:
+            self.cursor = max(self.cursor, reached)
+        elif rows:
+            self.cursor = max(self.cursor, rows[-1].position)
+
+    def advance_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
+        """Move a group's position past the rows that were read from it."""
+        if self.unread is None:
+            raise ValueError(f"group {group!r} was read on its own before a directory had named all groups")
+        if ended:
+            self.unread[group] = END
+        elif rows:
+            self.unread[group] = max(self.unread[group], rows[-1].position)
+
+    def leave_out(self, names: Exclusions) -> None:
+        """Exclude buckets from the cursor on; one that is already excluded keeps its position."""
+        for left_out, new in zip(self.left_out.by_kind, names.by_kind, strict=True):
+            left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
+
+    def recount(self, full: FullAtStart) -> None:
+        """Update the full buckets; one that regained capacity stays excluded while the plan allows."""
+        self._exclude_full(self.full.keys, self.left_out.keys, full.keys.keys())
+        if self.unread is None:
+            self._exclude_full(self.full.partitions, self.left_out.partitions, full.partitions.keys())
+
+    def lift(self, names: Exclusions) -> None:
+        """Stop excluding these buckets, and start a new pass where the first of them was excluded."""
+        self.passes += 1
+        for kind, lifted in enumerate(names.by_kind):
+            positions = {name: self.left_out.by_kind[kind].pop(name) for name in lifted}
+            if positions and self.unread is None:
+                self._pull_back_windows(kind, min(positions.values()))
+            elif positions and self.unread is not None:
+                self._pull_back_groups(self.unread, positions)
+
+    def note_directory(self, positions: Mapping[str, Position], complete: bool) -> None:
+        self._positions.update(positions)
+        if complete and self.unread is None:
+            self.unread = self._starts()
+            for left_out in (self.full, self.left_out):
+                left_out.partitions.clear()
+                left_out.groups.clear()
+            self.cursor = END
+            self._pull_back_full(min(self.unread.values(), default=END))
+
+    def _starts(self) -> dict[str, Position]:
+        groups = self.left_out.groups
+        partitions = {**self.left_out.partitions, **self.full.partitions}
+        cursor = self.cursor
+        if not (groups or partitions):
+            return {group: max(cursor, (rank, line - 1)) for group, (rank, line) in self._positions.items()}
+        starts = {}
+        for group, first in self._positions.items():
+            behind = min(cursor, groups.get(group, END), partitions.get(partition_of(group), END))
+            starts[group] = max(behind, _before(first))
+        return starts
+
+    def _exclude_full(self, full: dict[Any, Position], left_out: dict[Any, Position], names: Any) -> None:
+        start = self.cursor if self.unread is None else min(self.unread.values(), default=END)
+        for name in names - full.keys():
+            full[name] = min(left_out.pop(name, start), start)
+        for name in full.keys() - names:
+            left_out[name] = full.pop(name)
+
+    def _pull_back_windows(self, kind: int, position: Position) -> None:
+        """Move the cursor back to the position, and treat buckets of other kinds as excluded from there.
+
+        A row in two excluded buckets may have been covered only by the position of the lifted one. Two
+        buckets of one kind share no row.
+        """
+        self.cursor = min(self.cursor, position)
+        for out in (self.left_out.by_kind, self.full.by_kind):
+            for other in (*out[:kind], *out[kind + 1 :]):
+                _pull_back(other, position)
+
+    def _pull_back_groups(self, unread: dict[str, Position], positions: dict[Any, Position]) -> None:
+        for key, position in positions.items():
+            for group, start in unread.items():
+                if limit_key_of(group) == key or partition_of(group) is not None:
+                    unread[group] = max(min(start, position), _before(self._positions[group]))
+            self._pull_back_full(position)
+
+    def _pull_back_full(self, position: Position) -> None:
+        """Treat full keys as excluded from this position on, where the first read of a group starts."""
+        _pull_back(self.full.keys, position)
+
+
+def _before(position: Position) -> Position:
+    return position[0], position[1] - 1
+
+
+def _pull_back(positions: dict[Any, Position], to: Position) -> None:
+    for name, position in positions.items():
+        positions[name] = min(position, to)
+
+
+class Contender(NamedTuple):
+    """A group whose next unread row could still win; the most promising sorts first."""
+
+    rank: int
+    load: int
+    line: int
+    group: str
+
+
+class BusyGroups(NamedTuple):
+    """The groups with runs in flight, the busiest first. Negated loads ascend, as bisect needs."""
+
+    negated: list[int]
+    groups: list[str]
+
+    @classmethod
+    def of(cls, loads: Mapping[str, int]) -> BusyGroups:
+        groups = sorted(loads, key=loads.__getitem__, reverse=True)
+        return cls([-loads[group] for group in groups], groups)
+
+    def from_load(self, load: int) -> list[str]:
+        return self.groups[: bisect_right(self.negated, -load)]
+
+
+def any_may_win(ranking: Ranking, behind: Position) -> bool:
+    """Return whether a row after this position, in a group not seen yet, could change the plan."""
+    return behind != END and ranking.turn_at(0, behind) < ranking.ledger.closed
+
+
+def key_may_win(ranking: Ranking, key: str, behind: Position) -> bool:
+    """Return whether a row after this position with this limit key, in any group, could change the plan."""
+    return behind != END and ranking.turn_at(0, behind) < ranking.ledger.key_closing(key)
+
+
+def partition_may_win(ranking: Ranking, partition: str | None, behind: Position) -> bool:
+    """Return whether a later row of this partition could change the plan; None holds many groups."""
+    if partition is not None:
+        return group_may_win(ranking, "p:" + partition, behind)
+    return behind != END and ranking.turn_at(0, behind) < ranking.ledger.closing(None, None)
+
+
+def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
+    """Return whether a row of this group after this position could change the plan."""
+    turn = ranking.turn_at(ranking.load(group, behind), behind)
+    if behind == END or turn >= ranking.ledger.closed:
+        return False
+    return turn < ranking.ledger.closing_of(group)
+
+
+def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
+    """Return the excluded buckets whose rows could change the current plan after all."""
+    return Exclusions(
+        [key for key, position in left_out.keys.items() if key_may_win(ranking, key, position)],
+        [
+            name
+            for name, position in left_out.partitions.items()
+            if partition_may_win(ranking, name, position)
+        ],
+        [group for group, position in left_out.groups.items() if group_may_win(ranking, group, position)],
+    )
+
+
+def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> Exclusions:
+    """Return the buckets that can be excluded: none of their rows after the cursor can change the plan."""
+    ledger = ranking.ledger
+    groups = [group for group in ranking.groups if not group_may_win(ranking, group, cursor)]
+    return Exclusions(
+        [key for key in ledger.filled_keys if not key_may_win(ranking, key, cursor)],
+        [name for name in ledger.filled_partitions if not partition_may_win(ranking, name, cursor)],
+        groups + _too_loaded(ranking, cursor, loaded),
+    )
+
+
+def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contender]:
+    """List the groups whose next unread row, behind the position given, could change the plan; best first."""
+    last = ranking.turns[-1] if ranking.is_full and ranking.turns else AFTER_ALL
+    closing, loads, own = ranking.ledger.closing_of, ranking.loads, ranking.groups
+    found = []
+    for group, behind in unread.items():
+        rank, line = behind
+        load = loads.get(group, 0)
+        if (rank, load, line) > last:
+            continue  # its own turns would only add to its load and move it further back
+        if group in own:
+            load = ranking.load(group, behind)
+        closes = closing(group)
+        if closes and ranking.turn_at(load, behind) < closes:
+            found.append(Contender(rank, load, line, group))
+    return sorted(found)
+
+
+def _too_loaded(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> list[str]:
+    if not (ranking.is_full and ranking.turns):
+        return []
+    rank, load, line = ranking.turns[-1]
+    if cursor[0] < rank:
+        return []
+    return loaded.from_load(load + (cursor[1] < line))

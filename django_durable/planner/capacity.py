@@ -1,0 +1,221 @@
+"""Computes how many more runs each limit lets a claim start."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from types import MappingProxyType
+from typing import Any, NamedTuple
+
+# (rank, line): where a row stands in the line of its queue; smaller is nearer the head.
+Position = tuple[int, int]
+
+# These lie beyond every rank of a smallint priority, but still fit an SQL integer in a row comparison.
+HEAD: Position = (-(1 << 30), 0)
+END: Position = (1 << 30, 0)
+
+# The prefixes of group names; each must be two characters long.
+PARTITION, LIMIT_KEY = "p:", "k:"
+
+# Stands for infinity: a turn that no ranking reaches, or a capacity that no ranking fills.
+NEVER = sys.maxsize
+
+
+class Candidate(NamedTuple):
+    """One row of a window: `rank` is the negated priority, `line` its unique number within the queue."""
+
+    id: str
+    rank: int
+    line: int
+    partition: str | None = None
+    limit_key: str | None = None
+
+    @property
+    def position(self) -> Position:
+        return self.rank, self.line
+
+    @property
+    def group(self) -> str:
+        return group_of(self.partition, self.limit_key)
+
+
+def group_of(partition: str | None, limit_key: str | None) -> str:
+    """Return the name of a row's fairness group; the prefix tells partition 'a' from limit key 'a'."""
+    if partition is not None:
+        return PARTITION + partition
+    return "" if limit_key is None else LIMIT_KEY + limit_key
+
+
+def partition_of(group: str) -> str | None:
+    """Return the partition that all rows of a group share, or None if they have none."""
+    return group[2:] if group[:2] == PARTITION else None
+
+
+def limit_key_of(group: str) -> str | None:
+    """Return the limit key that all rows of a group share, or None if they may differ or have none."""
+    return group[2:] if group[:2] == LIMIT_KEY else None
+
+
+class FullAtStart(NamedTuple):
+    """The keys and partitions that are full when a claim starts; their rows are not ranked."""
+
+    keys: Mapping[str, int]
+    partitions: Mapping[str | None, int]
+    unnamed: bool
+
+    @classmethod
+    def in_(cls, capacity: FreeCapacity) -> FullAtStart:
+        keys = {key: 0 for key, free in capacity.keys.items() if free <= 0}
+        if capacity.partition is None:
+            return cls(keys, _NOTHING, False)
+        named = {partition: 0 for partition, free in capacity.partitions.items() if free.is_full}
+        return cls(keys, named, capacity.partition.is_full)
+
+    def holds_all(self, capacity: FreeCapacity) -> bool:
+        return self.unnamed and len(self.partitions) == len(capacity.partitions)
+
+    def holds(self, capacity: FreeCapacity, partition: str | None, key: str | None) -> bool:
+        if key in self.keys or partition in self.partitions:
+            return True
+        return self.unnamed and partition not in capacity.partitions
+
+
+class CapacityLeft:
+    """Tracks the capacity left under each limit while a ranking gives out turns.
+
+    `closed` and the `closed_…` mappings hold the turn at which a limit became full: 0 if it was full from the
+    start, absent or NEVER if it is not full yet. The `filled_…` lists name the limits that this ranking
+    filled.
+    """
+
+    __slots__ = (
+        "_capacity",
+        "_full",
+        "_keys",
+        "_left",
+        "closed",
+        "closed_keys",
+        "closed_partitions",
+        "filled_keys",
+        "filled_partitions",
+        "is_partitioned",
+        "queue",
+        "slots",
+        "turn",
+    )
+
+    def __init__(self, capacity: FreeCapacity, full: FullAtStart) -> None:
+        self._capacity = capacity
+        self._full = full
+        self.slots = capacity.slots
+        self.queue = NEVER if capacity.queue is None else capacity.queue
+        self._keys = dict(capacity.keys)
+        self._left: dict[str | None, list[int]] = {}
+        self.is_partitioned = capacity.partition is not None
+        self.turn = 0
+        is_full = self.slots <= 0 or self.queue <= 0 or full.holds_all(capacity)
+        self.closed = 0 if is_full else NEVER
+        self.closed_keys: dict[Any, int] = dict(full.keys)
+        self.closed_partitions: dict[str | None, int] = dict(full.partitions)
+        self.filled_keys: list[str] = []
+        self.filled_partitions: list[str | None] = []
+
+    def closing(self, partition: str | None, key: str | None) -> int:
+        """Return the first turn at which any limit on a row of this partition and key was full."""
+        first = min(self.closed, self.closed_keys.get(key, NEVER))
+        return min(first, self.partition_closing(partition)) if self.is_partitioned else first
+
+    def closing_of(self, group: str) -> int:
+        """Return the first turn at which a limit on the whole group was full; called for every group."""
+        if group[:2] == LIMIT_KEY and not self.is_partitioned:
+            closes = self.closed_keys.get(group[2:], NEVER)
+            return closes if closes < self.closed else self.closed
+        return self.closing(partition_of(group), limit_key_of(group))
+
+    def key_closing(self, key: str) -> int:
+        return min(self.closed, self.closed_keys.get(key, NEVER))
+
+    def partition_closing(self, partition: str | None) -> int:
+        if self._full.unnamed and partition not in self._capacity.partitions:
+            return 0
+        return self.closed_partitions.get(partition, NEVER)
+
+    def is_closed_to(self, partition: str | None) -> bool:
+        return self.is_partitioned and self.partition_closing(partition) != NEVER
+
+    def spend(self, partition: str | None, key: str | None, held: bool) -> None:
+        """Use capacity for one turn. A row held by a peer runs elsewhere, so it uses no worker limit."""
+        self.turn += 1
+        self.queue -= 1
+        if not held:
+            self.slots -= 1
+        if key in self._keys:
+            self._spend_key(key)
+        if self.is_partitioned:
+            self._spend_partition(partition, held)
+        if self.slots <= 0 or self.queue <= 0:
+            self.closed = self.turn
+
+    def _spend_key(self, key: str) -> None:
+        self._keys[key] = left = self._keys[key] - 1
+        if left <= 0:
+            self.closed_keys[key] = self.turn
+            self.filled_keys.append(key)
+
+    def _spend_partition(self, partition: str | None, held: bool) -> None:
+        left = self._left.get(partition)
+        if left is None:
+            left = self._left[partition] = [_number(n) for n in self._capacity.of_partition(partition)]
+        left[0] -= 1
+        if not held:
+            left[1] -= 1
+        if left[0] <= 0 or left[1] <= 0:
+            self.closed_partitions[partition] = self.turn
+            self.filled_partitions.append(partition)
+
+
+def _number(free: int | None) -> int:
+    return NEVER if free is None else free
+
+
+_NOTHING: Mapping[Any, int] = MappingProxyType({})
+
+
+class PartitionCapacity(NamedTuple):
+    """How many more runs a partition may start, on all workers and on this one; None means no limit."""
+
+    fleet: int | None = None
+    worker: int | None = None
+
+    @property
+    def is_full(self) -> bool:
+        return _is_used_up(self.fleet) or _is_used_up(self.worker)
+
+
+@dataclass(frozen=True, slots=True)
+class FreeCapacity:
+    """The capacity that a claim starts with: each limit minus its usage, where less than 1 means full.
+
+    * `slots`: the smaller of this worker's free slots and what worker_concurrency still allows.
+    * `queue`: the smaller of what the queue's concurrency and rate limits allow; None without such limits.
+    * `keys`: the capacity of each limit key that has a `Limit` row; other keys are unlimited.
+    * `partition`: the capacity of an idle partition, used for any that `partitions` does not list, including
+      the null partition; None if the queue has no partition limits.
+    """
+
+    slots: int
+    queue: int | None = None
+    keys: Mapping[str, int] = field(default_factory=dict)
+    partition: PartitionCapacity | None = None
+    partitions: Mapping[str | None, PartitionCapacity] = field(default_factory=dict)
+
+    def of_partition(self, partition: str | None) -> PartitionCapacity:
+        return self.partitions.get(partition, self.partition or _UNLIMITED)
+
+
+def _is_used_up(free: int | None) -> bool:
+    return free is not None and free <= 0
+
+
+_UNLIMITED = PartitionCapacity()

@@ -1,0 +1,154 @@
+"""The cursors that a worker keeps for a queue, so that it need not read claimed rows again.
+
+Each group and rank that may have queued rows has a *cursor*. No live row of that group and rank stands at or
+before it, except new arrivals that the next poll returns. A plain queue is kept as one group.
+
+No row can be missed. Let S be the snapshot of the last poll, and R any live row.
+
+* If R is not visible in S, the next poll returns it and moves its cursor back before it.
+* If R is visible in S, a poll or a full pass has returned it and set a cursor before it. A cursor advances
+  only to just before the first row that was *seen* live and not claimed, or else to the last row seen. Reads
+  take no locks, so they see a row that a peer has claimed but not committed. The cursor stays before that
+  row, so the peer's rollback needs no repair. A cursor is dropped only when a read reached the end of its
+  group and rank, and all rows seen were claimed.
+
+A row gets a new transaction id each time it enters the queue. So a row that returns to its old position is
+not visible in S, and the next poll returns it.
+
+Hence a row before a cursor, or in a group and rank without one, is always a row that the next poll returns.
+While polls are exact and follow each other without a gap on one connection, a full pass finds nothing new. It
+is needed only
+
+* if there are no cursors: at the start, for a new queue, and after a reconnect, a pause, or a server restart
+  that a pooler hides;
+* if a queue was kept as one group, and groups now matter;
+* to find rows that break these rules: rows restored or edited by hand, and rows skipped for their version
+  until the version of this process became the newest.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, insort
+from collections.abc import Callable, Iterable, Sequence
+from typing import NamedTuple
+
+from django_durable.planner.capacity import END, Candidate, Position
+
+WHOLE_QUEUE = ""
+FEWEST = 2  # rows to read after a cursor; a single row would say nothing about the queue beyond it
+
+
+class Arrival(NamedTuple):
+    """The position of the first newly visible row of one group and rank."""
+
+    queue: str
+    group: str
+    rank: int
+    line: int
+
+
+class Cursor(NamedTuple):
+    """A request to read up to `limit` rows of one group and rank, starting after `line`."""
+
+    group: str
+    rank: int
+    line: int
+    limit: int
+
+
+class QueueCursors:
+    """The cursors of one queue: a full pass builds them, and polls and claims move them.
+
+    Without `by_group` the queue is one group, which is enough if neither fairness nor limits can skip a row.
+    """
+
+    __slots__ = ("_cursors", "_in_order", "by_group", "fair")
+
+    def __init__(self, arrivals: Iterable[Arrival], *, by_group: bool, fair: bool = False) -> None:
+        self.by_group = by_group
+        self.fair = fair
+        self._cursors: dict[str, dict[int, int]] = {}
+        for _, group, rank, line in arrivals:
+            ranks = self._cursors.setdefault(group if by_group else WHOLE_QUEUE, {})
+            ranks[rank] = min(ranks.get(rank, line), line - 1)
+        self._in_order = sorted(
+            (rank, line, group) for group, ranks in self._cursors.items() for rank, line in ranks.items()
+        )
+
+    def __len__(self) -> int:
+        return len(self._in_order)
+
+    def move_back(self, arrivals: Iterable[Arrival]) -> None:
+        """Move the cursors back to just before the new rows."""
+        for _, group, rank, line in arrivals:
+            self._move_back(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
+
+    def positions(self) -> dict[str, Position]:
+        """Return, for each group that may have rows, a position with no unread row before it."""
+        return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
+
+    def cursors_of(self, group: str, after: Position, limit: int) -> list[Cursor]:
+        """Return the cursors for reading a group's rows after a position, one for each rank."""
+        own_rank, line = after
+        return [
+            Cursor(group, rank, max(cursor, line) if rank == own_rank else cursor, limit)
+            for rank, cursor in sorted(self._cursors.get(group, {}).items())
+            if rank >= own_rank
+        ]
+
+    def next_cursors(
+        self, after: Position, most: int, size: int, leaves_out: Callable[[str], bool]
+    ) -> tuple[list[Cursor], Position]:
+        """Return the cursors for reading the rows after a position, and the position up to which they reach.
+
+        These are all cursors before `after` and the first `most` beyond it. The first reads `size` rows.
+        Later ones read fewer and fewer, because their rows stand further back.
+        """
+        cursors: list[Cursor] = []
+        rank, line = after
+        for start in range(bisect_left(self._in_order, (rank,)), len(self._in_order)):
+            own_rank, own_line, group = self._in_order[start]
+            if leaves_out(group):
+                continue
+            if (own_rank, own_line) > after:
+                if most <= 0:
+                    return cursors, (own_rank, own_line)
+                most -= 1
+            limit = max(size // (len(cursors) + 1), FEWEST)
+            behind = max(own_line, line) if own_rank == rank else own_line
+            cursors.append(Cursor(group, own_rank, behind, limit))
+        return cursors, END
+
+    def advance(self, cursor: Cursor, seen: Sequence[Candidate], taken: frozenset[str]) -> None:
+        """Advance a cursor, given the rows that a committed claim saw after it and the ids it took."""
+        ranks = self._cursors.get(cursor.group)
+        if ranks is None or ranks.get(cursor.rank) != cursor.line:
+            return  # a new arrival moved it back, or an earlier read of this claim advanced it
+        left = next((row for row in seen if row.id not in taken), None)
+        if left is not None:
+            self._set(cursor.group, cursor.rank, left.line - 1)
+        elif len(seen) == cursor.limit:
+            self._set(cursor.group, cursor.rank, seen[-1].line)
+        else:
+            self._forget(cursor.group, cursor.rank)
+
+    def _move_back(self, group: str, rank: int, line: int) -> None:
+        known = self._cursors.get(group, {}).get(rank)
+        if known is None or line < known:
+            self._set(group, rank, line)
+
+    def _set(self, group: str, rank: int, line: int) -> None:
+        ranks = self._cursors.setdefault(group, {})
+        if rank in ranks:
+            self._leave_order(rank, ranks[rank], group)
+        ranks[rank] = line
+        insort(self._in_order, (rank, line, group))
+
+    def _forget(self, group: str, rank: int) -> None:
+        ranks = self._cursors[group]
+        self._leave_order(rank, ranks.pop(rank), group)
+        if not ranks:
+            del self._cursors[group]
+
+    def _leave_order(self, rank: int, line: int, group: str) -> None:
+        del self._in_order[bisect_left(self._in_order, (rank, line, group))]

@@ -1,0 +1,282 @@
+"""Defines the limits of queues, partitions and keys, and checks that they are consistent."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from datetime import timedelta
+from operator import attrgetter
+from typing import NamedTuple
+
+from django_durable.core.durations import LONGEST_DURATION, in_words
+from django_durable.planner.capacity import NEVER, FreeCapacity, PartitionCapacity
+
+SEPARATOR = "\x1f"  # refused in identifiers, so joined names cannot be mistaken for each other
+
+
+class ScopeLimits(NamedTuple):
+    """The limits of one queue, partition or limit key; None means no limit."""
+
+    concurrency: int | None
+    worker_concurrency: int | None
+    rate_limit: int | None
+    rate_period: timedelta | None
+
+    @property
+    def rate(self) -> Rate | None:
+        return Rate(self.rate_limit, self.rate_period) if self.rate_limit and self.rate_period else None
+
+
+class QueueLimits(NamedTuple):
+    """The limits and flags in a queue's row; None means no limit.
+
+    This is the one list of limits: SQL columns, constraints and the admin follow it. Flags come last.
+    """
+
+    concurrency: int | None = None
+    worker_concurrency: int | None = None
+    rate_limit: int | None = None
+    partition_concurrency: int | None = None
+    partition_worker_concurrency: int | None = None
+    partition_rate_limit: int | None = None
+    rate_period: timedelta | None = None
+    partition_rate_period: timedelta | None = None
+    fair: bool = False
+    paused: bool = False
+    any_keys: bool = True  # whether any limit key, in any queue, has a limit
+
+    @property
+    def of_queue(self) -> ScopeLimits:
+        return ScopeLimits(*_of_queue(self))
+
+    @property
+    def of_partition(self) -> ScopeLimits:
+        return ScopeLimits(*_of_partition(self))
+
+    @property
+    def has_fleet_budget(self) -> bool:
+        """Whether the queue has a limit over all workers, which is counted under a lock on its row."""
+        fleet = (self.concurrency, self.rate_limit, self.partition_concurrency, self.partition_rate_limit)
+        return any(limit is not None for limit in fleet)
+
+    @property
+    def has_fleet_concurrency(self) -> bool:
+        """Whether the end of a run in one worker may let a run start in another."""
+        return self.concurrency is not None or self.partition_concurrency is not None
+
+    @property
+    def limits_partitions(self) -> bool:
+        partition = (self.partition_concurrency, self.partition_worker_concurrency, self.partition_rate_limit)
+        return any(limit is not None for limit in partition)
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether the queue is not fair and has no limits of its own."""
+        return not (self.fair or self.has_fleet_budget or self.limits_partitions or self.worker_concurrency)
+
+    @property
+    def counts_in_flight(self) -> bool:
+        return self.fair or any(
+            limit is not None
+            for limit in (
+                self.concurrency,
+                self.worker_concurrency,
+                self.partition_concurrency,
+                self.partition_worker_concurrency,
+            )
+        )
+
+    @property
+    def counts(self) -> bool:
+        """Whether a claim must count runs in flight, for the queue or for a limit key."""
+        return self.counts_in_flight or self.any_keys
+
+    def opens_like(self, other: QueueLimits) -> bool:
+        """Return whether a claim begins with the same lock and counts under both sets of limits."""
+        mine, its = (
+            (limits.has_fleet_budget, limits.fair, limits.counts_in_flight) for limits in (self, other)
+        )
+        return mine == its
+
+
+LIMITS = QueueLimits._fields[: QueueLimits._fields.index("fair")]
+PERIODS = {name.replace("_period", "_limit"): name for name in LIMITS if name.endswith("_period")}  # by rate
+COUNTS = tuple(name for name in LIMITS if name not in PERIODS.values())
+_of_queue = attrgetter(*ScopeLimits._fields)
+_of_partition = attrgetter(*(f"partition_{name}" for name in ScopeLimits._fields))
+
+
+class KeyCapacity(NamedTuple):
+    """What the limit of one key still allows, and whether its starts are counted."""
+
+    free: int
+    counts_starts: bool
+
+
+class ScopeUsage(NamedTuple):
+    """The usage of a queue or partition: runs in flight overall and on this worker, and recent starts."""
+
+    fleet: int = 0
+    here: int = 0
+    starts: int = 0
+
+
+NOTHING = ScopeUsage()
+USED_UP = ScopeUsage(NEVER, NEVER)  # a usage that fills any concurrency limit
+FULL_PARTITION = PartitionCapacity(0, 0)
+
+
+@dataclass(slots=True)
+class Usage:
+    """What is in use when a claim is planned; starts are those within the sliding window.
+
+    `partitions` and `keys` hold those that the claim has met; `busy` counts runs in flight by group.
+    """
+
+    queue: ScopeUsage = NOTHING
+    busy: dict[str, int] = field(default_factory=dict)
+    partitions: dict[str | None, ScopeUsage] = field(default_factory=dict)
+    keys: dict[str, KeyCapacity] = field(default_factory=dict)
+
+
+def free_capacity(limits: QueueLimits, usage: Usage, slots: int) -> FreeCapacity:
+    fleet, here, starts = usage.queue
+    return FreeCapacity(
+        slots=_least(slots, _remaining(limits.worker_concurrency, here)) or 0,
+        queue=_least(_remaining(limits.concurrency, fleet), _remaining(limits.rate_limit, starts)),
+        keys={key: counted.free for key, counted in usage.keys.items()},
+        partition=partition_capacity(limits, NOTHING) if limits.limits_partitions else None,
+        partitions={
+            name: FULL_PARTITION if use is USED_UP else partition_capacity(limits, use)
+            for name, use in usage.partitions.items()
+        },
+    )
+
+
+def partition_capacity(limits: QueueLimits, use: ScopeUsage) -> PartitionCapacity:
+    """Return how many more runs a partition with this usage may start."""
+    return PartitionCapacity(
+        fleet=_least(
+            _remaining(limits.partition_concurrency, use.fleet),
+            _remaining(limits.partition_rate_limit, use.starts),
+        ),
+        worker=_remaining(limits.partition_worker_concurrency, use.here),
+    )
+
+
+def _remaining(limit: int | None, used: int) -> int | None:
+    return None if limit is None else max(limit - used, 0)
+
+
+def _least(*counts: int | None) -> int | None:
+    return min((count for count in counts if count is not None), default=None)
+
+
+def queue_bucket(queue: str) -> str:
+    """The name under which the starts of a queue's rate are counted."""
+    return SEPARATOR.join(("queue", queue))
+
+
+def partition_bucket(queue: str, partition: str | None) -> str:
+    return SEPARATOR.join(("partition", queue, partition or ""))
+
+
+def limit_bucket(key: str) -> str:
+    return SEPARATOR.join(("limit", key))
+
+
+def limited_keys(buckets: Iterable[str]) -> list[str]:
+    """Return the limit keys in these bucket names, ignoring the buckets of queues and partitions."""
+    start = limit_bucket("")
+    return [bucket.removeprefix(start) for bucket in buckets if bucket.startswith(start)]
+
+
+def start_buckets(
+    queue: str, limits: QueueLimits, usage: Usage, started: Iterable[tuple[str | None, str | None]]
+) -> list[str]:
+    """Return the rate buckets in which to count each started (partition, limit key) pair."""
+    buckets = []
+    for partition, key in started:
+        if limits.rate_limit is not None:
+            buckets.append(queue_bucket(queue))
+        if limits.partition_rate_limit is not None:
+            buckets.append(partition_bucket(queue, partition))
+        if key is not None and key in usage.keys and usage.keys[key].counts_starts:
+            buckets.append(limit_bucket(key))
+    return buckets
+
+
+def rates_by_bucket(
+    queue: str, limits: QueueLimits, partitions: Iterable[str | None], *, of_queue: bool
+) -> list[tuple[str, Rate]]:
+    """Return the rate limits of these partitions, and that `of_queue`, each with its bucket."""
+    rates = [(queue_bucket(queue), limits.of_queue.rate)] if of_queue else []
+    rates += [(partition_bucket(queue, name), limits.of_partition.rate) for name in partitions]
+    return [(bucket, rate) for bucket, rate in rates if rate is not None]
+
+
+MICROSECOND = timedelta(microseconds=1)
+Faults = dict[str, str]
+WITHIN = (  # pairs of limits: the first must not exceed the second
+    ("worker_concurrency", "concurrency"),
+    ("partition_concurrency", "concurrency"),
+    ("partition_worker_concurrency", "concurrency"),
+    ("partition_worker_concurrency", "partition_concurrency"),
+    ("partition_worker_concurrency", "worker_concurrency"),
+)
+
+
+class Rate(NamedTuple):
+    """A rate limit: at most `limit` starts in any sliding `period`."""
+
+    limit: int
+    period: timedelta
+
+    def __str__(self) -> str:
+        return f"{self.limit} in {in_words(self.period)}"
+
+    def is_above(self, other: Rate) -> bool:
+        """Return whether this rate is higher; integers keep equal rates with different periods equal."""
+        return self.limit * (other.period // MICROSECOND) > other.limit * (self.period // MICROSECOND)
+
+
+def faults_of_queue(limits: QueueLimits) -> Faults:
+    """Validate a queue's limits; return at most one error message per field."""
+    faults: Faults = {}
+    for part, whole in WITHIN:
+        if fault := _exceeds(part, getattr(limits, part), whole, getattr(limits, whole)):
+            faults.setdefault(part, fault)
+    faults |= _partition_rate_above_queue_rate(limits)
+    for rate, period in PERIODS.items():
+        faults |= _faults_of_rate(rate, getattr(limits, rate), period, getattr(limits, period))
+    return faults
+
+
+def fault_of_period(period: timedelta) -> str | None:
+    """Return why a rate's period is invalid, or None; PostgreSQL must be able to subtract it from now."""
+    if period <= timedelta(0):
+        return "must be longer than zero"
+    return None if period <= LONGEST_DURATION else f"must be at most {LONGEST_DURATION.days} days long"
+
+
+def _exceeds(name: str, value: int | None, bound_name: str, bound: int | None) -> str | None:
+    if value is None or bound is None or value <= bound:
+        return None
+    words, bound_words = name.replace("_", " "), bound_name.replace("_", " ")
+    return f"The {words} ({value}) cannot be above the {bound_words} ({bound})."
+
+
+def _faults_of_rate(name: str, limit: int | None, period_name: str, period: timedelta | None) -> Faults:
+    if (limit is None) != (period is None):
+        missing = period_name if period is None else name
+        return {missing: f"A rate needs both a limit and a period; give the {missing.replace('_', ' ')} too."}
+    fault = None if period is None else fault_of_period(period)
+    return {} if fault is None else {period_name: f"The {period_name.replace('_', ' ')} {fault}."}
+
+
+def _partition_rate_above_queue_rate(limits: QueueLimits) -> Faults:
+    of_queue, of_partition = limits.of_queue.rate, limits.of_partition.rate
+    if of_queue is None or of_partition is None or not of_partition.is_above(of_queue):
+        return {}
+    message = f"The rate of a partition ({of_partition}) cannot be above the rate of its queue ({of_queue})."
+    return {"partition_rate_limit": message}

@@ -1,0 +1,298 @@
+"""Decides which run is next, and finds the limits that stopped a claim.
+
+A subqueue holds the rows of one group at one rank, in queue order; in default order, each rank has only one.
+For each rank, the subqueues' first rows are kept sorted by (load before the claim, line). A sorted list is a
+heap, so a ranking starts from a shallow copy. Rows whose limits are full from the start are in no subqueue.
+
+Each turn goes to the highest priority that has a row with capacity under all its limits. There, the group
+with the lowest load takes its first such row; ties go to the group whose row stands first. A group's load is
+TURN for each of its runs in flight in the queue, and for each of its turns in this claim at this priority.
+HAD_ITS_TURN is added if an earlier claim served the group in the current round, so many small claims are as
+fair as one large claim. In default order every load is 0, which leaves the queue order.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right, insort
+from collections import defaultdict
+from collections.abc import Container, Iterable, Mapping, Sequence
+from heapq import heappop, heapreplace
+from operator import attrgetter
+from typing import NamedTuple
+
+from django_durable.planner.capacity import (
+    Candidate,
+    CapacityLeft,
+    FreeCapacity,
+    FullAtStart,
+    Position,
+    group_of,
+    limit_key_of,
+    partition_of,
+)
+
+Subqueue = list[Candidate]
+# (load of the group, line of its next row, the subqueue, index of that row)
+Head = tuple[int, int, Subqueue, int]
+
+TURN = 2
+HAD_ITS_TURN = 1  # breaks ties between groups with equally many runs in flight
+
+_by_line = attrgetter("line")
+
+NAMED = 5  # a message names this many partitions or keys, and counts the rest
+
+_by_place = attrgetter("rank", "line")
+
+
+class RankedLine:
+    __slots__ = (
+        "_heads",
+        "_opened",
+        "_served",
+        "_stale",
+        "_subqueues",
+        "busy",
+        "capacity",
+        "full",
+        "is_fair",
+        "loads",
+        "rows",
+    )
+
+    def __init__(
+        self, capacity: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
+    ) -> None:
+        """`busy` counts runs in flight by group; `served` lists the groups that had their turn."""
+        self.is_fair = is_fair
+        self._served = served
+        self.rows: dict[str, Candidate | None] = {}  # None marks a removed row, so a second read ignores it
+        self.capacity, self.busy, self.full = capacity, busy, FullAtStart.in_(capacity)
+        self._arrange()
+
+    def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
+        """Replace the counts, and rebuild the subqueues only if the change may affect a known row."""
+        before, after = self.full, FullAtStart.in_(capacity)
+        stands = busy is self.busy and not self._is_touched(before, after)
+        self.capacity, self.busy, self.full = capacity, busy, after
+        if not stands:
+            self._arrange()
+
+    def add(self, rows: Iterable[Candidate]) -> None:
+        new = {row.id: row for row in rows if row.id not in self.rows}
+        self.rows.update(new)
+        self._position(new.values())
+
+    def remove(self, ids: Iterable[str]) -> None:
+        for id in ids:
+            row, self.rows[id] = self.rows.get(id), None
+            if row is not None:
+                self._displace(row)
+
+    def ranks(self) -> list[int]:
+        return sorted(self._heads.keys() | self._opened.keys())
+
+    def heads(self, rank: int) -> list[Head]:
+        """Return a heap of the rank's subqueues, which the caller may modify."""
+        opened = self._opened.pop(rank, [])
+        if rank in self._stale:
+            self._stale.discard(rank)
+            self._heads.pop(rank, None)
+            opened = [(group, subqueue) for (at, group), subqueue in self._subqueues.items() if at == rank]
+        heads = self._heads.setdefault(rank, [])
+        if opened:
+            heads += [(self.loads.get(group, 0), subqueue[0].line, subqueue, 0) for group, subqueue in opened]
+            heads.sort()
+        return heads.copy()
+
+    def _is_touched(self, before: FullAtStart, after: FullAtStart) -> bool:
+        keys = before.keys.keys() ^ after.keys.keys()
+        partitions = before.partitions.keys() ^ after.partitions.keys()
+        if not (keys or partitions or before.unnamed or after.unnamed):
+            return False
+        rows = [row for row in self.rows.values() if row is not None]
+        named = any(row.limit_key in keys or row.partition in partitions for row in rows)
+        return named or before.unnamed or after.unnamed
+
+    def _arrange(self) -> None:
+        self.loads = self._count_loads()
+        self._subqueues: dict[tuple[int, str], Subqueue] = {}
+        self._heads: dict[int, list[Head]] = {}
+        # subqueues that are not yet among the heads
+        self._opened: defaultdict[int, list[tuple[str, Subqueue]]] = defaultdict(list)
+        self._stale: set[int] = set()  # ranks in which the first row of a subqueue may have changed
+        self._position(row for row in self.rows.values() if row is not None)
+
+    def _count_loads(self) -> dict[str, int]:
+        """Return each group's load before this claim; empty in default order, which ignores groups."""
+        if not self.is_fair:
+            return {}
+        loads = dict.fromkeys(self._served, HAD_ITS_TURN)
+        for group, running in self.busy.items():
+            loads[group] = loads.get(group, 0) + running * TURN
+        return loads
+
+    def _position(self, rows: Iterable[Candidate]) -> None:
+        subqueues, full = self._subqueues, self.full if any(self.full) else None
+        for row in rows:
+            _, rank, line, partition, key = row
+            if full is not None and full.holds(self.capacity, partition, key):
+                continue
+            group = group_of(partition, key) if self.is_fair else ""
+            subqueue = subqueues.get((rank, group))
+            if subqueue is None:
+                subqueues[rank, group] = subqueue = [row]
+                self._opened[rank].append((group, subqueue))
+            elif line > subqueue[-1].line:
+                subqueue.append(row)
+            else:
+                insort(subqueue, row, key=_by_line)
+                self._stale.add(rank)
+
+    def _displace(self, row: Candidate) -> None:
+        stand = row.rank, row.group if self.is_fair else ""
+        subqueue = self._subqueues.get(stand, [])
+        if row in subqueue:
+            subqueue.remove(row)
+            self._stale.add(row.rank)
+        if not subqueue:
+            self._subqueues.pop(stand, None)
+
+
+# (rank, load before the turn, line): strictly growing from turn to turn, see `plan_is_final`
+Turn = tuple[int, int, int]
+
+
+class Ranking:
+    """Gives turns to the rows read so far, and computes what one more row would change."""
+
+    __slots__ = ("_line", "_own", "held", "ledger", "rows", "turns")
+
+    def __init__(self, line: RankedLine, held: Container[str]) -> None:
+        self._line = line
+        self._own: dict[str, list[Candidate]] | None = None
+        self.held = held
+        self.ledger = CapacityLeft(line.capacity, line.full)
+        self.turns: list[Turn] = []
+        self.rows: list[Candidate] = []
+        for rank in line.ranks():
+            self._give_turns(rank, line.heads(rank))
+
+    @property
+    def plan(self) -> list[Candidate]:
+        """The rows to take, in the order of their turns."""
+        return [row for row in self.rows if row.id not in self.held]
+
+    @property
+    def is_full(self) -> bool:
+        return self.ledger.closed <= len(self.turns)
+
+    @property
+    def groups(self) -> dict[str, list[Candidate]]:
+        """The rows that have a turn, by group; empty in default order, which ignores groups."""
+        if self._own is None:
+            self._own = {}
+            for row in self.rows if self._line.is_fair else ():
+                self._own.setdefault(row.group, []).append(row)
+        return self._own
+
+    @property
+    def loads(self) -> Mapping[str, int]:
+        """The load of each group before this claim."""
+        return self._line.loads
+
+    def load(self, group: str, position: Position) -> int:
+        """Return a group's load at this position: its initial load plus its earlier turns at this rank."""
+        rank, line = position
+        load = self.loads.get(group, 0)
+        for row in self.groups.get(group, ()):
+            if row.rank == rank and row.line < line:
+                load += TURN
+        return load
+
+    def turn_at(self, load: int, position: Position) -> int:
+        """Return the first turn that a row at this position could take if its group had this load."""
+        return bisect_right(self.turns, (position[0], load, position[1]))
+
+    def _give_turns(self, rank: int, heads: list[Head]) -> None:
+        turn = TURN if self._line.is_fair else 0
+        while heads and self._is_open():
+            load, line, subqueue, at = heads[0]
+            ready = self._first_with_capacity(subqueue, at)
+            if ready == at:
+                self._give(subqueue[at], (rank, load, line))
+                load, ready = load + turn, at + 1
+            _advance(heads, load, subqueue, ready)
+
+    def _is_open(self) -> bool:
+        return self.ledger.closed > len(self.turns)
+
+    def _first_with_capacity(self, subqueue: Subqueue, at: int) -> int:
+        closing = self.ledger.closing
+        turn = len(self.turns)
+        while at < len(subqueue) and closing(subqueue[at].partition, subqueue[at].limit_key) <= turn:
+            at += 1
+        return at
+
+    def _give(self, row: Candidate, turn: Turn) -> None:
+        self.turns.append(turn)
+        self.rows.append(row)
+        self.ledger.spend(row.partition, row.limit_key, row.id in self.held)
+
+
+def _advance(heads: list[Head], load: int, subqueue: Subqueue, at: int) -> None:
+    if at < len(subqueue):
+        heapreplace(heads, (load, subqueue[at].line, subqueue, at))
+    else:
+        heappop(heads)
+
+
+class StoppedBy(NamedTuple):
+    """The limits that stopped a plan; only `queue_ended` is set if it took every run with capacity to spare.
+
+    `partitions` and `limit_keys` list the full ones that known rows are waiting for, in queue order.
+    """
+
+    queue_ended: bool
+    slots: bool
+    queue: bool
+    partitions: tuple[str | None, ...]
+    limit_keys: tuple[str, ...]
+
+    @property
+    def in_words(self) -> str:
+        """A readable list of the limits that held runs back; empty if none did."""
+        if self.queue_ended:
+            return ""
+        words = ["the slots of the worker"] if self.slots else []
+        words += ["the limits of the queue"] if self.queue else []
+        words += _named("partition", self.partitions)
+        words += _named("limit key", self.limit_keys)
+        return ", ".join(words)
+
+
+def _named(kind: str, names: Sequence[str | None]) -> list[str]:
+    if not names:
+        return []
+    listed = ", ".join("none" if name is None else repr(name) for name in names[:NAMED])
+    more = len(names) - NAMED
+    return [f"{kind}{'s' if len(names) > 1 else ''} {listed}" + (f" and {more} more" if more > 0 else "")]
+
+
+def stopped_by(
+    ranking: Ranking, rows: Iterable[Candidate | None], unread: Iterable[str], ended: bool
+) -> StoppedBy:
+    """Return the limits that stopped a ranking of `rows`; `unread` lists the groups with unread rows."""
+    taken = {row.id for row in ranking.rows}
+    waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_place)
+    buckets = [(row.partition, row.limit_key) for row in waiting]
+    buckets += [(partition_of(group), limit_key_of(group)) for group in unread]
+    ledger = ranking.ledger
+    keys = (key for _, key in buckets if key is not None and key in ledger.closed_keys)
+    return StoppedBy(
+        queue_ended=ended and not waiting,
+        slots=ledger.slots <= 0,
+        queue=ledger.queue <= 0,
+        partitions=tuple(dict.fromkeys(name for name, _ in buckets if ledger.is_closed_to(name))),
+        limit_keys=tuple(dict.fromkeys(keys)),
+    )

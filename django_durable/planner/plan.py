@@ -1,0 +1,262 @@
+"""Plans a claim from a queue that is read in parts: which runs to take, and what to read next.
+
+    planner = Planner(capacity, fair=queue.fair, busy=in_flight_by_group)
+    while not planner.is_final:
+        if planner.next_groups:                                    # after a complete directory
+            for seek in planner.next_groups:
+                planner.read_group(seek.group, *rows_of(seek, planner.exclusions.keys))
+        else:                                                      # windows alternate with the directory
+            rows, ended = window(planner.cursor, planner.exclusions, planner.window)
+            planner.recount(capacity_with_the_keys_of(rows))       # before the rows are read in
+            planner.read(rows, ended)
+        while planner.is_final and planner.to_lock:                 # if it is no longer final, read on
+            got, held, gone = lock(planner.to_lock)
+            planner.taken(got), planner.held(held), planner.gone(gone)
+    mark(planner.plan)
+
+The plan is exactly what a ranking of the whole queue would take (`plan_is_final` proves it), given the free
+capacity, the busy groups and the rows found held or gone. It respects every limit, even before it is final.
+If rows have two keys (partition and limit key), a row found held or gone can push an already locked row out
+of the plan. So lock and mark in two statements, and mark only `plan`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple
+
+from django_durable.planner import bounds
+from django_durable.planner.bounds import BusyGroups, Contender, Exclusions, ReadProgress
+from django_durable.planner.capacity import END, LIMIT_KEY, PARTITION, Candidate, FreeCapacity, Position
+from django_durable.planner.ordering import TURN, RankedLine, Ranking, StoppedBy, stopped_by
+
+# The last pass excludes only what has no capacity at all, so it never needs another pass.
+MAX_PASSES = 5
+FIRST_WINDOW = 4
+
+
+def window_size(slots: int, windows: int = 0) -> int:
+    """Return the number of rows to read after `windows` earlier windows; it doubles each time."""
+    return max(slots, 1) * FIRST_WINDOW << windows
+
+
+class Seek(NamedTuple):
+    """A request to read up to `limit` rows of a group, starting after the position `after`."""
+
+    group: str
+    after: Position
+    limit: int
+
+
+class Planner:
+    __slots__ = (
+        "_contenders",
+        "_held",
+        "_is_final",
+        "_line",
+        "_loaded",
+        "_new",
+        "_ranking",
+        "_reading",
+        "_requested_in_pass",
+        "_taken",
+        "_windows",
+    )
+
+    def __init__(
+        self,
+        capacity: FreeCapacity,
+        *,
+        fair: bool = False,
+        busy: Mapping[str, int] | None = None,
+        served: Iterable[str] = (),
+    ) -> None:
+        """`busy` counts runs in flight by group; `served` lists groups with a turn in earlier claims."""
+        self._line = RankedLine(capacity, busy or {}, fair, served)
+        self._reading = ReadProgress()
+        self._reading.recount(self._line.full)
+        self._new: list[Candidate] = []
+        self._held: set[str] = set()
+        self._taken: set[str] = set()
+        self._loaded: BusyGroups | None = None
+        self._contenders: list[Contender] = []
+        self._windows = 0
+        self._requested_in_pass = 1
+        self._ranking: Ranking | None = None
+        self._is_final = False
+
+    def read(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
+        """Add a window of rows, read in queue order after `cursor`; `ended` means that no row follows.
+
+        `reached` is where the scan stopped, if it went past the last row.
+        """
+        self._windows += 1
+        if self._is_answer():
+            self._reading.advance(rows, ended, reached)
+        self._take_in(rows)
+
+    def read_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
+        """Add the rows read for a `Seek`; `ended` means that there were fewer than its limit."""
+        if self._is_answer():
+            self._reading.advance_group(group, rows, ended)
+        self._take_in(rows)
+
+    def directory(self, positions: Mapping[str, Position], complete: bool) -> None:
+        """Add groups to the *directory*, the list of all groups that have queued rows.
+
+        `positions` maps each group, even one already read or excluded, to the position of its first row, or
+        to a later position with no unread row before it. `complete` means that every group outside
+        `full_groups` is now listed; from then on `next_groups` replaces windows.
+        """
+        self._reading.note_directory(positions, complete)
+        self._ranking = None
+
+    def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
+        """Replace the counts, after new keys were met or keys were recounted under their locks."""
+        line = self._line
+        line.recount(capacity or line.capacity, line.busy if busy is None else busy)
+        self._reading.recount(line.full)
+        self._loaded = None if busy is not None else self._loaded
+        self._ranking = None
+
+    def taken(self, ids: Iterable[str]) -> None:
+        """Note rows as locked by this claim."""
+        self._taken.update(ids)
+
+    def held(self, ids: Iterable[str]) -> None:
+        """Note rows as locked by another transaction: they keep their turn and are not planned."""
+        self._held.update(ids)
+        self._ranking = None
+
+    def gone(self, ids: Iterable[str]) -> None:
+        """Remove rows that have left the queue, and ignore them if they are read again."""
+        self._line.add(self._new)
+        self._new.clear()
+        self._line.remove(ids)
+        self._ranking = None
+
+    @property
+    def plan(self) -> list[Candidate]:
+        """The rows to claim among those read so far, in order; final once `is_final` is true."""
+        return self._ranked().plan
+
+    @property
+    def to_lock(self) -> list[str]:
+        """The ids of the planned rows that this claim has not locked yet, in order."""
+        return [row.id for row in self.plan if row.id not in self._taken]
+
+    @property
+    def is_final(self) -> bool:
+        """Whether no unread row can change the plan."""
+        self._ranked()
+        return self._is_final
+
+    @property
+    def cursor(self) -> Position:
+        """The position behind which the next window starts.
+
+        It moves back when rows left out must be read after all.
+        """
+        self._ranked()
+        self._requested_in_pass = self._reading.passes
+        return self._reading.cursor
+
+    @property
+    def window(self) -> int:
+        """How many rows to read next: each window is twice as large as the one before."""
+        return window_size(self._line.capacity.slots, self._windows)
+
+    @property
+    def passes(self) -> int:
+        """The number of passes over the queue so far; only a recount can take it above MAX_PASSES."""
+        self._ranked()
+        return self._reading.passes
+
+    @property
+    def exclusions(self) -> Exclusions:
+        """The keys, partitions and groups to exclude from the next window; for a `Seek`, only keys."""
+        self._ranked()
+        return self._reading.exclusions
+
+    @property
+    def full_groups(self) -> list[str]:
+        """The groups that have no capacity from the start; a directory may omit them."""
+        full = self._line.full
+        named = [PARTITION + name for name in full.partitions if name is not None]
+        return [LIMIT_KEY + key for key in full.keys] + named
+
+    @property
+    def next_groups(self) -> list[Seek]:
+        """The reads of groups that can still change the plan, best first; empty without a directory."""
+        self._ranked()
+        self._requested_in_pass = self._reading.passes
+        unread = self._reading.unread or {}
+        best = self._contenders[: max(self._line.capacity.slots, 1)]
+        return [Seek(found.group, unread[found.group], self._depth(found, len(best))) for found in best]
+
+    @property
+    def stopped_by(self) -> StoppedBy:
+        """Every limit the plan ran into, as far as the queue was read."""
+        ranking = self._ranked()
+        reading = self._reading
+        unread = [group for group, position in (reading.unread or {}).items() if position != END]
+        return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
+
+    def _is_answer(self) -> bool:
+        """Return whether the rows were requested in this pass; older ones must not move the cursor."""
+        return self._requested_in_pass == self._reading.passes
+
+    def _take_in(self, rows: Sequence[Candidate]) -> None:
+        self._new.extend(rows)
+        self._ranking = None
+
+    def _ranked(self) -> Ranking:
+        if self._ranking is None:
+            self._line.add(self._new)
+            self._new.clear()
+            self._ranking = Ranking(self._line, self._held)
+            self._is_final = self._check(self._ranking)
+        return self._ranking
+
+    def _check(self, ranking: Ranking) -> bool:
+        if self._reading.unread is not None:
+            return self._check_by_groups(ranking, self._reading.unread)
+        if not bounds.any_may_win(ranking, self._reading.cursor) and not self._lift_failing(ranking):
+            return True
+        if self._reading.passes < MAX_PASSES:
+            self._reading.leave_out(
+                bounds.safe_exclusions(ranking, self._reading.cursor, self._most_loaded())
+            )
+        return False
+
+    def _check_by_groups(self, ranking: Ranking, unread: dict[str, Position]) -> bool:
+        self._lift_failing(ranking)
+        self._contenders = bounds.contenders(ranking, unread)
+        return not self._contenders
+
+    def _lift_failing(self, ranking: Ranking) -> bool:
+        left_out = self._reading.left_out
+        failing = bounds.failing(ranking, left_out)
+        if not any(failing):
+            return False
+        if self._reading.passes == MAX_PASSES - 1:
+            failing = Exclusions([*left_out.keys], [*left_out.partitions], [*left_out.groups])
+        self._reading.lift(failing)
+        return True
+
+    def _most_loaded(self) -> BusyGroups:
+        if self._loaded is None:
+            self._loaded = BusyGroups.of(self._line.loads)
+        return self._loaded
+
+    def _depth(self, found: Contender, groups: int) -> int:
+        """Return how many rows of a group to read: twice its share of slots, none too late for a turn."""
+        slots = max(self._line.capacity.slots, 1)
+        share = min(slots, -(-2 * slots // groups))
+        ranking = self._ranked()
+        rank, load, _ = ranking.turns[-1] if ranking.is_full else (None, 0, 0)
+        return (
+            min(share, (load - found.load) // TURN + 1)
+            if self._line.is_fair and rank == found.rank
+            else share
+        )

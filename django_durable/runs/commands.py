@@ -1,0 +1,192 @@
+"""Cancels, forks, deletes and edits the runs whose status allows it.
+
+Each command takes many ids and changes them in one statement. It raises only if it was given a single id and
+could not change that run.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+from typing import Any
+
+from django_durable.core.options import Options
+from django_durable.core.states import TRANSITIONS, sources
+from django_durable.core.validators import check_identifier
+from django_durable.database import statements
+from django_durable.database.notifications import give_notice
+from django_durable.database.retry import in_transaction
+from django_durable.exceptions import (
+    InvalidOption,
+    TransitionRefused,
+    WorkflowCancelled,
+    WorkflowIDInUse,
+    WorkflowNotFound,
+)
+from django_durable.models.transitions import announce, together
+from django_durable.models.workflow import WorkflowStatus
+from django_durable.payloads.errors import describe
+from django_durable.runs.ids import uuid7
+from django_durable.runs.tasks import send_finished_on_commit
+from django_durable.runs.waits import wake_waiters
+
+BEHIND_ALL = 2**31 - 1  # higher than any step number
+
+PARENT_CANCELLED = "its parent was cancelled"
+
+
+def check_step(name: str, value: object) -> int:
+    """Validate the number of the first step to drop; None drops nothing. Raises InvalidOption."""
+    if value is None:
+        return BEHIND_ALL
+    if type(value) is not int or not 1 <= value < 2**31:
+        raise InvalidOption(f"{name} must be the number of a step, from 1; it is {value!r}")
+    return value
+
+
+def storable_ids(ids: Sequence[str]) -> list[str]:
+    return [each for each in ids if statements.is_storable(each)]
+
+
+def change_status(
+    verb: str, ids: Sequence[str], params: Mapping[str, object], statement: str, *, using: str
+) -> list[str]:
+    return [row[0] for row in changed_rows(verb, ids, params, statement, using=using)]
+
+
+def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
+    """Cancel those runs that have not ended, and wake the runs that wait for them. Needs a transaction."""
+    rows = changed_rows(
+        "cancel", ids, {"error": error}, "update_cancelled", using=using, raises_if_refused=False
+    )
+    ended = [row[0] for row in rows]
+    wake_waiters(ended, using)
+    if ended:
+        give_notice(using)  # A waiting run may have held a slot of a limit.
+    return ended
+
+
+def changed_rows(
+    verb: str,
+    ids: Sequence[str],
+    params: Mapping[str, object],
+    statement: str,
+    *,
+    using: str,
+    raises_if_refused: bool = True,
+) -> list[tuple[Any, ...]]:
+    given = {"ids": storable_ids(ids), "sources": sources(verb), **params}
+    with together(using):
+        changed = statements.fetch(statement, given, using)
+        if verb in TRANSITIONS:
+            announce(verb, [row[0] for row in changed], using)
+    if raises_if_refused and len(ids) == 1 and not changed:
+        raise refusal_of(verb, ids[0], using)
+    return changed
+
+
+def refusal_of(verb: str, workflow_id: str, using: str) -> Exception:
+    rows = WorkflowStatus.objects.using(using).filter(pk=workflow_id)
+    status = rows.values_list("status", flat=True).first() if statements.is_storable(workflow_id) else None
+    return WorkflowNotFound(workflow_id) if status is None else TransitionRefused(verb, workflow_id, status)
+
+
+def cancel(
+    ids: Sequence[str], *, reason: str = "", cascade: bool = False, using: str, own: str | None = None
+) -> list[str]:
+    """Cancel runs and return the changed ids. A running body stops at its next durable call.
+
+    `cascade` cancels all descendants in later transactions; after a crash, calling it again finishes the job.
+    `own` is the caller's run: if it is affected, its id is returned, but it is left to end itself.
+    """
+    changed = _cancel(ids, reason, using, own)
+    met = set(ids)
+    while cascade and (found := _descendants(ids, using) - met):
+        met |= found
+        changed += _cancel(sorted(found), reason or PARENT_CANCELLED, using, own)
+    if len(ids) == 1 and not changed:
+        raise refusal_of("cancel", ids[0], using)
+    return list(dict.fromkeys(changed))
+
+
+def _descendants(ids: Sequence[str], using: str) -> set[str]:
+    """Return the unfinished descendants. Cancelled runs start no more, so repeating this finds all."""
+    return {
+        found
+        for (found,) in statements.fetch("select_unfinished_children", {"ids": storable_ids(ids)}, using)
+    }
+
+
+def _cancel(ids: Sequence[str], reason: str, using: str, own: str | None) -> list[str]:
+    error = describe(WorkflowCancelled(ids[0] if len(ids) == 1 else "", reason))
+    others = [each for each in ids if each != own]
+    changed = in_transaction(partial(end_runs, others, error, using), using)
+    send_finished_on_commit(changed, using)
+    return changed if own is None or own not in ids else [*changed, own]
+
+
+def fork(
+    ids: Sequence[str],
+    *,
+    from_step: int | None = 1,
+    new_id: str | None = None,
+    app_version: str | None = None,
+    using: str,
+) -> list[str]:
+    """Start copies that go on from `from_step` with the results recorded before it; returns their ids."""
+    first = check_step("from_step", from_step)
+    check_identifier("workflow id", new_id, optional=True)
+    check_identifier("app version", app_version, optional=True)
+    if new_id is not None and len(ids) != 1:
+        raise InvalidOption("new_id names one copy, so it needs one original")
+    storable = storable_ids(ids)
+    copies = [new_id or uuid7() for _ in storable]
+    given = {"ids": storable, "copies": copies, "app_version": app_version, "step": first}
+    made = [copy for (copy,) in statements.fetch("insert_forks", given, using)]
+    if len(ids) == 1 and not made:
+        raise _refused_fork(ids[0], new_id, using)
+    give_notice(using)
+    return made
+
+
+def delete(ids: Sequence[str], *, using: str) -> list[str]:
+    """Delete ended runs and their related rows. Returns the deleted ids."""
+
+    def write() -> list[str]:
+        held = change_status("delete", ids, {}, "lock_ended_runs", using=using)
+        statements.change("delete_runs", {"ids": held}, using)
+        return held
+
+    return in_transaction(write, using)
+
+
+def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
+    """Let runs that have not started begin at another time: `delay` from now, or `run_at`."""
+    if options.delay is None and options.run_at is None:
+        raise InvalidOption("give delay or run_at")
+    times = {"delay": options.delay, "run_at": options.run_at}
+    changed = in_transaction(
+        lambda: change_status("postpone", ids, times, "update_start_time", using=using), using
+    )
+    if changed:
+        give_notice(using)
+    return changed
+
+
+def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, using: str) -> list[str]:
+    """Change the priority of runs under way, or the attributes (JSON) of any."""
+    verb = "reprioritise" if priority is not None else "annotate"
+    columns = {"priority": priority, "attributes": attributes}
+    changed = in_transaction(
+        lambda: change_status(verb, ids, columns, "update_priority_or_attributes", using=using), using
+    )
+    if priority is not None and changed:
+        give_notice(using)
+    return changed
+
+
+def _refused_fork(original: str, new_id: str | None, using: str) -> Exception:
+    exists = (
+        statements.is_storable(original) and WorkflowStatus.objects.using(using).filter(pk=original).exists()
+    )
+    return WorkflowIDInUse(new_id or "") if exists else WorkflowNotFound(original)

@@ -1,0 +1,97 @@
+"""Generates the ids of new runs and of their children.
+
+A retry or rewind keeps the children of a dropped call, and the new call has the same step number. So the new
+children take the first free ids. The parent's checkpoint lists these ids and commits with the children, so an
+existing run that no checkpoint lists never belongs to this call.
+
+Step numbers also begin again after continue_as_new(), so the search starts at the number of the round. That
+skips the ids of earlier rounds without a query, and does not reuse those that retention has freed.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Sequence
+from hashlib import sha256
+from heapq import heappushpop
+from itertools import count
+
+from django_durable.core.validators import MAX_BYTES
+from django_durable.models import WorkflowStatus
+
+NANOSECONDS = 1_000_000  # in a millisecond
+STEPS = 1 << 12  # fractions of a millisecond, stored in the 12 bits after the version
+IDS_PER_STAMP = 100
+VARIANTS = dict(zip("0123456789abcdef", "89ab" * 4, strict=True))  # a hex digit with its first two bits fixed
+
+# The highest stamp given out. `heappushpop` keeps the higher of two in one uninterruptible step; a lock would
+# have to survive forks and OS signals.
+_highest = [0]
+
+
+def uuid7() -> str:
+    """Return a UUIDv7 greater than all earlier ones of this process, even if the clock is set back."""
+    return _with_one_stamp(1)[0]
+
+
+def uuid7s(total: int) -> list[str]:
+    """Return ascending UUIDv7s. Up to 100 share a time stamp, and are ordered by their 62 random bits."""
+    sizes = (min(left, IDS_PER_STAMP) for left in range(total, 0, -IDS_PER_STAMP))
+    return [each for size in sizes for each in _with_one_stamp(size)]
+
+
+def _with_one_stamp(size: int) -> list[str]:
+    stamp = f"{_next_stamp():015x}"
+    start = f"{stamp[:8]}-{stamp[8:12]}-7{stamp[12:]}-"
+    randoms = os.urandom(8 * size).hex(" ", 8).split()
+    return sorted([f"{start}{VARIANTS[digits[0]]}{digits[1:4]}-{digits[4:]}" for digits in randoms])
+
+
+def _next_stamp() -> int:
+    milliseconds, rest = divmod(time.time_ns(), NANOSECONDS)
+    stamp = milliseconds * STEPS + rest * STEPS // NANOSECONDS
+    while heappushpop(_highest, stamp) == stamp:  # not above the highest, so it was thrown out again
+        stamp = _highest[0] + 1
+    return stamp
+
+
+ChildIndex = int | None  # a child's index within one call, from 1; None for a single child
+IDS_PER_QUERY = 1000
+TIMES_PER_QUERY = 100
+
+
+def own_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) -> str:
+    """Build a child's id, `parent-number[.time][-index]`. A parent id that is too long is hashed."""
+    starter, number = parent
+    tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{index}" if index else "")
+    if len(starter.encode()) + len(tail) <= MAX_BYTES:
+        return f"{starter}{tail}"
+    return f"{sha256(starter.encode()).hexdigest()}{tail}"
+
+
+def free_ids(parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1) -> list[str]:
+    """Return an id for each index, with the lowest suffix from `time` on at which all of them are free."""
+    while True:
+        ids = [own_id(parent, index, time=time) for index in indexes]
+        if not _taken(ids, using):
+            return ids
+        time = _next_time(parent, indexes[0], time, using)
+
+
+def _next_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
+    """Return the next `time` whose first id is free, checking many in each query."""
+    for start in count(time + 1, TIMES_PER_QUERY):
+        ids = {own_id(parent, first, time=each): each for each in range(start, start + TIMES_PER_QUERY)}
+        free = [ids[each] for each in ids.keys() - _taken(list(ids), using)]
+        if free:
+            return min(free)
+    raise AssertionError("unreachable")
+
+
+def _taken(ids: Sequence[str], using: str) -> set[str]:
+    runs = WorkflowStatus.objects.using(using)
+    found: set[str] = set()
+    for start in range(0, len(ids), IDS_PER_QUERY):
+        found.update(runs.filter(pk__in=ids[start : start + IDS_PER_QUERY]).values_list("pk", flat=True))
+    return found

@@ -1,0 +1,78 @@
+"""What the engine needs to know about the tasks of `django.tasks`, which a higher layer implements.
+
+Whoever stores the final status of a task sends `task_finished` after the commit. So the signal is sent once,
+and agrees with the stored result.
+"""
+
+from __future__ import annotations
+
+import logging
+from abc import ABC, abstractmethod
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import ClassVar
+
+from django.conf import settings
+from django.db import Error, transaction
+
+from django_durable.core.run import Outcome, Run
+from django_durable.core.states import FINAL
+from django_durable.models.workflow import WorkflowStatus
+from django_durable.registry import WorkflowDeclaration, workflows
+
+HEADER = "task"  # the run header that holds a task's backend and run_after
+
+logger = logging.getLogger("django_durable.tasks")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class BaseTaskDeclaration(WorkflowDeclaration, ABC):
+    """The declaration of a task."""
+
+    may_do_without_steps: ClassVar[bool] = True
+
+    @abstractmethod
+    def only_logs(self, run: Run, outcome: Outcome) -> bool:
+        """Whether this outcome needs just `log_finished`, which neither blocks nor runs project code."""
+
+    @abstractmethod
+    def log_finished(self, run: Run) -> None:
+        """Send `task_finished` to Django's logger for a run that succeeded."""
+
+    @abstractmethod
+    def send_finished(self, row: WorkflowStatus, cause: BaseException | None) -> None:
+        """Send `task_finished` for a run that has ended; `cause` is the exception that ended it."""
+
+
+def find_task(name: str) -> BaseTaskDeclaration | None:
+    """Return the declaration with this name, if it is that of a task."""
+    declaration = workflows.get(name) if workflows.knows(name) else None
+    return declaration if isinstance(declaration, BaseTaskDeclaration) else None
+
+
+def send_finished_for_row(row: WorkflowStatus, cause: BaseException | None = None) -> None:
+    """Send `task_finished` if the run is a task that has ended. Errors are logged, as its end is stored."""
+    try:
+        if row.status in FINAL and (task := find_task(row.name)) is not None:
+            task.send_finished(row, cause)
+    except Exception:
+        logger.exception("Could not send task_finished for task %s %s", row.name, row.id)
+
+
+def send_finished(ids: Sequence[str], using: str) -> None:
+    """Send `task_finished` for the tasks among these runs, which were cancelled or parked."""
+    if not ids or not getattr(settings, "TASKS", None):
+        return
+    try:
+        rows = list(WorkflowStatus.objects.using(using).filter(pk__in=ids, headers__has_key=HEADER))
+    except Error:
+        logger.exception("Could not read %d finished runs, so task_finished is not sent for them", len(ids))
+        return
+    for row in rows:
+        send_finished_for_row(row)
+
+
+def send_finished_on_commit(ids: Sequence[str], using: str) -> None:
+    """Call `send_finished` once the open transaction, if there is one, has committed."""
+    if ids and getattr(settings, "TASKS", None):
+        transaction.on_commit(lambda: send_finished(ids, using), using=using)

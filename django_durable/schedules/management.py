@@ -1,0 +1,264 @@
+"""Creates and changes schedules at run time: `schedules.set()`, `pause()`, `run_now()`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import UTC, datetime, timedelta
+from functools import partial
+from itertools import islice
+from typing import Any
+
+from django.core.exceptions import ValidationError
+from django.db import transaction
+from django.db.models import QuerySet
+from django.utils.timezone import get_default_timezone_name
+
+from django_durable.core.cron import between, time_zone
+from django_durable.core.options import duration
+from django_durable.database import routing
+from django_durable.database.statements import ClockTimestamp
+from django_durable.exceptions import InvalidOption, InvalidSchedule, UnknownWorkflow
+from django_durable.exceptions.messages import closest, did_you_mean, quoted
+from django_durable.models.schedule import Schedule
+from django_durable.payloads import serializer
+from django_durable.registry import Call, workflows
+from django_durable.schedules.declare import Target, check_catch_up, declared, target_of
+from django_durable.schedules.firing import (
+    DueSchedule,
+    Fired,
+    enqueue_extra_run,
+    enqueue_runs,
+    schedulable_names,
+)
+from django_durable.schedules.sync import declared_elsewhere, encoded_call, own_options, own_queue, sync
+from django_durable.workflows.calls.handle import Handle
+from django_durable.workflows.runtime.fencing import guarded
+
+BACKFILL = 500  # runs in one transaction
+
+
+def set_schedule(
+    name: str,
+    workflow: Any = None,
+    *,
+    cron: str | None = None,
+    every: timedelta | float | None = None,
+    timezone: str | None = None,
+    args: Iterable[Any] | None = None,
+    kwargs: Mapping[str, Any] | None = None,
+    catch_up: str | None = None,
+    jitter: timedelta | float | None = None,
+) -> Schedule:
+    """Create a schedule, or update the one with this name; omitted values stay unchanged.
+
+    `workflow` is a workflow or a task with `schedulable=True`, its name, or what its `using()` gives. Workers
+    follow within a second, or if this is called in a transaction, after its commit. Raises InvalidSchedule.
+    """
+    using = _database_of(name)
+    with transaction.atomic(using=using):
+        row = Schedule.objects.using(using).select_for_update().filter(pk=name).first()
+        if row is None:
+            row = Schedule(name=name, zone=get_default_timezone_name())
+        elif row.code_owned:
+            raise InvalidSchedule(name, "the code declares it with @schedule: change it there, or pause it")
+        if workflow is not None or args is not None or kwargs is not None:
+            _set_call(row, workflow, args, kwargs)
+        if cron is not None or every is not None:
+            interval = duration("every", every)
+            row.origin = row.origin if interval == row.interval else None
+            row.cron, row.interval = cron, interval
+        for column, value in {
+            "zone": timezone,
+            "catch_up": catch_up and check_catch_up(catch_up),
+            "jitter": duration("jitter", jitter),
+        }.items():
+            if value is not None:
+                setattr(row, column, value)
+        check(row)
+        row.save(using=_database_to_save(row, using))
+    return row
+
+
+def check(row: Schedule) -> None:
+    """Raise InvalidSchedule, with the reason, if the schedule could not run."""
+    if not row.workflow:
+        raise InvalidSchedule(row.name, "name the workflow that it starts")
+    if not row.code_owned and not is_in_code(row):
+        raise InvalidSchedule(row.name, why_not_schedulable(row.workflow))
+    try:
+        row.full_clean(validate_unique=False, validate_constraints=False)
+    except ValidationError as error:
+        raise InvalidSchedule(row.name, " ".join(error.messages)) from None
+
+
+def is_in_code(row: Schedule) -> bool:
+    """Whether workers of this release fire the schedule; another release may differ."""
+    return row.name in declared if row.code_owned else row.workflow in schedulable_names()
+
+
+def why_not_schedulable(workflow: str) -> str:
+    if not workflows.knows(workflow):
+        return str(UnknownWorkflow(workflow, workflows.meant_by(workflow)))
+    return f"{quoted(workflow)} is not schedulable; declare it with schedulable=True"
+
+
+def delete(name: str) -> bool:
+    """Delete a schedule but keep its runs; return whether it existed."""
+    row = _rows(name).filter(pk=name).first()
+    if row is None:
+        return False
+    if row.code_owned and is_in_code(row):
+        raise InvalidSchedule(name, "the code declares it with @schedule: remove it there, or pause it")
+    row.delete()
+    return True
+
+
+def pause(name: str) -> bool:
+    """Pause a schedule until `resume()`; return False if it was already paused."""
+    row = schedule_named(name)
+    return bool(_rows(name).filter(pk=row.name, paused_at__isnull=True).update(paused_at=ClockTimestamp()))
+
+
+def resume(name: str) -> bool:
+    """Resume a schedule, and skip the occurrences during its pause; return whether it was paused."""
+    row = schedule_named(name)
+    if row.paused_at is None:
+        return False
+    row.paused_at = None
+    row.save(update_fields=["paused_at"])  # save() notifies the workers
+    return True
+
+
+def run_now(name: str) -> Handle:
+    """Start an extra run of a schedule now, even if it is paused.
+
+    Raises Deduplicated if the schedule's runs have a deduplication id, and one of them is unfinished.
+    """
+    using, due = _database_of(name), _fired(schedule_named(name), [datetime.now(UTC)]).row
+    return Handle(guarded(lambda: enqueue_extra_run(due, using)), using)
+
+
+def next_times(name: str, count: int = 5) -> list[datetime]:
+    """Return the next occurrences in the schedule's time zone, even if it is paused."""
+    return list(islice(upcoming(schedule_named(name), datetime.now(UTC)), max(count, 0)))
+
+
+def upcoming(row: Schedule, start: datetime) -> Iterator[datetime]:
+    """Yield the occurrences after `start`, without end."""
+    zone = time_zone(row.zone)
+    while True:
+        start = row.times.after(start)
+        yield start.astimezone(zone)
+
+
+def backfill(name: str, start: datetime, end: datetime) -> int:
+    """Start a run for each past occurrence from `start` to `end` (exclusive) that has none.
+
+    Returns how many are new. The runs have no deduplication id and do not expire, as either would skip
+    occurrences.
+    """
+    return sum(map(len, backfill_in_parts(schedule_named(name), start, end)))
+
+
+def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator[list[str]]:
+    """Backfill in batches, and yield the ids of the new runs after each transaction."""
+    using = _database_of(row.name)
+    occurrences = missed(row, start, end)
+    while part := list(islice(occurrences, BACKFILL)):
+        yield guarded(
+            partial(enqueue_runs, [_fired(row, part)], using, deduplication_id=None, expires_in=None)
+        )
+
+
+def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
+    """Return the occurrences in a range; raises InvalidOption unless all of it is in the past."""
+    for what, instant in (("start", start), ("end", end)):
+        if not isinstance(instant, datetime) or instant.utcoffset() is None:
+            raise InvalidOption(f"{what} must be an aware datetime; it is {quoted(instant)}")
+    if not start < end <= datetime.now(UTC):
+        raise InvalidOption("the start of a backfill must be before its end, and the end must be in the past")
+    return between(row.times, start, end)
+
+
+def _set_call(
+    row: Schedule, workflow: Any, args: Iterable[Any] | None, kwargs: Mapping[str, Any] | None
+) -> None:
+    """Set the schedule's workflow, options and arguments; omitted values stay unchanged."""
+    if workflow is None and not row.workflow:
+        return
+    call = (
+        _call_of(row)[0] if args is None else tuple(args),
+        _call_of(row)[1] if kwargs is None else dict(kwargs),
+    )
+    if workflow is None or workflow == row.workflow:
+        target = target_of(row.workflow, call)
+        row.options = _options_kept(row, target)
+    else:
+        target = target_of(workflow, call)
+        row.workflow = target.declaration.name
+        row.queue, row.options = own_queue(target), own_options(target)
+    row.input, row.serialization = encoded_call(target, *call), serializer.own().tag
+
+
+def _options_kept(row: Schedule, target: Target) -> dict[str, Any]:
+    """Keep the options that `using()` set, and recompute a task's keys from its new arguments."""
+    if not row.options:
+        return {}
+    before = own_options(target_of(row.workflow, _call_of(row)))
+    given = {name: value for name, value in row.options.items() if before.get(name) != value}
+    return own_options(target) | given
+
+
+def _call_of(row: Schedule) -> Call:
+    return serializer.decode_call(row.input, row.serialization) if row.input else ((), {})
+
+
+def _database_of(name: str) -> str:
+    """Return the schedule's database, or the current one if no schedule has this name."""
+    if not routing.has_several() or routing.pinned():
+        return routing.current()
+    if name in declared:
+        return routing.for_enqueue(declared[name].target.options.queue)
+    return routing.find_rows(Schedule, [name], routing.visible()).get(name, routing.current())
+
+
+def _database_to_save(row: Schedule, using: str) -> str:
+    """Return the database of the schedule's queue; raise if that would make a second copy that fires."""
+    if not routing.has_several():
+        return using
+    queue = row.queue or workflows.get(row.workflow).options.queue
+    if not row._state.adding:
+        routing.require_queue_in(using, queue, "To move the schedule, delete it and create it again.")
+    elif routing.pinned():
+        routing.require_queue_in(using, queue, "Create the schedule in the database of its queue.")
+        if other := routing.find_rows(Schedule, [row.name], routing.aliases()).get(row.name):
+            raise InvalidSchedule(row.name, f"the database {other!r} already has a schedule of this name")
+    return routing.for_enqueue(queue)
+
+
+def _rows(name: str) -> QuerySet[Schedule]:
+    return Schedule.objects.using(_database_of(name))
+
+
+def schedule_named(name: str) -> Schedule:
+    """Return the schedule; raises Schedule.DoesNotExist, which suggests a similar name."""
+    row = _rows(name).filter(pk=name).first()
+    if row is None and name in declared and name not in declared_elsewhere(_database_of(name)):
+        # it was declared after the last migrate, and no worker has started since
+        sync(_rows(name).db, only_missing=True)
+        return schedule_named(name)
+    if row is None:
+        names = list(_rows(name).values_list("pk", flat=True)[:1000])
+        hint = did_you_mean(closest(name, names))
+        raise Schedule.DoesNotExist(f"there is no schedule {quoted(name)}{hint}")
+    return row
+
+
+def _fired(row: Schedule, occurrences: Sequence[datetime]) -> Fired:
+    """Treat these occurrences as due now, without jitter."""
+    due = DueSchedule(
+        **{field: getattr(row, field) for field in DueSchedule._fields if hasattr(row, field)}
+        | {"options": json.dumps(row.options), "jitter": None, "now": occurrences[-1]}
+    )
+    return Fired(due, occurrences, None)

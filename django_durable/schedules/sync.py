@@ -1,0 +1,174 @@
+"""Keeps the schedule table in sync with the schedules that the code declares.
+
+Workers sync at startup and once a minute, so the new code wins after a rolling deploy. A worker does not fire
+a declared schedule that its own code lacks; the next migrate deletes the row, unless it is paused.
+
+A pause is an operator's decision, so it outlasts the migrate of another service, and it follows a schedule
+that is renamed or moved to another database.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable
+from datetime import timedelta
+from typing import Any, TextIO
+
+from django.apps import apps as installed
+from django.db import connections, router
+from django.db.migrations.executor import MigrationExecutor
+from django.db.models import QuerySet
+
+from django_durable.core.options import NAMES
+from django_durable.database import routing
+from django_durable.exceptions import InvalidOption
+from django_durable.exceptions.messages import quoted
+from django_durable.models.schedule import OPTIONS, Schedule
+from django_durable.payloads import serializer
+from django_durable.schedules.declare import DeclaredSchedule, Schedulable, declared
+
+KEPT = (
+    "The paused schedule {name} is kept, although this code does not declare it. If it was renamed, check "
+    "that its successor is paused. To remove it, use `durable_schedules delete`.\n"
+)
+NOT_MOVED = (
+    "The paused schedule {name} belongs in a database that is not migrated yet. Migrate that one, and then "
+    "this one again, to move the pause there.\n"
+)
+
+
+def sync(using: str, *, only_missing: bool = False) -> int:
+    """Create missing declared schedules and, unless `only_missing`, update the rest; count the changes."""
+    wanted = {name: columns(declared[name]) for name in sorted(declared.keys() - declared_elsewhere(using))}
+    rows = Schedule.objects.using(using)
+    found = {row.name: row for row in rows.filter(pk__in=wanted)} if wanted else {}
+    missing = [Schedule(name=name, **values) for name, values in wanted.items() if name not in found]
+    if missing:
+        _inherit_pauses(missing, using)
+        rows.bulk_create(missing, ignore_conflicts=True)  # other workers may be starting at the same time
+    changed = len(missing)
+    if only_missing:
+        return changed
+    for name, row in found.items():
+        values = {field: value for field, value in wanted[name].items() if getattr(row, field) != value}
+        if values:
+            changed += rows.filter(pk=name).update(**values)
+    return changed
+
+
+def _inherit_pauses(new_rows: list[Schedule], using: str) -> None:
+    """Pause each new schedule whose latest predecessor is paused."""
+    dropped = list(_undeclared(using).order_by("-created_at"))
+    for row in new_rows:
+        predecessor = next((old for old in dropped if _is_renamed(old, row)), None)
+        row.paused_at = predecessor.paused_at if predecessor else None
+
+
+def _is_renamed(old: Schedule, new: Schedule) -> bool:
+    """Whether a declared schedule is an undeclared one under a new name."""
+    declaration = declared[new.name].target.declaration
+    names = {declaration.name, *declaration.aliases}
+    has_default_names = {old.name, new.name} <= names
+    is_unchanged = (old.cron, old.interval, old.input) == (new.cron, new.interval, new.input)
+    return old.workflow in names and (has_default_names or is_unchanged)
+
+
+def _undeclared(using: str) -> QuerySet[Schedule]:
+    return Schedule.objects.using(using).filter(code_owned=True).exclude(pk__in=list(declared))
+
+
+def sync_after_migrate(
+    *, using: str, apps: Any = installed, verbosity: int = 1, stdout: TextIO | None = None, **_: object
+) -> None:
+    """Write the declared schedules after migrate, and delete those that are no longer declared."""
+    try:
+        columns = {field.name for field in apps.get_model("durable", "Schedule")._meta.fields}
+    except LookupError:
+        return  # all migrations of the app were reversed
+    is_current = columns == {field.name for field in Schedule._meta.fields}
+    if (
+        is_current
+        and connections[using].vendor == "postgresql"
+        and router.allow_migrate_model(using, Schedule)
+    ):
+        sync(using)
+        for row in Schedule.objects.using(using).filter(pk__in=declared_elsewhere(using)):
+            if row.paused_at is None or _move_pause(row):
+                row.delete()
+            elif verbosity:
+                (stdout or sys.stdout).write(NOT_MOVED.format(name=quoted(row.name)))
+        _undeclared(using).filter(paused_at__isnull=True).delete()
+        if verbosity:
+            for name in _undeclared(using).values_list("name", flat=True):
+                (stdout or sys.stdout).write(KEPT.format(name=quoted(name)))
+
+
+def _move_pause(row: Schedule) -> bool:
+    """Pause the schedule in the new database of its queue; return False if that is not migrated yet."""
+    target = routing.for_enqueue(declared[row.name].target.options.queue)
+    executor = MigrationExecutor(connections[target])
+    if executor.migration_plan(executor.loader.graph.leaf_nodes("durable")):
+        return False
+    sync(target, only_missing=True)
+    Schedule.objects.using(target).filter(pk=row.name, paused_at__isnull=True).update(paused_at=row.paused_at)
+    return True
+
+
+def declared_elsewhere(using: str) -> list[str]:
+    """The declared schedules whose queues are in other databases; they must not fire in this one."""
+    if not routing.has_several():
+        return []
+    return [
+        name for name in list(declared) if not routing.holds_queue(using, declared[name].target.options.queue)
+    ]
+
+
+def columns(schedule: DeclaredSchedule) -> dict[str, Any]:
+    """Return the column values of a declared schedule."""
+    target = schedule.target
+    return {
+        "workflow": target.declaration.name,
+        "queue": own_queue(target),
+        "cron": schedule.cron,
+        "interval": schedule.every,
+        "origin": None,
+        "zone": schedule.timezone,
+        "input": encoded_call(target, *schedule.call),
+        "serialization": serializer.own().tag,
+        "options": own_options(target),
+        "catch_up": schedule.catch_up,
+        "jitter": schedule.jitter,
+        "code_owned": True,
+    }
+
+
+def encoded_call(target: Schedulable, args: Iterable[Any], kwargs: dict[str, Any]) -> str:
+    """Serialize the arguments for the runs; raises TypeError if the function does not accept them."""
+    given = tuple(args)
+    target.declaration.check_call(given, kwargs)
+    return serializer.encode_call(given, kwargs, names=target.declaration.parameters)
+
+
+def own_queue(target: Schedulable) -> str | None:
+    """Return the queue that `using()` set, or None if it is the workflow's own."""
+    queue = target.options.queue
+    return None if queue == target.declaration.options.queue else queue
+
+
+def own_options(target: Schedulable) -> dict[str, Any]:
+    """Return the options that `using()` changed, as JSON values; raises InvalidOption."""
+    defaults = target.declaration.options
+    given = {
+        name: getattr(target.options, name)
+        for name in NAMES
+        if name != "queue" and getattr(target.options, name) != getattr(defaults, name)
+    }
+    if refused := sorted(given.keys() - set(OPTIONS)):
+        raise InvalidOption(
+            f"a schedule makes many runs, which cannot share {', '.join(map(quoted, refused))}; "
+            f"it takes {', '.join(OPTIONS)}"
+        )
+    return {
+        name: value.total_seconds() if isinstance(value, timedelta) else value
+        for name, value in given.items()
+    }

@@ -1,0 +1,1 @@
+"""The slots, threads and event loop that execute a worker's runs."""

@@ -1,0 +1,98 @@
+"""Keeps the runs that have lost their worker repeatedly apart, to find the one that crashes it.
+
+A crash takes down all runs of a worker, and recovery returns them to their old positions. Left alone, they
+would be claimed together and die together until all of them are parked. So a worker executes only a few
+such *suspects* at a time, fewer after each crash, and one that is on its last attempt without any other.
+"""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable
+
+from django_durable.conf import settings
+from django_durable.core.run import Deferred, Run
+from django_durable.maintenance.recovery import release
+from django_durable.runs.checkpoints import Ending
+from django_durable.runs.results import suspend_or_defer
+
+SUSPECT_AFTER = 2  # crashes; a single one is more likely a deploy or a failed host
+ALONE_AFTER = 6
+SHRINK = 4  # each crash divides the size of a suspect's group by this
+PATIENCE = 30.0  # seconds for which a full group of suspects may hold up other work
+
+
+class Suspects:
+    """Decides which claimed runs may start. Use it only on the thread that claims.
+
+    While the group of running suspects is full, the worker stops claiming: a crash would count against
+    every run that it had claimed at that moment, started or not.
+    """
+
+    def __init__(
+        self, using: str, running: Callable[[], list[Run]], on_turned_away: Callable[[], None]
+    ) -> None:
+        self.using = using
+        self.running = running
+        self.on_turned_away = on_turned_away
+        self._full_at = 0  # how many suspects were running when the group became full
+        self._patient_until = -math.inf
+
+    @property
+    def allow_claims(self) -> bool:
+        if not self._full_at or time.monotonic() >= self._patient_until:
+            return True
+        return sum(map(_is_suspect, self.running())) < self._full_at
+
+    def admit(self, claimed: list[Run]) -> list[Run]:
+        """Return the runs to start. The others are given back first, so that a crash costs them nothing."""
+        if not any(map(_is_suspect, claimed)):
+            return claimed
+        sizes = [_group_size(run) for run in self.running() if _is_suspect(run)]
+        count, limit = len(sizes), min(sizes, default=math.inf)
+        admitted: list[Run] = []
+        surplus: list[Run] = []
+        for run in claimed:
+            if not _is_suspect(run):
+                admitted.append(run)
+            elif count < min(limit, _group_size(run)):
+                count, limit = count + 1, min(limit, _group_size(run))
+                self._patient_until = time.monotonic() + PATIENCE
+                admitted.append(run)
+            else:
+                surplus.append(run)
+        self._full_at = count if surplus or count >= limit else 0
+        if surplus:
+            self._turn_away(surplus)
+        return admitted
+
+    def _turn_away(self, runs: list[Run]) -> None:
+        """Return runs to their queues. If the group is slow, delay them, so the runs behind them can pass."""
+        try:
+            if time.monotonic() < self._patient_until:
+                release(runs, self.using, runs)
+            else:
+                later = Deferred(PATIENCE, forgiven=1, keeps_position=True)
+                suspend_or_defer([Ending(run.fence, later) for run in runs], self.using)
+        finally:
+            self.on_turned_away()
+
+
+def _is_suspect(run: Run) -> bool:
+    """Whether the run has lost its worker repeatedly, and will be executed again rather than parked."""
+    return _count_crashes(run) >= SUSPECT_AFTER and _count_attempts_left(run) >= 0
+
+
+def _count_crashes(run: Run) -> int:
+    """Count the earlier claims that ended neither in a retry nor in a wait."""
+    return run.claims - 1 - run.attempt
+
+
+def _count_attempts_left(run: Run) -> int:
+    return settings().max_recovery_attempts + 1 - run.claims
+
+
+def _group_size(run: Run) -> int:
+    """Return how many suspects, this one included, may be running while it is."""
+    return int(SHRINK ** max(0, min(ALONE_AFTER - _count_crashes(run), _count_attempts_left(run))))

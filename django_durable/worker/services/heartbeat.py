@@ -1,0 +1,200 @@
+"""Registers this process as an executor, and keeps its lease.
+
+The lease in the row runs by the database's clock. This process trusts it by its own monotonic clock, counted
+from before the renewal was sent, so it claims nothing on a lease that may have ended. A thread renews it:
+native code that holds the interpreter for longer than a lease loses it.
+"""
+
+from __future__ import annotations
+
+import logging
+import os
+import socket
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import timedelta
+from pathlib import Path
+from uuid import UUID, uuid4
+
+from django.db import Error, transaction
+
+from django_durable.conf import HEARTBEATS_PER_LEASE
+from django_durable.database.errors import succeeds_later
+from django_durable.database.statements import ClockTimestamp, Seconds
+from django_durable.maintenance.recovery import forget
+from django_durable.models import AppVersion, Executor
+from django_durable.signals import executor_lost
+from django_durable.worker.services.base import FailureLog, Job
+
+MARGIN = 0.1  # the last fraction of the lease, which this process does not rely on
+LOST = "executor %s lost its lease, and its runs were given to other workers; it continues as %s. %s"
+STALLED = (
+    "The process was stopped or starved for longer than DURABLE['LEASE']. If a step holds the GIL for that "
+    "long, it loses its run to another worker every time: declare it with isolated=True."
+)
+OUTAGE = "The database was unavailable when this process tried to renew its lease."
+LAPSED = "the lease was not renewed in time: nothing is claimed, and others may take over what runs here"
+
+logger = logging.getLogger("django_durable.worker")
+
+
+class Lease:
+    """The lease of a worker, or of a process that calls `start()`."""
+
+    def __init__(self, registration: Registration, log: logging.Logger = logger) -> None:
+        self.registration = registration
+        self.executor: UUID | None = None
+        self._log = log
+        self._met_outage = False  # since the last renewal
+        self.trusted_until = 0.0
+
+    @property
+    def is_trusted(self) -> bool:
+        return time.monotonic() < self.trusted_until
+
+    def renew_or_register(self) -> UUID:
+        """Renew the lease. Register a new executor if there is none, or if others took it for lost."""
+        began, former = time.monotonic(), self.executor
+        if former is not None and self._renew(former):
+            executor = former
+        else:
+            self.trusted_until = 0.0
+            executor = uuid4()
+            self.registration.register(executor)
+            self.executor = executor
+            if former is not None:
+                extra = {"event": "executor_lost", "executor": str(former), "successor": str(executor)}
+                self._log.error(LOST, former, executor, OUTAGE if self._met_outage else STALLED, extra=extra)
+                executor_lost.send_robust(Executor, executor=former, successor=executor)
+        self.trusted_until = began + self.registration.lease * (1 - MARGIN)
+        self._met_outage = False
+        return executor
+
+    def _renew(self, executor: UUID) -> bool:
+        # only an attempt in time counts: a process that was stopped may wake to a dead connection too
+        is_in_time = self.is_trusted
+        try:
+            return self.registration.renew(executor)
+        except Error as error:
+            self._met_outage |= is_in_time and succeeds_later(error)
+            raise
+
+    def end(self) -> None:
+        """Remove the executor. If it still owns runs, end its lease so that others recover them at once."""
+        executor, self.executor, self.trusted_until = self.executor, None, 0.0
+        if executor is not None and not forget(executor, self.registration.using):
+            self.registration.withdraw(executor)
+
+
+class Heartbeat(Job):
+    """Keeps the lease of a worker, and touches its heartbeat file."""
+
+    name = "heartbeat"
+
+    def __init__(
+        self,
+        registration: Registration,
+        beat_file: Path | None = None,
+        *,
+        on_change: Callable[[], None] = lambda: None,
+        on_worker_count: Callable[[int], None] = lambda workers: None,
+        is_stuck: Callable[[], bool] = lambda: False,
+    ) -> None:
+        self.registration = registration
+        self.beat_file = beat_file
+        self.on_change = on_change
+        self.on_worker_count = on_worker_count
+        self.is_stuck = is_stuck
+        self._lease = Lease(registration)
+        self._file_log = FailureLog("touching the heartbeat file")
+        self._is_lapse_logged = False
+
+    @property
+    def executor(self) -> UUID | None:
+        """The id to claim under; None while the lease may have ended."""
+        return self._lease.executor if self._lease.is_trusted else None
+
+    def tick(self) -> float:
+        began, former = time.monotonic(), self._lease.executor
+        if former is not None and not self._lease.is_trusted and not self._is_lapse_logged:
+            self._is_lapse_logged = True
+            logger.warning(LAPSED, extra={"event": "lease_lapsed", "executor": str(former)})
+        trusted_until = self._lease.trusted_until
+        executor = self._lease.renew_or_register()
+        self._log_renewal(executor, is_first=former is None)
+        if executor != former or time.monotonic() >= trusted_until:
+            self.on_change()
+        self.touch_file()
+        self.on_worker_count(
+            Executor.objects.using(self.registration.using).alive().filter(is_worker=True).count()
+        )
+        interval = self.registration.lease / HEARTBEATS_PER_LEASE
+        if executor != former:  # an early renewal proves that it works while there is time to try again
+            interval /= 2
+        return max(0.0, interval - (time.monotonic() - began))
+
+    def touch_file(self) -> None:
+        """Tell a liveness probe that the worker is working, or waiting for the database."""
+        if self.beat_file is None or self.is_stuck():
+            return
+        try:
+            self.beat_file.touch()
+        except OSError as error:
+            self._file_log.failed(error)
+        else:
+            self._file_log.succeeded()
+
+    def finish(self) -> None:
+        self._lease.end()
+
+    def _log_renewal(self, executor: UUID, *, is_first: bool) -> None:
+        extra = {"executor": str(executor)}
+        if is_first:
+            logger.info("registered as executor %s", executor, extra={"event": "registered", **extra})
+        if self._is_lapse_logged:
+            self._is_lapse_logged = False
+            logger.info("the lease is renewed again", extra={"event": "lease_renewed", **extra})
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Registration:
+    """Writes and renews the row of an executor; `lease` is in seconds."""
+
+    using: str
+    lease: float
+    name: str = ""
+    app_version: str | None = None
+    queues: tuple[str, ...] = ()
+    excluded_queues: tuple[str, ...] = ()
+    is_worker: bool = True  # only a worker makes its version the newest
+
+    def register(self, executor_id: UUID) -> None:
+        """Insert the executor's row. A worker also registers its app version if that is new."""
+        with transaction.atomic(using=self.using):
+            if self.is_worker and self.app_version is not None:
+                version = AppVersion(
+                    name=self.app_version, registered_at=ClockTimestamp(), promoted_at=ClockTimestamp()
+                )
+                AppVersion.objects.using(self.using).bulk_create([version], ignore_conflicts=True)
+            Executor.objects.using(self.using).create(
+                id=executor_id,
+                hostname=self.name or socket.gethostname(),
+                pid=os.getpid(),
+                app_version=self.app_version,
+                queues=list(self.queues),
+                excluded_queues=list(self.excluded_queues),
+                is_worker=self.is_worker,
+                started_at=ClockTimestamp(),
+                heartbeat_at=ClockTimestamp(),
+                lease_expires_at=ClockTimestamp() + Seconds(timedelta(seconds=self.lease)),
+            )
+
+    def renew(self, executor_id: UUID) -> bool:
+        """Extend the lease from now; False if others took the executor for lost."""
+        executors = Executor.objects.using(self.using)
+        return bool(executors.renew(executor_id, timedelta(seconds=self.lease)))
+
+    def withdraw(self, executor_id: UUID) -> None:
+        """Expire the lease now, so that the executor's runs can be recovered at once."""
+        Executor.objects.using(self.using).filter(pk=executor_id).update(lease_expires_at=ClockTimestamp())

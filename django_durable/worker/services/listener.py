@@ -1,0 +1,244 @@
+"""Listens for notifications, and sends them when capacity becomes free."""
+
+from __future__ import annotations
+
+import logging
+import math
+import selectors
+import socket
+import time
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing, suppress
+from typing import Any
+from uuid import uuid4
+
+import psycopg
+from django.db import OperationalError, connections
+
+from django_durable import sql
+from django_durable.conf import settings
+from django_durable.core.run import Run
+from django_durable.database import statements
+from django_durable.database.errors import hang_up
+from django_durable.database.notifications import LONGEST_SILENCE, PER_SECOND, Throttle
+from django_durable.database.prepared import is_behind_pooler, server_process
+from django_durable.database.retry import is_connection_wanted
+from django_durable.worker.services.base import Job
+
+PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
+LONGEST_WAIT = 4.0  # seconds per wait; a longer tick would count as stuck
+PROBE_AFTER = 20.0  # seconds without a notice, after which the connection is probed again
+RETRY_WITHOUT_NOTICES = 600.0
+RETRY_WHEN_FULL = 10.0  # seconds without listening when a run waits for a connection
+NO_NOTICES = (
+    "notices do not arrive over the database %r: new work is found by polling only. If a transaction pooler "
+    "is between, name a direct connection in DURABLE['LISTEN_DATABASE'] or give --no-listen"
+)
+
+logger = logging.getLogger("django_durable.worker")
+
+
+class Listener(Job):
+    """Calls `on_notice` after each notification and each connect. A probe checks that notifications arrive.
+
+    One more call follows a burst of notifications, because their sender may have dropped the last ones.
+    """
+
+    name = "listener"
+
+    def __init__(self, using: str, on_notice: Callable[[], None] = lambda: None) -> None:
+        self.using = using
+        self.on_notice = on_notice
+        self.is_listening = False
+        self._received: list[str] = []
+        self._interrupt_reader: socket.socket | None = None
+        self._interrupt_writer: socket.socket | None = None
+        self._last_received = 0.0
+        self._has_warned = False
+        self._throttle = Throttle(PER_SECOND)  # It never has more permits than that of any sender.
+        self._repeat_at = math.inf
+
+    def interrupt(self) -> None:
+        """End the wait for notices."""
+        with suppress(OSError, AttributeError):  # not listening yet, or no more
+            self._interrupt_writer.send(b".")  # type: ignore[union-attr]
+
+    def tick(self) -> float:
+        try:
+            return self._listen()
+        except BaseException:
+            self._disconnect()
+            raise
+
+    def finish(self) -> None:
+        self._disconnect()
+
+    def _listen(self) -> float:
+        if is_connection_wanted():
+            self._disconnect()
+            return RETRY_WHEN_FULL
+        if not self.is_listening:
+            return self._connect()
+        until_repeat = self._repeat_at - time.monotonic()
+        if until_repeat <= 0:
+            self._repeat_at = math.inf
+            self.on_notice()
+        elif self._received or self._wait(min(until_repeat, LONGEST_WAIT)):
+            self._pass_on()
+        elif time.monotonic() - self._last_received > PROBE_AFTER and not self._comes_back(self._send):
+            raise OperationalError("notices do not arrive any more") from psycopg.OperationalError()
+        return 0.0
+
+    def _connect(self) -> float:
+        self._disconnect()
+        self._open_interrupt_pair()
+        if not self._shares_sessions():
+            statements.fetch("listen", {}, self.using)
+            self._raw.add_notify_handler(self._receive)
+            self.is_listening = self._comes_back(self._send_from_elsewhere)
+        self.on_notice()
+        if self.is_listening:
+            return 0.0
+        self._warn_of_no_notices()
+        self._disconnect()
+        return RETRY_WITHOUT_NOTICES
+
+    def _shares_sessions(self) -> bool:
+        """Whether a pooler in transaction mode is in the way. A LISTEN would stay on one of its sessions.
+
+        Such a pooler either gives our session to another client, or gives us another session.
+        """
+        own = connections[self.using]
+        if not is_behind_pooler(own):
+            return False
+        with closing(connections.create_connection(self.using)) as other:
+            first, second, others = server_process(own), server_process(own), server_process(other)
+        return first != second or others == first
+
+    def _receive(self, notice: Any) -> None:
+        self._received.append(notice.payload)
+
+    @property
+    def _raw(self) -> Any:
+        connections[self.using].ensure_connection()
+        return connections[self.using].connection
+
+    def _disconnect(self) -> None:
+        """Close for good: a pool must not hand a listening connection to others."""
+        self.is_listening = False
+        hang_up(self.using)
+        self._received.clear()
+        for end in (self._interrupt_writer, self._interrupt_reader):
+            if end is not None:
+                end.close()
+        self._interrupt_writer = self._interrupt_reader = None
+
+    def _comes_back(self, send: Callable[[str], None]) -> bool:
+        """Send a probe with `send`, and return whether it arrives."""
+        probe = uuid4().hex
+        send(probe)
+        until = time.monotonic() + PROBE_TIMEOUT
+        while probe not in self._received:
+            left = until - time.monotonic()
+            if left <= 0:
+                return False
+            self._wait(left)
+        self._received = [payload for payload in self._received if payload != probe]
+        self._pass_on()
+        return True
+
+    def _send(self, probe: str) -> None:
+        statements.fetch("notify_test", {"probe": probe}, self.using)
+
+    def _send_from_elsewhere(self, probe: str) -> None:
+        """Send the probe on another connection: a session gets its own even through a pooler."""
+        with closing(connections.create_connection(self.using)) as other:
+            other.ensure_connection()
+            with other.wrap_database_errors:
+                other.connection.execute(sql.load("notify_test"), {"probe": probe})
+
+    def _pass_on(self) -> None:
+        """Call `on_notice` if a notice arrived. Notices have an empty payload, unlike probes."""
+        self._last_received = time.monotonic()
+        received, self._received = self._received, []
+        if count := received.count(""):
+            for _ in range(count):
+                self._throttle.take()
+            if self._throttle.permits < PER_SECOND / 2:
+                self._repeat_at = self._last_received + LONGEST_SILENCE
+            self.on_notice()
+
+    def _wait(self, seconds: float) -> bool:
+        """Collect notices. Returns False if none arrived before the timeout or an interrupt."""
+        raw, interrupt = self._raw, self._open_interrupt_pair()
+        with connections[self.using].wrap_database_errors, selectors.DefaultSelector() as selector:
+            for end in (raw, interrupt):
+                selector.register(end.fileno(), selectors.EVENT_READ)
+            selector.select(seconds)
+        with suppress(BlockingIOError):
+            interrupt.recv(64)
+        with connections[self.using].wrap_database_errors:
+            arrived = list(_arrived(raw.pgconn))
+        self._received += arrived
+        return bool(arrived)
+
+    def _open_interrupt_pair(self) -> socket.socket:
+        """Return the reading end of the socket pair that `interrupt` writes to."""
+        if self._interrupt_reader is None:
+            self._interrupt_reader, self._interrupt_writer = socket.socketpair()
+            self._interrupt_reader.setblocking(False)
+            self._interrupt_writer.setblocking(False)
+        return self._interrupt_reader
+
+    def _warn_of_no_notices(self) -> None:
+        if not self._has_warned:
+            self._has_warned = True
+            extra = {"event": "deaf", "database": self.using}
+            logger.warning(NO_NOTICES, self.using, extra=extra)
+
+
+def _arrived(pgconn: Any) -> Iterator[str]:
+    pgconn.consume_input()
+    while notice := pgconn.notifies():
+        yield notice.extra.decode(errors="replace")
+
+
+class CapacityNotices(Job):
+    """Collects the places that were freed, and sends one notice for all of them."""
+
+    name = "capacity notices"
+
+    def __init__(self, using: str, wake: Callable[[], None] = lambda: None) -> None:
+        self.using = using
+        self.wake = wake
+        self._keys: set[str] = set()
+        self._unfilled: Counter[str] = Counter()  # places that were freed since the last tick, by queue
+
+    def limit_freed(self, limit_key: str) -> None:
+        """Notify other workers that this limit has capacity: their queues may be waiting for it."""
+        if settings().notify:
+            self._keys.add(limit_key)
+            self.wake()
+
+    def queue_freed(self, queue: str) -> None:
+        """Notify other workers of a free place in this queue, unless this worker fills it first."""
+        if settings().notify:
+            self._unfilled[queue] += 1
+            self.wake()
+
+    def note_claimed(self, runs: Sequence[Run]) -> None:
+        """Note the places that this worker has filled itself."""
+        if self._unfilled:
+            self._unfilled.subtract(run.queue for run in runs)
+
+    def tick(self) -> float:
+        keys, self._keys = self._keys, set()
+        unfilled, self._unfilled = self._unfilled, Counter()
+        params = {"keys": list(keys), "of_queue": any(count > 0 for count in unfilled.copy().values())}
+        if any(params.values()):
+            statements.fetch("notify_of_capacity", params, self.using)
+        return math.inf
+
+    def finish(self) -> None:
+        self.tick()

@@ -1,0 +1,197 @@
+"""The maintenance jobs of a worker. One query finds when each kind of timed work is due next."""
+
+from __future__ import annotations
+
+import math
+import random
+import time
+from collections.abc import Callable
+from typing import NamedTuple
+
+from django_durable.conf import HEARTBEATS_PER_LEASE
+from django_durable.database import statements
+from django_durable.instrumentation import Span, report
+from django_durable.maintenance.recovery import Recovery
+from django_durable.maintenance.retention import Pruner
+from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
+from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
+from django_durable.schedules.sync import sync
+from django_durable.worker.services.base import Job
+from django_durable.worker.services.timing import LISTENING_INTERVAL, Backoff
+
+LONGEST_SLEEP = 1.0
+HELD_ELSEWHERE = 0.1  # seconds until rows that another worker has locked are checked again
+
+
+class DueTimes(NamedTuple):
+    """The seconds until each kind of timed work is due; None if there is none of that kind."""
+
+    promotion: float | None
+    deadline: float | None
+    expiry: float | None
+    waking: float | None
+    schedule: float | None
+
+
+class MaintenanceTimer(Job):
+    """Enqueues delayed, woken and scheduled runs, and cancels overdue runs.
+
+    It is woken when something may be due earlier than planned.
+    """
+
+    name = "maintenance timer"
+
+    def __init__(
+        self,
+        using: str,
+        *,
+        schedules: bool = True,
+        wake: Callable[[], None] = lambda: None,
+        on_work: Callable[[], None] = lambda: None,
+        is_listening: Callable[[], bool] = lambda: False,
+    ) -> None:
+        self.using = using
+        self.scheduler = Scheduler(using) if schedules else None
+        self.wake = wake
+        self.on_work = on_work
+        self.is_listening = is_listening
+        self._notice_backoff = Backoff()
+        self._due_backoff = Backoff()
+        self._is_noticed = False
+        self._next_check_at = 0.0
+
+    def set_worker_count(self, workers: int) -> None:
+        """Scale the back-offs to the number of workers, including this one."""
+        self._notice_backoff.set_worker_count(workers)
+        self._due_backoff.set_worker_count(workers)
+
+    def notice(self) -> None:
+        """Poll after a back-off: something may be due earlier, and all workers get the same notice."""
+        self._is_noticed = True
+        self.wake()
+
+    def expect(self, seconds: float) -> None:
+        """Wake the job if work that is due in `seconds` comes before its next poll."""
+        if time.monotonic() + seconds < self._next_check_at:
+            self.wake()
+
+    def tick(self) -> float:
+        now = time.monotonic()
+        due_in = self._put_off(now)
+        if due_in <= 0:
+            self._notice_backoff.take(now)
+            self._due_backoff.take(now)
+            due_in = self._poll()
+            self._next_check_at = time.monotonic() + due_in
+        return due_in
+
+    def _put_off(self, now: float) -> float:
+        """Return the seconds of back-off left after a notice; 0 or less means poll now."""
+        if not self._is_noticed:
+            return 0.0
+        self._is_noticed = False
+        self._notice_backoff.begin(now)
+        return min(self._notice_backoff.ends_at, self._next_check_at) - now
+
+    def _poll(self) -> float:
+        due = self.next_due()
+        overdue = [seconds for seconds in due if seconds is not None and seconds <= 0]
+        if not overdue:
+            return self._until_due(min((seconds for seconds in due if seconds is not None), default=math.inf))
+        self._notice_backoff.reset()
+        done = self._enqueue_due(due)
+        if _is_past(due.deadline) or _is_past(due.expiry):
+            done += self._end_overdue()
+        if done:
+            self._due_backoff.reset()
+        return 0.0 if done else HELD_ELSEWHERE + self._due_backoff.between(0.0, self._due_backoff.length)
+
+    def _until_due(self, seconds: float) -> float:
+        """Return the seconds until the next poll, with a back-off if another worker was first before."""
+        longest = LISTENING_INTERVAL if self.is_listening() else LONGEST_SLEEP
+        if seconds >= longest:
+            self._due_backoff.ends_at = math.inf
+            return longest
+        now = time.monotonic()
+        self._due_backoff.begin_at(now + seconds)
+        return self._due_backoff.ends_at - now
+
+    def next_due(self) -> DueTimes:
+        may_fire = NO_SCHEDULES if self.scheduler is None else self.scheduler.may_fire
+        (row,) = statements.fetch("select_next_due_times", may_fire, self.using)
+        return DueTimes(*row)
+
+    def _enqueue_due(self, due: DueTimes) -> int:
+        done = enqueue_delayed(self.using).total() if _is_past(due.promotion) else 0
+        done += enqueue_woken(self.using).total() if _is_past(due.waking) else 0
+        if self.scheduler is not None and _is_past(due.schedule):
+            done += self.scheduler.run_once()
+        if done:
+            self.on_work()
+        return done
+
+    def _end_overdue(self) -> int:
+        ended = cancel_overdue(self.using)
+        if ended.timed_out:
+            self.on_work()  # these runs no longer count toward limits
+        if ended.total:
+            facts = {"timed_out": len(ended.timed_out), "expired": len(ended.expired)}
+            report(Span("deadlines", facts))
+        return ended.total
+
+
+def _is_past(seconds: float | None) -> bool:
+    return seconds is not None and seconds <= 0
+
+
+PRUNE_INTERVAL = 60.0
+SYNC_INTERVAL = 60.0
+SPREAD = 0.1  # jitter, as a fraction of an interval
+
+
+class RecoverCrashedWorkers(Job):
+    """Recovers the runs of dead workers, several times per lease."""
+
+    name = "recovery"
+
+    def __init__(self, using: str, lease: float, on_work: Callable[[], None]) -> None:
+        self.interval = lease / HEARTBEATS_PER_LEASE
+        self.recovery = Recovery(using, lease, grace=self.interval * (1 - SPREAD))
+        self.on_work = on_work
+
+    def tick(self) -> float:
+        done = self.recovery.run_once()
+        if done.executors or done.runs:
+            names = [str(executor) for executor in done.executors]
+            report(Span("recovery", {"executors": names, "returned": done.returned, "parked": done.parked}))
+        if done.returned:
+            self.on_work()
+        return 0.0 if done.is_cut_short else self.interval * random.uniform(1 - SPREAD, 1 + SPREAD)
+
+
+class Prune(Job):
+    """Deletes rows whose retention period has passed."""
+
+    name = "pruner"
+
+    def __init__(self, pruner: Pruner) -> None:
+        self.pruner = pruner
+
+    def tick(self) -> float:
+        done = self.pruner.run_once()
+        if done.total:
+            report(Span("prune", {"runs": dict(done.runs), "starts": done.starts}))
+        return 0.0 if done.is_cut_short else PRUNE_INTERVAL * random.uniform(1 - SPREAD, 1 + SPREAD)
+
+
+class SyncSchedules(Job):
+    """Writes the schedules that the code declares to their table."""
+
+    name = "schedules"
+
+    def __init__(self, using: str) -> None:
+        self.using = using
+
+    def tick(self) -> float:
+        sync(self.using)
+        return SYNC_INTERVAL * random.uniform(1 - SPREAD, 1 + SPREAD)

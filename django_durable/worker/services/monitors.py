@@ -1,0 +1,322 @@
+"""Watches for lost runs, stuck work, frozen servers and incompatible workers.
+
+The kernel of a frozen server still answers TCP keepalives, so its connections never fail by themselves.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import linecache
+import logging
+import os
+import random
+import sys
+import sysconfig
+import threading
+import time
+from collections.abc import Callable, Iterator, Mapping
+from contextvars import Context
+from pathlib import Path
+from types import FrameType
+from typing import Any
+from uuid import UUID
+from weakref import WeakKeyDictionary
+
+from django.db import connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+from django.db.backends.signals import connection_created
+from psycopg import Connection
+
+from django_durable.core import formats
+from django_durable.core.run import Fence, Run
+from django_durable.database import statements
+from django_durable.diagnostics.reasons import AbleWorkers
+from django_durable.models import Executor, Queue
+from django_durable.runs.ownership import still_owned
+from django_durable.worker.pool.event_loop import EventLoop
+from django_durable.worker.pool.slots import Slots
+from django_durable.worker.services.base import Job, JobThread, cut
+from django_durable.workflows.runner import Executions
+from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
+
+CHECK_INTERVAL = 5.0  # seconds between checks of the slots
+MINUTE = 60.0
+SLOT_HELD = (
+    "workflow %s %s was cancelled, timed out or given to another worker, and its code still runs here "
+    "after %.0f s: %d of %d slots are held this way"
+)
+ALL_HELD = (
+    "every slot is held by a run that has ended elsewhere, so this worker does nothing: restart it. "
+    "Its heartbeat file is not touched any more"
+)
+UNSERVED = "queue %r has queued runs and no worker serves it: start one, or see --queue and --exclude"
+
+INTERVAL = 0.5
+
+FEW_CALLS = 100  # a body that makes more between two samples is replaying, not blocked
+PLACES = (*map(sysconfig.get_path, ("stdlib", "purelib", "platlib")), str(Path(__file__).parents[1]))
+LIBRARIES = (*(place + os.sep for place in PLACES), "<")  # not project code; "<" is for "<frozen …>"
+BLOCKED = (
+    "%s has kept the event loop busy for more than %g s, so no other async run went on meanwhile: "
+    "%s:%d, %s. Move the blocking call into a step that is a plain def, or wrap it in sync_to_async()"
+)
+REPLAYING = (
+    "Replaying the %d records of workflow %s %s has delayed all other async runs by more than %g s. "
+    "Use continue_as_new() to keep its history short."
+)
+
+OLD_WORKERS_INTERVAL = 30.0  # seconds
+
+MIN_STUCK_AFTER = 5.0  # seconds; a tick is stuck once it takes longer than both this and a lease
+STUCK = "%s has waited %.0f s for the database; its connection is cut"
+MOVED = "Database %r now leads to another server. Closing %d connections to the one that stopped answering."
+
+logger = logging.getLogger("django_durable.worker")
+body_logger = logging.getLogger("django_durable.bodies")
+
+
+class ReportHeldSlots(Job):
+    """Logs slots held by runs that the worker has lost. Queries only for runs older than an interval."""
+
+    name = "held slots"
+
+    def __init__(self, slots: Slots, using: str) -> None:
+        self.using = using
+        self.are_all_held = False
+        self._slots = slots
+        self._since: dict[Fence, float] = {}
+        self._reported: set[Fence] = set()
+
+    def tick(self) -> float:
+        now, busy = time.monotonic(), self._slots.busy
+        self._since = {fence: self._since.get(fence, now) for fence in busy}
+        long = {fence for fence, since in self._since.items() if since < now}
+        held = long - still_owned(long, self.using)
+        for fence in held - self._reported:
+            self._report(busy[fence], now - self._since[fence], len(held))
+        self._reported = held
+        if len(held) >= self._slots.sync_slots and not self.are_all_held:
+            logger.error(ALL_HELD, extra={"event": "all_slots_held", "slots": len(held)})
+        self.are_all_held = len(held) >= self._slots.sync_slots
+        return CHECK_INTERVAL
+
+    def _report(self, run: Run, seconds: float, held: int) -> None:
+        extra = {"event": "slot_held", "workflow_id": run.id, "workflow": run.name, "held": held}
+        logger.warning(SLOT_HELD, run.name, run.id, seconds, held, self._slots.sync_slots, extra=extra)
+
+
+class ReportUnservedQueues(Job):
+    """Logs each queue that has work but no worker, once for as long as that lasts."""
+
+    name = "unserved queues"
+
+    def __init__(self, using: str, is_registered: Callable[[], bool] = lambda: True) -> None:
+        self.using = using
+        self._is_registered = is_registered
+        self._reported: set[str] = set()
+
+    def tick(self) -> float:
+        if not self._is_registered():  # or it would report the queues of this worker
+            return 1.0
+        workers = AbleWorkers(self.using)
+        names = Queue.objects.using(self.using).filter(paused_at=None).values_list("name", flat=True)
+        unserved = [name for name in names if not workers.serving(name)]
+        waiting = self._with_work(unserved) if unserved else set()
+        for name in sorted(waiting - self._reported):
+            logger.warning(UNSERVED, name, extra={"event": "unserved_queue", "queue": name})
+        self._reported = waiting
+        return MINUTE * random.uniform(0.9, 1.1)
+
+    def _with_work(self, queues: list[str]) -> set[str]:
+        params = {"queues": queues, "version": None, "newest": True, "skipped": None}
+        return {row[0] for row in statements.fetch("select_queues_with_work", params, self.using)}
+
+
+class StopLostRuns(Job):
+    """Checks with one query per interval that the worker still owns any runs older than an interval."""
+
+    name = "lost runs"
+
+    def __init__(self, executions: Executions, using: str) -> None:
+        self.using = using
+        self._executions = executions
+        self._before: set[Fence] = set()
+
+    def tick(self) -> float:
+        under_way = self._executions.fences
+        long = under_way & self._before
+        self._before = under_way
+        self._executions.stop(long - still_owned(long, self.using))
+        return INTERVAL
+
+
+class ReportBlockedLoop(Job):
+    """Samples the stack of the loop's thread, and reports a callback that two samples in a row show."""
+
+    name = "blocked loop"
+
+    def __init__(self, loop: EventLoop) -> None:
+        self._loop = loop
+        self._frame: FrameType | None = None  # of the call: the loop reuses the Handle of a socket
+        self._is_reported = False
+        self._calls = 0  # how many durable calls its body had made at the first sample
+
+    def tick(self) -> float:
+        frames = list(_frames_of(self._loop.thread_id))
+        frame = next(filter(_call_of, frames), None)
+        call = None if frame is None else _call_of(frame)
+        context = None if call is None else _find_context(call)
+        if call is None or frame is not self._frame:
+            self._frame, self._is_reported = frame, False
+            self._calls = 0 if context is None else context.calls
+        elif not self._is_reported:
+            self._is_reported = True
+            if context is not None and context.calls - self._calls > FEW_CALLS and context.history:
+                _report_replay(context)
+            else:
+                _report(context, frames)
+        return INTERVAL
+
+
+def _frames_of(thread_id: int | None) -> Iterator[FrameType]:
+    """Yield the stack frames of a thread, innermost first."""
+    frame = sys._current_frames().get(thread_id or 0)
+    while frame is not None:
+        yield frame
+        frame = frame.f_back
+
+
+def _call_of(frame: FrameType) -> asyncio.Handle | None:
+    """Return the event loop's callback if this frame is the one that runs it."""
+    if frame.f_code is not asyncio.Handle._run.__code__:
+        return None
+    call: asyncio.Handle | None = frame.f_locals.get("self")
+    return call
+
+
+def _find_context(call: asyncio.Handle) -> WorkflowContext | None:
+    variables: Context = call._context  # type: ignore[attr-defined]
+    return variables.copy().run(enclosing_workflow)
+
+
+def _report_replay(context: WorkflowContext) -> None:
+    run = context.run
+    extra = {"event": "long_replay", "workflow_id": run.id, "workflow": run.name}
+    body_logger.warning(REPLAYING, len(context.history), run.name, run.id, INTERVAL, extra=extra)
+
+
+def _report(context: WorkflowContext | None, frames: list[FrameType]) -> None:
+    run = None if context is None else context.run
+    who = "a task" if run is None else f"workflow {run.name} {run.id}"
+    frame = next((frame for frame in frames if not frame.f_code.co_filename.startswith(LIBRARIES)), frames[0])
+    path, line = frame.f_code.co_filename, frame.f_lineno
+    extra = {"event": "blocked_loop", "workflow_id": run and run.id, "workflow": run and run.name}
+    body_logger.error(BLOCKED, who, INTERVAL, path, line, linecache.getline(path, line).strip(), extra=extra)
+
+
+class ReportOldWorkers(Job):
+    """Logs each incompatible worker once."""
+
+    name = "old workers"
+
+    def __init__(self, using: str) -> None:
+        self.using = using
+        self._reported: set[UUID] = set()
+
+    def tick(self) -> float:
+        workers = list(Executor.objects.using(self.using).incompatible())
+        for worker in workers:
+            if worker.id not in self._reported:
+                formats.warn_incompatible(str(worker), worker.format)
+        self._reported = {worker.id for worker in workers}
+        return OLD_WORKERS_INTERVAL
+
+
+class Watchdog:
+    """Cuts the connections of job threads that are stuck. The worker's main loop calls `check`."""
+
+    def __init__(
+        self,
+        threads: Mapping[str, JobThread],
+        lease: float,
+        *,
+        on_cut: Callable[[], None],
+        on_heartbeat_waiting: Callable[[], None],
+    ) -> None:
+        self.threads = threads
+        self.stuck_after = max(lease, MIN_STUCK_AFTER)
+        self.on_cut = on_cut
+        self.on_heartbeat_waiting = on_heartbeat_waiting
+        self._checked_at = self._responsive_since = time.monotonic()
+
+    def check(self) -> None:
+        now = time.monotonic()
+        # A long gap means that this process was stopped, or that native code held the GIL. The threads
+        # stood still as well, so that time says nothing about the database.
+        if now - self._checked_at > self.stuck_after / 2:
+            self._responsive_since = now
+        self._checked_at = now
+        for thread in self.threads.values():
+            if not thread.is_waiting_for_database:
+                continue
+            waited = min(thread.stuck_for, now - self._responsive_since)
+            if thread.name == "heartbeat" and waited > 1:
+                self.on_heartbeat_waiting()
+            if waited > self.stuck_after:
+                logger.error(STUCK, thread.name, waited, extra={"event": "stuck"})
+                thread.cut_connection()
+                self.on_cut()
+
+
+class LeaveFrozenServer(Job):
+    """Cuts the worker's remaining connections once a stuck thread has reconnected to another server.
+
+    The watchdog cannot do that for slots, because the query of a step may take any time. Their runs then
+    continue as after any other outage.
+    """
+
+    name = "failover"
+
+    def __init__(self, using: str, lease: float, wake: Callable[[], None]) -> None:
+        self.using = using
+        self.lease = lease
+        self.wake = wake
+        self._server: object = None
+        self._cut_at: float | None = None
+        self._opened_at: WeakKeyDictionary[Connection[Any], float] = WeakKeyDictionary()
+        self._lock = threading.Lock()
+        connection_created.connect(self._remember)
+
+    def note_cut(self) -> None:
+        if self._cut_at is None:
+            self._cut_at = time.monotonic()
+        self.wake()
+
+    def tick(self) -> float:
+        ((started,),) = statements.fetch("select_server_start", {}, self.using)
+        info = connections[self.using].connection.info
+        former, self._server = self._server, (started, info.hostaddr, info.port)
+        cut_at, self._cut_at = self._cut_at, None
+        if cut_at is not None and self._server != former:
+            self._cut_older_than(cut_at)
+        return self.lease
+
+    def finish(self) -> None:
+        connection_created.disconnect(self._remember)
+
+    def _remember(self, connection: BaseDatabaseWrapper, **_: object) -> None:
+        """Remember a connection of the worker. Those of a web server in the same process are left alone."""
+        is_ours = threading.current_thread().name.startswith("durable-") or enclosing_workflow() is not None
+        if is_ours and connection.alias == self.using:
+            with self._lock:
+                self._opened_at.setdefault(connection.connection, time.monotonic())
+
+    def _cut_older_than(self, instant: float) -> None:
+        with self._lock:
+            old = [
+                raw for raw, opened_at in self._opened_at.items() if opened_at < instant and not raw.closed
+            ]
+        if old:
+            logger.warning(MOVED, self.using, len(old), extra={"event": "failover", "database": self.using})
+        for raw in old:
+            cut(raw)

@@ -1,0 +1,435 @@
+"""Polls the queues of a worker, and claims runs for its free slots.
+
+Each queue has its own interval (`poll_intervals`); notices and wakes add polls (`polls_after_notices`).
+
+One batch of bodies runs while the results of the last are written. With a backlog, a single result causes no
+wake-up: it waits briefly for others, and all are written with one claim. If runs take only milliseconds, the
+worker claims more than it has free slots, so that no slot is idle.
+
+That happens when the response to a claim is lost, when a failover loses the outcome of a run, and when a
+claim is revoked because a failover lost some of its records.
+"""
+
+from __future__ import annotations
+
+import logging
+import math
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+from uuid import UUID
+
+from django_durable.claims.claimer import Claimer, ClaimResult
+from django_durable.claims.identity import WorkerIdentity
+from django_durable.claims.transaction import UnlimitedClaim
+from django_durable.core.run import Run
+from django_durable.database import statements
+from django_durable.database.errors import code_of, is_connection_lost, succeeds_later
+from django_durable.database.statements import text_array, uuid_array
+from django_durable.worker.pool.slots import ClaimAhead, Slots
+from django_durable.worker.services.base import Job, Wakeup
+from django_durable.worker.services.heartbeat import Heartbeat
+from django_durable.worker.services.timing import (
+    FOLLOW_UP,
+    SHORTEST_INTERVAL,
+    SOON,
+    PollTimer,
+    QueueState,
+    ServedQueues,
+    jitter,
+)
+from django_durable.worker.services.writer import ResultWriter
+
+LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
+VERSION_HOLDS = 10.0  # seconds between checks whether this release is the newest
+
+GATHER = 0.005  # seconds for more runs to end: to write many costs little more than to write one
+ENOUGH = 5  # stop gathering once one slot in this many is free
+
+RECHECK_DELAY = 1.0  # the fewest seconds between two searches
+FOUND = "Continuing %d runs whose claim was not answered or whose latest commits were lost"
+
+logger = logging.getLogger("django_durable.worker")
+
+
+class FullPoll(NamedTuple):
+    """The number of a poll of all queues, and whether it found work."""
+
+    number: int
+    found: bool
+
+
+class Poller:
+    """Polls and claims in `tick`. Other threads report what changed, and it calls `wake` to get a tick."""
+
+    def __init__(
+        self,
+        served_queues: ServedQueues,
+        slots: Slots,
+        heartbeat: Heartbeat,
+        *,
+        wake: Callable[[], None],
+        admit: Callable[[list[Run]], list[Run]] = lambda runs: runs,
+        on_claimed: Callable[[list[Run]], None] = lambda runs: None,
+        on_lost_answer: Callable[[], None] = lambda: None,
+        may_begin: Callable[[], bool] = lambda: True,
+    ) -> None:
+        self.served_queues = served_queues
+        self.slots = slots
+        self.heartbeat = heartbeat
+        self.wake = wake
+        self.admit = admit
+        self.on_claimed = on_claimed
+        self.on_lost_answer = on_lost_answer
+        self.may_begin = may_begin
+        self.timer = PollTimer()
+        self.last_full_poll = FullPoll(0, True)
+        self._wanted_full_poll = 0
+        self._queues: dict[str, QueueState] = {}  # in the order of their turns
+        self._claimer: Claimer | None = None
+        self._version_holds_until = 0.0
+        self._notices = Wakeup()
+        self._is_short_of_slots = False
+        self._is_closed = False
+
+    def notice(self) -> None:
+        """Poll soon, as runs may be ready."""
+        self._notices.set()
+        self.wake()
+
+    def slot_freed(self) -> None:
+        if self._is_short_of_slots:
+            self._is_short_of_slots = False
+            self.wake()
+
+    def run_ended(self, queue: str, limit_key: str | None) -> None:
+        """Claim again from the queues that waited for this run's place in a limit."""
+        queues = self._queues
+        state = queues.get(queue)
+        waiting = [] if state is None or not state.is_limited else [state]
+        if limit_key is not None:
+            waiting += [other for other in queues.values() if other.waits_for_key(limit_key)]
+        for state in waiting:
+            state.is_limited, state.has_backlog = False, True
+        if waiting:
+            self.wake()
+
+    def shares_places(self, queue: str) -> bool:
+        """Whether the last claim found a concurrency limit over all workers on this queue."""
+        limits = None if self._claimer is None else self._claimer.hints.limits.get(queue)
+        return limits is not None and limits.has_fleet_concurrency
+
+    def run_waits(self) -> None:
+        """Poll in a moment to learn when a suspended run wakes; one poll serves all of them."""
+        if self.timer.expect_wake(time.monotonic() + LEARN_WAKES):
+            self.wake()
+
+    def poll_all(self) -> int:
+        """Ask for a poll of every queue. Returns the number that `last_full_poll` will have."""
+        self._wanted_full_poll += 1
+        self.wake()
+        return self._wanted_full_poll
+
+    def close(self) -> None:
+        """Claim no more."""
+        self._is_closed = True
+
+    @property
+    def executor(self) -> UUID | None:
+        """The id to claim under, or None if this worker must not claim now."""
+        return None if self._is_closed else self.heartbeat.executor
+
+    def tick(self) -> float:
+        """Poll what is due, and claim. Returns the seconds until the next tick."""
+        executor = self.executor
+        if executor is None:
+            return math.inf
+        if not self.may_begin():
+            return SOON
+        self._is_short_of_slots = True  # set before the check, so that no wake-up is lost
+        if not (self._has_capacity or self.slots.unstarted):  # runs claimed ahead must not hide other queues
+            return math.inf
+        wanted = self._wanted_full_poll
+        is_full_poll = wanted > self.last_full_poll.number and self.served_queues.is_read
+        self._follow_served_queues()
+        claimer = self._claimer_of(executor)
+        found = self._claim_at_notice(claimer) or self._claim_each(self._poll(is_full_poll, claimer), claimer)
+        if is_full_poll:
+            self.last_full_poll = FullPoll(wanted, found or bool(self._backlogged))
+        return self._until_next_tick()
+
+    def unlimited_claim(self, ahead: int) -> UnlimitedClaim | None:
+        """Return a claim for the free slots and `ahead` more, if a queue has a backlog and no limits."""
+        executor = self.executor
+        if executor is None or not self.may_begin():
+            return None
+        backlogged = self._backlogged
+        if not backlogged or backlogged[0].overdue <= time.monotonic():
+            return None
+        queue, count = backlogged[0].queue.name, max(self._capacity(backlogged[0], len(backlogged)), 0)
+        count += 0 if self.slots.has_only_async_runs(queue) else ahead
+        return self._claimer_of(executor).unlimited_claim(queue, count) if count > 0 else None
+
+    def took(self, runs: list[Run], claim: UnlimitedClaim) -> None:
+        """Dispatch what a plain claim took."""
+        self.dispatch(runs, claim.slots)
+        count = len(runs) if claim.only_woken else claim.slots  # queued runs may follow the last woken one
+        self._was_claimed(self._queues[claim.queue], ClaimResult(runs), count)
+
+    @property
+    def until_next_poll(self) -> float:
+        """The seconds for which plain claims are enough."""
+        if self._notices.is_set or self._wanted_full_poll > self.last_full_poll.number:
+            return 0.0
+        return self._until_planned_poll()
+
+    @property
+    def has_backlog(self) -> bool:
+        """Whether a queue has work for a slot that is free."""
+        return any(self.slots.capacity(state.queue.name) > 0 for state in self._backlogged)
+
+    @property
+    def _has_capacity(self) -> bool:
+        queues = self.served_queues.queues  # without any, a burst still needs its empty poll to end
+        return not queues or any(self.slots.capacity(name) > 0 for name in queues)
+
+    @property
+    def _backlogged(self) -> list[QueueState]:
+        return [state for state in self._queues.values() if state.has_backlog]
+
+    def _follow_served_queues(self) -> None:
+        served, is_listening = self.served_queues.queues, self.served_queues.is_listening()
+        kept = {name: state for name, state in self._queues.items() if name in served}
+        self._queues = kept | {name: QueueState(queue) for name, queue in served.items() if name not in kept}
+        for name, state in self._queues.items():
+            state.follow(served[name], is_listening=is_listening)
+
+    def _claimer_of(self, executor: UUID) -> Claimer:
+        """Return the claimer, with an identity that follows the lease, the release and unknown workflows."""
+        now, using = time.monotonic(), self.served_queues.using
+        claimer = self._claimer = self._claimer or Claimer(executor, using)
+        identity, skipped = claimer.identity, self.slots.runner.deferrals.skipped_names(now)
+        if identity.executor != executor or identity.skipped != skipped or now > self._version_holds_until:
+            claimer.identity = replace(WorkerIdentity.of(executor, using), skipped=skipped)
+            self._version_holds_until = math.inf if claimer.identity.version is None else now + VERSION_HOLDS
+        return claimer
+
+    def _claim_at_notice(self, claimer: Claimer) -> bool:
+        """Claim without a poll if a notice can only mean one queue. Returns whether there was work."""
+        if len(self._queues) != 1 or self.timer.backoff.length or not self._notices.wait(0):
+            return False
+        (state,) = self._queues.values()
+        free = 0 if state.has_backlog or state.is_limited else self._capacity(state, 1)
+        if free > 0 and self._claim(state, free, claimer):
+            self.timer.pause(time.monotonic())
+            return True
+        self._notices.set()  # it was for something else, which a poll finds
+        return False
+
+    def _poll(self, is_full_poll: bool, claimer: Claimer) -> list[QueueState]:
+        """Poll the queues that are due. Returns all that have work, in the order of their turns."""
+        ready: set[str] = set()
+        if names := self._due_queues(is_full_poll):
+            ready.update(claimer.queues_with_work(names))
+            now, spread = time.monotonic(), jitter()  # the same for all, so that they stay together
+            for name in names:
+                self._queues[name].was_polled(now)
+                if name not in ready:
+                    self._queues[name].was_empty(now, spread)
+            if claimer.wakes:
+                self.timer.expect_wake(now + max(min(claimer.wakes.values()), SHORTEST_INTERVAL))
+        return [state for name, state in self._queues.items() if name in ready or state.has_backlog]
+
+    def _due_queues(self, is_full_poll: bool) -> list[str]:
+        now = time.monotonic()
+        is_wake = self.timer.take_wake(now)
+        if self._notices.wait(0) or is_wake:
+            self.timer.noticed(now)
+        is_noticed = self.timer.take_notice(now)
+        for state in self._queues.values():
+            if is_wake:  # the run that woke may be in any queue
+                state.overdue = now
+            elif is_noticed:  # under load notices never end, so a backlog is polled at only some of them
+                state.overdue = min(state.overdue, state.polled_at + FOLLOW_UP)
+        reasons = (now, is_full_poll or is_noticed, is_noticed or self.timer.take_follow_up(now))
+        if not any(state.needs_poll(*reasons) for state in self._queues.values()):
+            return []
+        return [name for name, state in self._queues.items() if state.joins_poll(*reasons)]
+
+    def _claim_each(self, with_work: list[QueueState], claimer: Claimer) -> bool:
+        """Divide the free slots among these queues, and claim. Returns whether there was work."""
+        found = False
+        for index, state in enumerate(with_work):
+            free = self._capacity(state, len(with_work) - index)
+            if free > 0 and not self._is_closed:
+                found |= self._claim(state, free, claimer)
+        return found
+
+    def _capacity(self, state: QueueState, sharers: int) -> int:
+        free = self.slots.capacity(state.queue.name)
+        if free <= 0:
+            state.has_backlog = True
+            return 0
+        share = math.ceil(free / sharers)
+        most = state.queue.worker_concurrency
+        left = share if most is None else min(share, most - self.slots.counts.in_queue(state.queue.name))
+        if left <= 0:
+            state.reached_worker_limit()
+        return left
+
+    def _claim(self, state: QueueState, count: int, claimer: Claimer) -> bool:
+        began = time.monotonic()
+        try:
+            result = claimer.claim(state.queue.name, count)
+        except Exception as error:
+            if code_of(error) is None or is_connection_lost(error):
+                self.on_lost_answer()  # the server did not say that the claim is undone
+            if succeeds_later(error):
+                raise
+            return state.failed(error)
+        self.dispatch(result.runs)
+        if result.peer_at_work and not result.runs:
+            state.met_a_peer()
+            return True
+        self._was_claimed(state, result, count)
+        if state.stopped_by is not None:
+            seconds = claimer.seconds_to_next_start(
+                state.queue.name, state.stopped_by, time.monotonic() - began
+            )
+            if seconds is not None:
+                state.poll_in(seconds)
+        return bool(result.runs)
+
+    def _was_claimed(self, state: QueueState, result: ClaimResult, count: int) -> None:
+        state.was_claimed(result, count)
+        if result.runs:
+            self.timer.found(time.monotonic())
+            queues = self._queues.copy()  # other threads read the old one
+            queues[state.queue.name] = queues.pop(state.queue.name)
+            self._queues = queues
+
+    def dispatch(self, runs: list[Run], ahead: int = 0) -> None:
+        """Start claimed runs, of which `ahead` may wait for a slot."""
+        if runs := self.admit(runs):
+            self.slots.start(runs, ahead)  # first: if the next line raises, the runs must not be left behind
+            self.on_claimed(runs)
+
+    def _until_next_tick(self) -> float:
+        if not self._has_capacity:
+            return math.inf
+        if self.has_backlog:
+            return 0.0
+        self._is_short_of_slots = bool(self._backlogged)
+        return self._until_planned_poll()
+
+    def _until_planned_poll(self) -> float:
+        now = time.monotonic()
+        due = min((state.due for state in self._queues.values() if not state.has_backlog), default=math.inf)
+        return max(0.0, min(due, self.timer.next_at(now)) - now)
+
+
+class WriteAndClaim(Job):
+    """The job that sends the claims and results of all runs of a worker."""
+
+    name = "claims and results"
+
+    def __init__(self, writer: ResultWriter, poller: Poller, slots: Slots, wake: Callable[[], None]) -> None:
+        self.writer = writer
+        self.poller = poller
+        self.slots = slots
+        self.wake = wake
+        self._ahead = ClaimAhead(slots)
+        self._is_gathering = False
+        self._is_called = False  # whether a tick was requested since the last one began
+        self._goes_apart = False  # after an error, write and claim separately to see which fails
+
+    def tick(self) -> float:
+        self._is_called = False
+        self._is_gathering = not self._is_gathering and self._may_gather
+        if self._is_gathering:
+            return GATHER
+        if self.writer.backlog and self._write() and (until_next := self.poller.until_next_poll) > 0:
+            return min(until_next, self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
+        return min(self.poller.tick(), self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
+
+    def finish(self) -> None:
+        self.writer.finish()
+
+    @property
+    def _may_gather(self) -> bool:
+        """Whether results can wait for a larger batch: no body waits for them, and there is more work."""
+        if self.writer.is_waited_for or (self.slots.unstarted and self._ahead.count):
+            return False
+        return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
+
+    def request_tick(self) -> None:
+        """Wake the thread, unless it is woken already or still gathers results."""
+        if not (self._is_called or (self._is_gathering and self._may_gather)):
+            self._is_called = True
+            self.wake()
+
+    def _write(self) -> bool:
+        """Write the results, with a claim if possible. Returns whether that claim was filled."""
+        self._ahead.throughput.note(self.slots.ended, time.monotonic())
+        ahead = self._ahead.count
+        claim = None if self._goes_apart else self.poller.unlimited_claim(ahead)
+        if claim is None:
+            self.writer.write()
+            self._goes_apart = False
+            return False
+        self._goes_apart = True
+        try:
+            runs = self.writer.write(claim)
+        except BaseException:
+            self.poller.on_lost_answer()
+            raise
+        self._goes_apart = False
+        if runs:
+            self.poller.took(runs, claim)
+            if ahead:
+                self._ahead.claimed_at = time.monotonic()
+        return runs is not None and len(runs) == claim.slots
+
+
+class AdoptStrayRuns(Job):
+    """Searches once per lease, because a pooler can hide a failover, and sooner if there is a reason to.
+
+    It must share a thread with the poller, or it would take the runs of a claim that is in progress.
+    """
+
+    name = "stray runs"
+
+    def __init__(self, poller: Poller, using: str, lease: float, wake: Callable[[], None]) -> None:
+        self.poller = poller
+        self.using = using
+        self.lease = lease
+        self.wake = wake
+        self._pause = lease
+        self._searched_at = time.monotonic()
+
+    def search_soon(self) -> None:
+        """Search now, and again at growing intervals, as an unanswered commit may still be in progress."""
+        self._pause = RECHECK_DELAY / 2
+        self.wake()
+
+    def tick(self) -> float:
+        executor, now = self.poller.executor, time.monotonic()
+        if executor is None or now < self._searched_at + RECHECK_DELAY:
+            return max(self._pause, RECHECK_DELAY)
+        self._searched_at = now
+        if runs := adopt_stray_runs(executor, self.poller.slots.owned, self.using):
+            logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})
+            self.poller.dispatch(runs)
+        self._pause = min(self._pause * 2, self.lease)
+        return self._pause
+
+
+def adopt_stray_runs(executor: UUID, known: Sequence[Run], using: str) -> list[Run]:
+    """Claim the executor's runs that are not in `known` again, and return them."""
+    params = {
+        "executor": executor,
+        "ids": text_array(run.id for run in known),
+        "tokens": uuid_array(run.token for run in known),
+    }
+    return [Run(*row) for row in statements.fetch("update_adopted", params, using)]

@@ -1,0 +1,136 @@
+"""Handles the OS signals that ask a worker to drain, to stop at once, or to log its stacks."""
+
+from __future__ import annotations
+
+import logging
+import os
+import signal
+import sys
+import threading
+import traceback
+from collections.abc import Iterator
+from contextlib import contextmanager
+from types import FrameType
+from typing import Any, NamedTuple
+
+from django_durable.worker.services.base import Wakeup
+
+STOPS = ("SIGTERM", "SIGINT", "SIGHUP")
+STACKS = "SIGQUIT"
+SIGNALS = [signal.Signals[name] for name in (*STOPS, STACKS) if hasattr(signal, name)]
+EXIT_CODES = {"SIGINT": 130, "SIGTERM": 143, "SIGHUP": 129}
+
+logger = logging.getLogger("django_durable.worker")
+
+
+class StopRequests:
+    """Records signals from `install` on, even before the worker starts. Only the main thread gets them."""
+
+    def __init__(self) -> None:
+        self.wakeup = Wakeup()
+        self.wants_stop = False
+        self.wants_force = False
+        self.wants_stacks = False
+        self.last = ""
+        self._stops = 0
+        self._former: dict[int, Any] = {}
+
+    def install(self) -> None:
+        if threading.current_thread() is not threading.main_thread() or self._former:
+            return
+        for number in SIGNALS:
+            is_under_nohup = number.name == "SIGHUP" and signal.getsignal(number) == signal.SIG_IGN
+            if not is_under_nohup:
+                self._former[number] = signal.signal(number, self._received)
+
+    def restore(self) -> None:
+        for number, former in self._former.items():
+            signal.signal(number, signal.SIG_DFL if former is None else former)
+        self._former.clear()
+
+    def stop(self) -> None:
+        self.wants_stop = True
+        self.wakeup.set()
+
+    def force(self) -> None:
+        self.wants_stop = self.wants_force = True
+        self.wakeup.set()
+
+    @property
+    def exit_code(self) -> int:
+        """The exit code: 0 after a drain, or 128 plus the signal's number after a second signal."""
+        return EXIT_CODES.get(self.last, 1) if self.wants_force else 0
+
+    def _received(self, number: int, frame: FrameType | None) -> None:
+        name = signal.Signals(number).name
+        if name == STACKS:
+            self.wants_stacks = True
+        else:
+            self.last = name
+            self._stops += 1
+            self.wants_stop = True
+            self.wants_force = self.wants_force or self._stops > 1
+        self.wakeup.set()
+
+
+class ForkSignals:
+    """Gives default signal handlers to the processes that are forked while a worker runs.
+
+    The handlers of a worker or a web server only set a flag, so a child that inherited them would survive
+    `Pool.terminate()`. The signals are blocked across the fork, as one may arrive before the child has run.
+    """
+
+    def __init__(self) -> None:
+        self._workers: list[None] = []  # one item for each running worker; append and pop are atomic
+        self._is_registered = False
+        self._masks: dict[int, set[int | signal.Signals]] = {}  # of the threads that are forking
+
+    @contextmanager
+    def enabled(self) -> Iterator[None]:
+        if not self._is_registered and hasattr(os, "register_at_fork"):
+            self._is_registered = True
+            os.register_at_fork(before=self._block, after_in_parent=self._unblock, after_in_child=self._reset)
+        workers = self._workers
+        workers.append(None)
+        try:
+            yield
+        finally:
+            workers.pop()
+
+    def _block(self) -> None:
+        if self._workers:
+            self._masks[threading.get_ident()] = signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
+
+    def _unblock(self) -> None:
+        if (mask := self._masks.pop(threading.get_ident(), None)) is not None:
+            signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+
+    def _reset(self) -> None:
+        if threading.get_ident() in self._masks:
+            signal.set_wakeup_fd(-1)  # An asyncio server would take the child's signals for its own.
+            for number in SIGNALS:
+                if callable(signal.getsignal(number)):
+                    signal.signal(
+                        number, signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL
+                    )
+            self._unblock()
+        self._workers, self._masks = [], {}
+
+
+fork_signals = ForkSignals()
+
+
+def log_stacks() -> None:
+    """Log the stack of every thread."""
+    names = {thread.ident: thread.name for thread in threading.enumerate()}
+    for ident, frame in sys._current_frames().items():
+        name = names.get(ident, str(ident))
+        stack = "".join(traceback.format_stack(frame))
+        logger.warning("thread %s:\n%s", name, stack, extra={"event": "stack", "thread_name": name})
+
+
+class ExitStatus(NamedTuple):
+    """The exit code, and whether hung threads would block a normal exit."""
+
+    code: int
+    is_hung: bool

@@ -1,0 +1,285 @@
+"""Starts worker processes, and replaces them when they die or the code changes."""
+
+from __future__ import annotations
+
+import logging
+import math
+import os
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+from subprocess import Popen
+
+from django.apps import apps
+from django.utils.autoreload import StatReloader
+
+from django_durable.worker.options import heartbeat_of
+from django_durable.worker.signals import StopRequests, log_stacks
+
+INTERVAL = 1.0  # seconds between polls
+INSTALLED = "site-packages"
+
+WATCH = 0.2
+GRACE = 10.0  # seconds to wait for workers beyond their shutdown timeout
+HEALTHY = 10.0  # seconds after which a crash no longer counts as a failed start
+LONGEST_PAUSE = 30.0
+BURST_TRIES = 3  # failed starts after which a burst gives up on a child
+FAILED = 1  # exit code of a process that an error ended
+
+logger = logging.getLogger("django_durable.worker")
+
+
+class CodeChanges:
+    """Watches loaded modules and all Python files of the project's own apps, including new files."""
+
+    def __init__(self) -> None:
+        self._reloader = StatReloader()
+        for app in apps.get_app_configs():
+            if INSTALLED not in Path(app.path).parts:
+                self._reloader.watch_dir(app.path, "**/*.py")
+        self._seen = self.snapshot()
+        self._next_check_at = time.monotonic() + INTERVAL
+
+    def next(self) -> Path | None:
+        """Return a file that changed since the last poll, or None."""
+        if time.monotonic() < self._next_check_at:
+            return None
+        before, self._seen = self._seen, self.snapshot()
+        self._next_check_at = time.monotonic() + INTERVAL
+        return next((path for path, at in self._seen.items() if before.get(path) != at), None)
+
+    def snapshot(self) -> dict[Path, float]:
+        """Return the modification time of each watched file."""
+        return dict(self._reloader.snapshot_files())
+
+
+def watch_late_imports(requests: StopRequests) -> None:
+    """Stop this child process when a module changes that only it has imported, as in the body of a run.
+
+    The parent watches the files that both know from the start, and replaces a child that stops.
+    """
+    changes = CodeChanges()
+    watched_by_parent = changes.snapshot().keys()
+
+    def watch() -> None:
+        seen: dict[Path, float] = {}
+        while not requests.wants_stop:
+            last_poll = time.time()
+            time.sleep(INTERVAL)
+            for path, modified in changes.snapshot().items():
+                # A module may have been imported and then edited since the last poll.
+                has_changed = (
+                    seen.setdefault(path, modified) != modified or last_poll < modified < time.time()
+                )
+                if has_changed and path not in watched_by_parent:
+                    log_change(path)
+                    requests.stop()
+                    return
+
+    threading.Thread(target=watch, name="durable-reload", daemon=True).start()
+
+
+def log_change(path: Path) -> None:
+    logger.info("%s changed: draining, to start again", path, extra={"event": "reload"})
+
+
+class ChildProcess:
+    """One supervised worker process. The object is reused when the process is replaced."""
+
+    def __init__(self, command: Sequence[str]) -> None:
+        self.command = command
+        self.process: subprocess.Popen[bytes] | None = None
+        self.starts_at = 0.0
+        self._began = 0.0
+        self.deaths = 0
+
+    def spawn(self) -> None:
+        self._began = time.monotonic()
+        self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE)
+
+    @property
+    def is_running(self) -> bool:
+        return self.process is not None and self.process.poll() is None
+
+    @property
+    def is_reaped(self) -> bool:
+        return self.process is None
+
+    def reap(self) -> int:
+        """Reap the ended process and plan its restart. Returns the exit code; negative for a signal."""
+        assert self.process is not None
+        code = self.process.wait()
+        if self.process.stdin is not None:
+            self.process.stdin.close()
+        self.process = None
+        lived = time.monotonic() - self._began
+        self.deaths = 0 if code == 0 or lived > HEALTHY else self.deaths + 1
+        pause = min(2.0 ** min(self.deaths - 2, 16), LONGEST_PAUSE) if self.deaths > 1 else 0.0
+        self.starts_at = time.monotonic() + pause
+        return code
+
+
+class ProcessSupervisor:
+    """Replaces each child that ends. Uses no database connection.
+
+    A burst has to end, so there only a child that has crashed is replaced, and not for ever.
+    """
+
+    def __init__(
+        self,
+        commands: Sequence[Sequence[str]],
+        requests: StopRequests,
+        *,
+        shutdown_timeout: float,
+        burst: bool,
+        changes: CodeChanges | None = None,
+        heartbeat_file: Path | None = None,
+    ) -> None:
+        """With `changes`, a code change restarts all children, and a failed child waits for one."""
+        self.children = [ChildProcess(command) for command in commands]
+        self._numbers = {child: number for number, child in enumerate(self.children, 1)}
+        self.requests = requests
+        self.shutdown_timeout = shutdown_timeout
+        self.burst = burst
+        self.changes = changes
+        self.heartbeat_file = heartbeat_file
+        self._has_failed = False
+
+    def run(self) -> int:
+        """Supervise the children until they are done or stopped. Returns the exit code."""
+        logger.info(
+            "worker processes: %d",
+            len(self.children),
+            extra={"event": "start", "processes": len(self.children)},
+        )
+        while not self.requests.wants_stop and self.children:
+            self._fill()
+            self.requests.wakeup.wait(WATCH)
+            self._watch()
+            self._start_changed_code()
+            self._beat()
+        self._stop()
+        return self.requests.exit_code or (FAILED if self._has_failed else 0)
+
+    def _fill(self) -> None:
+        for child in self.children:
+            if child.is_reaped and time.monotonic() >= child.starts_at and not self.requests.wants_stop:
+                child.spawn()
+
+    def _watch(self) -> None:
+        if self.requests.wants_stacks:
+            self.requests.wants_stacks = False
+            log_stacks()
+        for child in [child for child in self.children if not child.is_reaped and not child.is_running]:
+            pid = child.process.pid if child.process else 0
+            code = child.reap()
+            if code == 0 and self.burst:
+                self.children.remove(child)
+            elif self.burst and (code == FAILED or child.deaths >= BURST_TRIES):
+                self.children.remove(child)
+                self._has_failed = True
+                _log_exit(pid, code, "nothing")
+            elif not self.requests.wants_stop:
+                waits = self.changes is not None and code == FAILED
+                child.starts_at = math.inf if waits else child.starts_at
+                _log_exit(pid, code, "when the code changes, another" if waits else "another")
+
+    def _start_changed_code(self) -> None:
+        path = None if self.changes is None else self.changes.next()
+        if path is not None:
+            log_change(path)
+            self._pull(STOP)
+            for child in self.children:
+                child.starts_at = 0.0
+
+    def _beat(self) -> None:
+        """Set the time of the shared heartbeat file to the oldest heartbeat of the children."""
+        if self.heartbeat_file is None or not self.children:
+            return
+        own = [heartbeat_of(self.heartbeat_file, self._numbers[child]) for child in self.children]
+        with suppress(OSError):  # a child has not started yet
+            oldest = min(file.stat().st_mtime for file in own)
+            self.heartbeat_file.touch()
+            os.utime(self.heartbeat_file, (oldest, oldest))
+
+    def _stop(self) -> None:
+        self._pull(STOP)
+        until = time.monotonic() + self.shutdown_timeout + GRACE
+        is_forced = False
+        while any(child.is_running for child in self.children) and time.monotonic() < until:
+            if self.requests.wants_force and not is_forced:
+                is_forced = True
+                until = min(until, time.monotonic() + GRACE)
+                self._pull(FORCE)
+            self.requests.wakeup.wait(WATCH)
+        for child in self.children:
+            if child.is_running and child.process:
+                logger.error(
+                    "worker %d did not stop in time; killing it", child.process.pid, extra={"event": "kill"}
+                )
+                child.process.kill()
+            if not child.is_reaped:
+                child.reap()
+
+    def _pull(self, word: bytes) -> None:
+        for child in self.children:
+            if child.process is not None:
+                pull(child.process, word)
+
+
+def _log_exit(pid: int, code: int, successor: str) -> None:
+    extra = {"event": "child_ended", "pid": pid, "exit_code": code}
+    if code == 0:
+        logger.info("worker %d exited normally; %s replaces it", pid, successor, extra=extra)
+    else:
+        logger.error("worker %d died (%d); %s replaces it", pid, code, successor, extra=extra)
+
+
+STOP = b"."
+FORCE = b"!"
+
+
+def detach_stdin() -> int:
+    """Move the parent's pipe off standard input, where steps would read it, and return its new descriptor."""
+    pipe = os.dup(0)
+    with open(os.devnull) as nothing:
+        os.dup2(nothing.fileno(), 0)
+    return pipe
+
+
+def watch_parent(requests: StopRequests, descriptor: int) -> None:
+    """Start a thread that reads the parent's stop requests from this file descriptor."""
+    threading.Thread(
+        target=_follow, args=(requests, descriptor), name="durable-parent-watch", daemon=True
+    ).start()
+
+
+def pull(child: Popen[bytes], word: bytes) -> None:
+    """Send STOP or FORCE to a child. Does nothing if the child has ended."""
+    with suppress(OSError, ValueError):
+        os.write(child.stdin.fileno(), word) if child.stdin else None
+
+
+def _follow(requests: StopRequests, descriptor: int) -> None:
+    with suppress(OSError):
+        while word := os.read(descriptor, 1):
+            requests.force() if word == FORCE else requests.stop()
+    requests.stop()
+
+
+def start_again(command: str, options: Sequence[str]) -> list[str]:
+    """Build the command line of a child: manage.py if this process used it, else `python -m`."""
+    return [sys.executable, *subprocess._args_from_interpreter_flags(), *_launcher(), command, *options]  # type: ignore[attr-defined]
+
+
+def _launcher() -> list[str]:
+    main = sys.modules["__main__"]
+    spec = getattr(main, "__spec__", None)
+    if spec is not None and spec.name.endswith("__main__"):
+        return ["-m", spec.name.removesuffix(".__main__")]
+    script = Path(sys.argv[0])
+    return [str(script)] if script.name == "manage.py" and script.exists() else ["-m", "django"]

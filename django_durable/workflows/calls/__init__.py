@@ -1,0 +1,1 @@
+"""The durable calls other than steps."""

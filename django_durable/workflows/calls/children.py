@@ -1,0 +1,198 @@
+"""Enqueues and debounces runs. In a body they are children, which commit with its record."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+from functools import partial
+from hashlib import sha256
+from typing import Any
+
+from django.db import transaction
+
+from django_durable.core.options import Options, duration
+from django_durable.core.validators import MAX_BYTES, check_identifier
+from django_durable.database import routing, statements
+from django_durable.exceptions import Deduplicated, InvalidOption, OutsideWorkflow
+from django_durable.registry import Call
+from django_durable.runs import enqueue as enqueue_runs
+from django_durable.workflows.calls.enqueues import (
+    Enqueue,
+    record_enqueue,
+    replays_without_blocking,
+    unrecorded_in_task_transaction,
+)
+from django_durable.workflows.calls.handle import Handle
+from django_durable.workflows.calls.results import await_result
+from django_durable.workflows.replay.records import (
+    DEBOUNCE,
+    ENQUEUE,
+    ENQUEUE_MANY,
+    DurableCall,
+    Operation,
+    Raised,
+    at_once,
+    converted,
+)
+from django_durable.workflows.runtime.context import WorkflowContext, current, required
+from django_durable.workflows.runtime.driver import is_plain_call, perform
+from django_durable.workflows.runtime.fencing import guarded
+
+TRIES = 5
+
+
+def enqueue(name: str, options: Options, call: Call, *, title: str = "enqueue()") -> Handle:
+    """Enqueue a run. Inside a body, the run is a child and the call is a recorded step."""
+    if is_plain_call():
+        run = enqueue_runs.enqueue_one(name, options, enqueue_runs.encoded(name, call))
+        return Handle(run.id, routing.routed(options.queue))
+    with unrecorded_in_task_transaction():
+        return perform(title, lambda: _begin(name, options, call))
+
+
+def enqueue_many(name: str, options: Options, calls: list[Call]) -> list[Handle]:
+    with unrecorded_in_task_transaction():
+        return perform("enqueue_many()", lambda: _begin_many(name, options, calls))
+
+
+def call(name: str, options: Options, call: Call, *, is_async: bool, function: str) -> object:
+    """Start a child and wait for its result; the parent suspends meanwhile.
+
+    `function` is the workflow's Python name, for error messages.
+    """
+    if current() is None:
+        instead = f"use {function}.enqueue() to queue a run, or {function}.call() to run it here, unrecorded"
+        raise OutsideWorkflow(f"{function}() starts a child and waits for it, so it", instead=instead)
+    begin_call = partial(_begin_call, name, options, call)
+    return perform(f"{name}()", begin_call, is_async=is_async, instead=f"{function}.acall()")
+
+
+def _begin(name: str, options: Options, call: Call) -> DurableCall:
+    context = current()
+    if context is None:
+        return at_once(lambda: _enqueue(name, options, call))
+    start = converted(_start(context, name, options, call), Handle)
+    return context.on_loop_if_recorded(start) if replays_without_blocking(context, call) else start
+
+
+def _enqueue(name: str, options: Options, call: Call) -> Handle:
+    given = enqueue_runs.encoded(name, call)
+    return Handle(
+        guarded(lambda: enqueue_runs.enqueue_one(name, options, given)).id, routing.routed(options.queue)
+    )
+
+
+def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
+    context = current()
+    if context is None:
+        ids = partial(enqueue_runs.enqueue_many, name, options, calls)
+        using = routing.routed(options.queue)
+        return at_once(lambda: [Handle(workflow_id, using) for workflow_id in guarded(ids)])
+    if options.id is not None or options.deduplication_id is not None:
+        enqueue_runs.refuse_shared_identity()
+    inherited = _inherited(context, options)
+
+    def insert(number: int, calls: Sequence[Call]) -> list[str]:
+        parent = context.run.id, number
+        return enqueue_runs.enqueue_children(name, inherited, calls, parent, restarts=context.run.restarts)
+
+    start = record_enqueue(context, Enqueue(ENQUEUE_MANY, name, calls, insert))
+    return converted(start, lambda ids: list(map(Handle, ids)))
+
+
+def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
+    context = required(name)
+    context.refuse_open_transaction(f"{name}()")
+    start = _start(context, name, options, call, is_awaited=True)
+    started, ended = context.numbering.last, context.take_number()
+    wait = _wait_for(context, start, ended)
+    return (
+        context.on_loop_if_recorded(wait, started, ended) if replays_without_blocking(context, call) else wait
+    )
+
+
+def _wait_for(context: WorkflowContext, start: Operation, number: int) -> Operation:
+    started = yield from start
+    if isinstance(started, Raised):
+        return started
+    return (yield from await_result(context, number, started))
+
+
+def _start(
+    context: WorkflowContext, name: str, options: Options, call: Call, *, is_awaited: bool = False
+) -> Operation:
+    inherited = _inherited(context, options)
+
+    def insert(number: int, calls: Sequence[Call]) -> list[str]:
+        parent = context.run.id, number
+        return [enqueue_runs.enqueue_child(name, inherited, call, parent, restarts=context.run.restarts).id]
+
+    return record_enqueue(context, Enqueue(ENQUEUE, name, [call], insert, options.id, is_awaited))
+
+
+def _inherited(context: WorkflowContext, options: Options) -> Options:
+    """Cap the child's deadline at the parent's, unless `timeout=None` opted out."""
+    if context.run.deadline is None or not options.inherits_deadline:
+        return options
+    own: datetime | None = options.deadline
+    nearest = context.run.deadline if own is None else min(own, context.run.deadline)
+    return options.changed(deadline=nearest)
+
+
+class Debounce:
+    """Merges calls with the same `key` until none comes for `period`, or `max_wait` has passed."""
+
+    def __init__(self, key: str, period: timedelta | float, max_wait: timedelta | float | None) -> None:
+        self.key = check_identifier("debounce key", key)
+        length = duration("period", period)
+        self.max_wait = duration("max_wait", max_wait)
+        if not length:
+            raise InvalidOption("period must be longer than zero")
+        self.period = length
+
+    def deduplication_id(self, name: str) -> str:
+        """Build the deduplication id from the workflow name and the key; hash it if it is too long."""
+        own = json.dumps([name, self.key], ensure_ascii=False)
+        return own if len(own.encode()) <= MAX_BYTES else sha256(own.encode()).hexdigest()
+
+
+def enqueue_debounced(debounce: Debounce, name: str, options: Options, call: Call) -> Operation:
+    """Postpone the key's pending run, or enqueue one. Inside a body this is a recorded step."""
+    if options.deduplication_id is not None or options.delay is not None or options.run_at is not None:
+        raise InvalidOption("a debounced run has its own delay and deduplication_id; leave them out")
+    context = current()
+    if context is None:
+        return at_once(lambda: guarded(lambda: _bounce(debounce, name, options, call), own_row_first=False))
+
+    def insert(number: int, calls: Sequence[Call]) -> list[str]:
+        routing.require_queue_in(context.using, options.queue, routing.NO_CHILDREN)
+        return [_bounce(debounce, name, options, call).id]
+
+    return converted(record_enqueue(context, Enqueue(DEBOUNCE, name, [call], insert)), Handle)
+
+
+def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Handle:
+    using, held = routing.for_enqueue(options.queue), debounce.deduplication_id(name)
+    params: dict[str, Any] = {
+        **enqueue_runs.run_params(name, options, enqueue_runs.NO_PARENT),
+        "deduplication_ids": [held, debounce.key],  # older runs have the key alone as their id
+        "period": debounce.period,
+        "input": enqueue_runs.encoded(name, call),
+    }
+    delay = min(debounce.period, debounce.max_wait or debounce.period)
+    own = options.changed(deduplication_id=held, delay=delay, on_duplicate="reject")
+    for attempt in range(1, TRIES + 1):
+        moved = statements.fetch("update_debounced", params, using)
+        if moved:
+            return Handle(moved[0][0], using)
+        try:
+            with transaction.atomic(using=using):  # other calls must not find the run before it is marked
+                run = enqueue_runs.enqueue_one(name, own, params["input"]).id
+                statements.change("update_debounce_begun", {"id": run, "max_wait": debounce.max_wait}, using)
+        except Deduplicated:
+            if attempt == TRIES:  # an ordinary run of the queue holds this deduplication id
+                raise
+            continue
+        return Handle(run, using)
+    raise AssertionError("unreachable")

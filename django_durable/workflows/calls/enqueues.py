@@ -1,0 +1,373 @@
+"""Records the enqueues of a body, and compares them with the record in a replay.
+
+A workflow's enqueue is identified by its step number. Other arguments in a replay only cause a warning,
+because they may differ in nothing but a timestamp.
+
+A task reads tables freely, so a retry may well enqueue other jobs. Its enqueues are identified by their
+arguments. The checkpoint at each step number is updated to what the latest attempt enqueued there, and
+remembers the runs that it replaces. A task that resumes after a wait is not being retried, so it replays its
+enqueues as a workflow does.
+"""
+
+from __future__ import annotations
+
+import json
+import threading
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import AbstractContextManager, nullcontext, suppress
+from dataclasses import dataclass, field
+from functools import cached_property, partial
+from hashlib import sha256
+from typing import Any, NamedTuple
+from weakref import WeakKeyDictionary
+
+from django.db import connections
+from django.utils.crypto import salted_hmac
+
+from django_durable.core.run import Run
+from django_durable.database.retry import in_transaction, through_outages
+from django_durable.exceptions import NotSerializable, Superseded
+from django_durable.models import Message, StepOutput, WorkflowStatus
+from django_durable.payloads import serializer
+from django_durable.payloads.values import MARK
+from django_durable.registry import Call, workflows
+from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
+from django_durable.runs.ownership import lock_own_run
+from django_durable.runs.results import write_checkpoint
+from django_durable.runs.tasks import find_task
+from django_durable.workflows.calls.base import WriteResult, commit_effect
+from django_durable.workflows.replay.records import (
+    DEBOUNCE,
+    ENQUEUE_MANY,
+    ENQUEUES,
+    Operation,
+    at_once,
+    replayed,
+)
+from django_durable.workflows.runtime.context import WorkflowContext, current, running_workflow
+from django_durable.workflows.runtime.driver import wants_coroutine
+from django_durable.workflows.runtime.guards import warn_once
+
+LENGTH = 20  # hex digits
+SALT = "django_durable.fingerprints"
+
+WAITS = ("durable.sleep", "durable.recv", "durable.get_event", "durable.result", "durable.wait_first")
+OTHER_ARGUMENTS = (
+    "Run %s %s replayed call %d, an enqueue of %s, with other arguments than the recorded ones. The call "
+    "returned the recorded run and enqueued nothing, so a job may be lost. Read tables, clocks and random "
+    "numbers in a step, so that the arguments are the same in each replay"
+)
+
+
+@dataclass(slots=True)
+class Fingerprints:
+    """The column `fingerprints` of an enqueue's checkpoint.
+
+    A workflow records one key for the whole call. A task records one for each run, in the order of the ids
+    in the checkpoint's output. Checkpoints of earlier releases have no keys.
+    """
+
+    keys: list[str] | None = None
+    # Only for tasks: the runs that earlier attempts enqueued at this step, by key.
+    earlier: dict[str, str] = field(default_factory=dict)
+    # Only for tasks: the run's `seq` when it was suspended after this step. Every retry gets a new one.
+    suspended_seq: int | None = None
+
+    @classmethod
+    def loads(cls, text: str | None) -> Fingerprints:
+        data = json.loads(text or "{}")
+        return cls(data.get("keys"), data.get("earlier", {}), data.get("suspended_seq"))
+
+    def dumps(self) -> str:
+        data = {"keys": self.keys, "earlier": self.earlier or None, "suspended_seq": self.suspended_seq}
+        return json.dumps({name: value for name, value in data.items() if value is not None})
+
+
+def fingerprint_call(name: str, workflow_id: str | None, call: Call) -> str:
+    """Hash a call of a workflow, with the id that the caller chose. Raises NotSerializable."""
+    args, kwargs = call
+    text = serializer.json_serializer.dumps({"args": list(args), "kwargs": kwargs})
+    return fingerprint_input(name, workflow_id, text)
+
+
+def fingerprint_input(name: str, workflow_id: str | None, text: str) -> str:
+    """Hash encoded arguments. The order of dicts and sets is ignored, as it can differ between processes."""
+    if name in workflows:  # a renamed workflow keeps its fingerprints
+        name = next(iter(workflows.get(name).aliases), name)
+    arguments = json.loads(text, object_hook=_sort_set)
+    data = json.dumps([name, workflow_id, arguments], sort_keys=True)
+    if serializer.own() is serializer.json_serializer:
+        return sha256(data.encode()).hexdigest()[:LENGTH]
+    # The project's serializer may encrypt the arguments, and a plain hash would let readers guess them.
+    return salted_hmac(SALT, data, algorithm="sha256").hexdigest()[:LENGTH]
+
+
+def combine(fingerprints: list[str]) -> str:
+    """Return one fingerprint for all runs of a call."""
+    if len(fingerprints) == 1:
+        return fingerprints[0]
+    return sha256(" ".join(fingerprints).encode()).hexdigest()[:LENGTH]
+
+
+def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
+    """Make keys that tell equal calls apart: the second one with the same arguments is a second job."""
+    keys = []
+    for fingerprint in fingerprints:
+        seen[fingerprint] += 1
+        keys.append(fingerprint if seen[fingerprint] == 1 else f"{fingerprint}.{seen[fingerprint]}")
+    return keys
+
+
+def are_same_calls(keys: list[str], others: list[str]) -> bool:
+    """Whether two lists of keys stand for the same arguments, however their repeats are numbered."""
+    return [key[:LENGTH] for key in keys] == [key[:LENGTH] for key in others]
+
+
+def _sort_set(value: dict[str, Any]) -> dict[str, Any]:
+    if value.get(MARK) in ("set", "frozenset"):
+        value["v"].sort(key=lambda member: json.dumps(member, sort_keys=True))
+    return value
+
+
+class Enqueue(NamedTuple):
+    """One call that enqueues runs of the workflow `name`."""
+
+    step_name: str
+    name: str
+    calls: Sequence[Call]
+    insert: Callable[[int, Sequence[Call]], list[str]]  # enqueues calls at a step number; returns their ids
+    id: str | None = None  # the id that the caller chose
+    is_awaited: bool = False  # the call also waits for the result
+
+    def fingerprint(self) -> list[str] | None:
+        """Return the fingerprint of each call; None if only the project's serializer can encode them."""
+        try:
+            return [fingerprint_call(self.name, self.id, call) for call in self.calls]
+        except NotSerializable:
+            return None
+
+    def result(self, ids: list[str]) -> WriteResult:
+        return WriteResult(ids) if self.step_name == ENQUEUE_MANY else WriteResult(ids[0], child=ids[0])
+
+
+def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
+    """Enqueue once, and return the id of the run, or the ids for `enqueue_many`. Takes one step number."""
+    number, recorded = context.begin_call(enqueue.step_name, title=enqueue.step_name)
+    act = _enqueue_in_workflow if find_task(context.run.name) is None else _enqueue_in_task
+    return at_once(partial(act, context, enqueue, number, recorded))
+
+
+def replays_without_blocking(context: WorkflowContext, call: Call) -> bool:
+    """Whether comparing this call with its record runs no query and no code of the project."""
+    arguments = [*call[0], call[1]]
+    return find_task(context.run.name) is None and serializer.is_plain(arguments, serializer.NATIVE)
+
+
+def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
+    """Make an enqueue in the block a plain one, if a task calls it inside its own `atomic()`.
+
+    A retry repeats the transaction, so the enqueue belongs to it, as in a view.
+    """
+    context = current()
+    if context is None or wants_coroutine.get() or find_task(context.run.name) is None:
+        return nullcontext()
+    is_in_transaction = len(connections[context.using].atomic_blocks) > context.atomic_depth
+    if not is_in_transaction:
+        return nullcontext()
+    if context.broken_by is not None:
+        raise context.broken_by
+    return running_workflow(None)
+
+
+def mark_suspended(context: WorkflowContext) -> None:
+    """Record that a task is about to wait, so that it does not take its next execution for a retry."""
+    state = _task_states.get(context)
+    if state is None or state.last_step <= state.suspended_after:
+        return
+    row = StepOutput.objects.using(context.using).filter(workflow_id=context.run.id, step=state.last_step)
+
+    def write() -> None:
+        fingerprints = Fingerprints.loads(row.values_list("fingerprints", flat=True).first())
+        fingerprints.suspended_seq = context.run.seq
+        lock_own_run(context.fence, context.using)
+        row.update(fingerprints=fingerprints.dumps())
+
+    with suppress(Superseded):  # the suspension will find that out too
+        through_outages(lambda: in_transaction(write, context.using), context.using)
+
+
+def _enqueue_in_workflow(
+    context: WorkflowContext, enqueue: Enqueue, number: int, recorded: StoredCheckpoint | None
+) -> Any:
+    fingerprints = enqueue.fingerprint()
+    keys = None if fingerprints is None else [combine(fingerprints)]
+    if recorded is not None:
+        return _replay(context, enqueue, recorded, Fingerprints.loads(recorded.fingerprints).keys, keys)
+
+    def insert(number: int) -> list[str]:
+        return enqueue.insert(number, enqueue.calls)
+
+    return _commit(context, enqueue, number, insert, Fingerprints(keys), write_checkpoint)
+
+
+def _enqueue_in_task(
+    context: WorkflowContext, enqueue: Enqueue, number: int, recorded: StoredCheckpoint | None
+) -> Any:
+    state = _task_states.get(context)
+    if state is None:  # concurrent enqueues of an async task must all get the same one
+        state = _task_states.setdefault(context, TaskState(context.run, context.history, context.using))
+    fingerprints = enqueue.fingerprint()
+    if fingerprints is None:
+        return _enqueue_in_workflow(context, enqueue, number, recorded)
+    keys = state.add_enqueue(number, fingerprints)
+    if recorded is not None:
+        recorded_keys = state.fingerprints[number].keys
+        is_same = recorded_keys in (None, keys)
+        if is_same or enqueue.is_awaited or context.is_dry_run or state.is_fixed(recorded):
+            return _replay(context, enqueue, recorded, recorded_keys, keys)
+    known = state.runs
+
+    def insert_missing(number: int) -> list[str]:
+        missing = [call for key, call in zip(keys, enqueue.calls, strict=True) if key not in known]
+        new = iter(enqueue.insert(number, missing) if missing else ())
+        return [known.get(key) or next(new) for key in keys]
+
+    if recorded is None:
+        return _commit(context, enqueue, number, insert_missing, Fingerprints(keys), write_checkpoint)
+    replacement = Fingerprints(keys, earlier=state.runs_at(number))
+    return _commit(context, enqueue, number, insert_missing, replacement, _replace_checkpoint)
+
+
+def _replay(
+    context: WorkflowContext,
+    enqueue: Enqueue,
+    recorded: StoredCheckpoint,
+    recorded_keys: list[str] | None,
+    keys: list[str] | None,
+) -> Any:
+    differs = keys is not None and recorded_keys is not None and not are_same_calls(keys, recorded_keys)
+    if differs and not context.is_dry_run:
+        warn_once(context.run, "other_arguments", OTHER_ARGUMENTS, recorded.step, enqueue.name)
+    return replayed(recorded)
+
+
+def _commit(
+    context: WorkflowContext,
+    enqueue: Enqueue,
+    number: int,
+    insert: Callable[[int], list[str]],
+    fingerprints: Fingerprints,
+    write: Callable[[Checkpoint, str], bool],
+) -> Any:
+    return commit_effect(
+        context,
+        number,
+        enqueue.step_name,
+        lambda number: enqueue.result(insert(number)),
+        own_row_first=enqueue.step_name != DEBOUNCE,  # it locks the debounced run
+        write=lambda checkpoint, using: write(checkpoint._replace(fingerprints=fingerprints.dumps()), using),
+    )
+
+
+def _replace_checkpoint(checkpoint: Checkpoint, using: str) -> bool:
+    """Overwrite a checkpoint. Returns False if an unconfirmed commit already did; raises Superseded."""
+    row = StepOutput.objects.using(using).filter(workflow_id=checkpoint.workflow_id, step=checkpoint.step)
+    columns = ("output", "error", "serialization", "child", "fingerprints")
+
+    def write() -> bool:
+        lock_own_run(checkpoint.fence, using)
+        values = {column: getattr(checkpoint, column) for column in columns}
+        return bool(row.exclude(fingerprints=checkpoint.fingerprints).update(**values))
+
+    return in_transaction(write, using)
+
+
+class TaskState:
+    """What one execution of a task knows about its own enqueues and those of earlier executions."""
+
+    def __init__(self, run: Run, history: dict[int, StoredCheckpoint], using: str) -> None:
+        self.last_step = 0  # of this execution's enqueues
+        self._seen: Counter[str] = Counter()
+        self._lock = threading.Lock()
+        self._run = run
+        self._using = using
+        self._rows = {step: row for step, row in sorted(history.items()) if step > 0 and row.name in ENQUEUES}
+        self._awaited = {row.child for row in history.values() if row.child and row.name not in ENQUEUES}
+        # A negative step holds the failed attempts of a step, which waits between them.
+        self._has_recorded_wait = any(step < 0 or row.name.startswith(WAITS) for step, row in history.items())
+        self.fingerprints = {step: Fingerprints.loads(row.fingerprints) for step, row in self._rows.items()}
+        marked = [step for step, each in self.fingerprints.items() if each.suspended_seq == run.seq]
+        self.suspended_after = max(marked, default=0)
+        through_outages(self._add_missing_keys, using)
+
+    def add_enqueue(self, step: int, fingerprints: list[str]) -> list[str]:
+        """Count an enqueue of this execution, and return the keys of its calls."""
+        with self._lock:
+            self.last_step = max(self.last_step, step)
+            return number_repeats(fingerprints, self._seen)
+
+    def is_fixed(self, row: StoredCheckpoint) -> bool:
+        """Whether the task has built on this enqueue: it waited after it, or has the result of its run."""
+        if row.fingerprints is None and self._seems_woken:
+            return True
+        return row.step <= self.suspended_after or not self._awaited.isdisjoint(self._ids[row.step])
+
+    def runs_at(self, step: int) -> dict[str, str]:
+        """Return the ids of all runs that earlier executions enqueued at this step, by key."""
+        fingerprints = self.fingerprints[step]
+        return fingerprints.earlier | dict(zip(fingerprints.keys or (), self._ids[step], strict=False))
+
+    @cached_property
+    def runs(self) -> dict[str, str]:
+        """The ids of all runs that earlier executions enqueued, by key."""
+        return {key: run for step in self._rows for key, run in self.runs_at(step).items()}
+
+    @cached_property
+    def _seems_woken(self) -> bool:
+        """Whether the task resumes after a wait that an earlier release began, and so did not mark.
+
+        The counters show errors and crashes. A deploy, a Snooze and a manual retry leave none, so there must
+        also be a trace of a wait: its record, a message, or a child that was awaited.
+        """
+        if self._run.attempt or self._run.claims > 1:
+            return False
+        if self._has_recorded_wait:
+            return True
+        messages = Message.objects.using(self._using).filter(workflow_id=self._run.id)
+        ids = [run for runs in self._ids.values() for run in runs]
+        awaited = WorkflowStatus.objects.using(self._using).filter(pk__in=ids, awaited=True)
+        return through_outages(lambda: messages.exists() or awaited.exists(), self._using)
+
+    @cached_property
+    def _ids(self) -> dict[int, list[str]]:
+        """The ids that each step returned; none if it raised."""
+        return {
+            step: [] if row.error is not None else [row.child] if row.child else replayed(row)
+            for step, row in self._rows.items()
+        }
+
+    def _add_missing_keys(self) -> None:
+        """Take the keys of checkpoints that an earlier release wrote from the runs that they list."""
+        steps = [step for step, each in self.fingerprints.items() if each.keys is None and self._ids[step]]
+        if not steps:
+            return
+        runs = WorkflowStatus.objects.using(self._using).filter(serialization=serializer.NATIVE)
+        runs = runs.exclude(headers__has_key="restarts")  # continue_as_new() has replaced their arguments
+        ids = [run for step in steps for run in self._ids[step]]
+        children = runs.only("name", "input", "parent", "parent_step").in_bulk(ids)
+        seen: Counter[str] = Counter()
+        for step, fingerprints in self.fingerprints.items():
+            if fingerprints.keys is not None:
+                seen.update(key[:LENGTH] for key in fingerprints.keys)
+            elif self._ids[step] and all(run in children for run in self._ids[step]):
+                found = (_fingerprint_run(children[run]) for run in self._ids[step])
+                fingerprints.keys = number_repeats(found, seen)
+
+
+def _fingerprint_run(run: WorkflowStatus) -> str:
+    has_default_id = run.parent_id is None or run.id.startswith(f"{run.parent_id}-{run.parent_step}")
+    return fingerprint_input(run.name, None if has_default_id else run.id, run.input)
+
+
+_task_states: WeakKeyDictionary[WorkflowContext, TaskState] = WeakKeyDictionary()

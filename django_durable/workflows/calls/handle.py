@@ -1,0 +1,270 @@
+"""The handle that enqueue() returns: the status, result, steps and commands of a run."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from asgiref.sync import sync_to_async
+from django.db.models import Q
+
+from django_durable.core.states import FINAL, Status
+from django_durable.core.templates import refuse_in_templates
+from django_durable.database import routing, statements
+from django_durable.exceptions import (
+    InvalidIdentifier,
+    WorkflowNotFound,
+)
+from django_durable.exceptions.messages import quoted
+from django_durable.models.history import StepOutput
+from django_durable.models.workflow import WorkflowStatus
+from django_durable.runs import commands, restart
+from django_durable.workflows.calls import base as calls
+from django_durable.workflows.calls import results
+from django_durable.workflows.calls.base import RunAddress, find, observe
+from django_durable.workflows.replay.history import read_step
+from django_durable.workflows.replay.records import (
+    DurableCall,
+    Operation,
+    Raised,
+    at_once,
+    converted,
+    replayed,
+)
+from django_durable.workflows.runtime.context import current, refuse_inside
+from django_durable.workflows.runtime.driver import perform, twin
+
+if TYPE_CHECKING:
+    from django.db.models import QuerySet
+
+STATUS = "durable.status"
+
+
+@dataclass(frozen=True, slots=True)
+class RecordedStep:
+    """One durable call of a run. `number` is what `fork` and `rewind` take; `child` is a run that it started.
+
+    `key` says which task made the call, or under which key, where the number alone does not tell.
+    """
+
+    using: str = field(repr=False)
+    workflow_id: str
+    number: int
+    name: str
+    key: str | None
+    attempts: int
+    failed: bool
+    child: str | None
+    started_at: datetime
+    completed_at: datetime
+
+    def value(self) -> Any:
+        """Load the call's result: return its value, or raise its error."""
+        return perform("value()", lambda: at_once(self._read))
+
+    def _read(self) -> Any:
+        found = replayed(read_step(self.workflow_id, self.number, self.using))
+        return Raised(found.error) if isinstance(found, Raised) else found
+
+    avalue = twin(value)
+
+
+def read_steps(workflow_id: str, using: str) -> list[RecordedStep]:
+    """Return a run's recorded calls in order, without the timers that belong to them."""
+    rows = StepOutput.objects.using(using).filter(workflow_id=workflow_id, step__gt=0)
+    calls = (
+        rows.exclude(name__startswith="durable.", name__endswith=".timer")
+        .annotate(failed=Q(error__isnull=False))
+        .order_by("step")
+    )
+    columns = ("step", "name", "key", "attempts", "failed", "child", "started_at", "completed_at")
+    return [RecordedStep(using, workflow_id, *row) for row in calls.values_list(*columns)]
+
+
+def id_of(run: str | Handle) -> str:
+    """Return the id of a run given as a string or a handle; raises InvalidIdentifier otherwise."""
+    if isinstance(run, Handle):
+        return run.id
+    if not isinstance(run, str):
+        raise InvalidIdentifier("workflow id", f"must be a text or a handle; it is {quoted(run)}")
+    return run
+
+
+def ids_of(runs: str | Handle | Iterable[str | Handle]) -> list[str]:
+    """Return the ids of one or several runs; raises InvalidIdentifier."""
+    return [id_of(run) for run in each_of("workflow id", runs)]
+
+
+def address_of(run: str | Handle) -> RunAddress:
+    """Return a run's id, with its database if the handle knows it; raises InvalidIdentifier."""
+    return RunAddress(id_of(run), run._using if isinstance(run, Handle) else None)
+
+
+def addresses_of(runs: str | Handle | Iterable[str | Handle]) -> list[RunAddress]:
+    """Return the addresses of one or several runs."""
+    return [address_of(run) for run in each_of("workflow id", runs)]
+
+
+def each_of(kind: str, given: Any) -> list[Any]:
+    """Turn one item or an iterable into a list; a string is one item. Raises InvalidIdentifier."""
+    if isinstance(given, str | Handle):
+        return [given]
+    if not isinstance(given, Iterable) or isinstance(given, bytes | bytearray):
+        raise InvalidIdentifier(kind, f"must be a text, or several in a list; it is {quoted(given)}")
+    return list(given)
+
+
+class Handle:
+    """A reference to one run. It queries on each access, and caches only the database alias."""
+
+    def __init__(self, id: str | Handle, using: str | None = None) -> None:
+        self.id = id_of(id)
+        self._using: str | None = using or (id._using if isinstance(id, Handle) else None) or routing.pinned()
+
+    def __repr__(self) -> str:
+        return f"<workflow {self.id}>"
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Handle) and other.id == self.id
+
+    def __hash__(self) -> int:
+        return hash(self.id)
+
+    @property
+    def using(self) -> str:
+        self._using = self._using or find([self.id]).get(self.id)
+        return self._using or routing.current()
+
+    @property
+    def record(self) -> WorkflowStatus:
+        """The row as it is now; raises WorkflowNotFound."""
+        found = self._rows.first()
+        if found is None:
+            raise WorkflowNotFound(self.id)
+        return found
+
+    async def arecord(self) -> WorkflowStatus:
+        return await sync_to_async(lambda: self.record)()
+
+    @property
+    def status(self) -> Status:
+        """The run's current status. Inside a body, reading it is a recorded step."""
+        return Status(self._observe())
+
+    async def astatus(self) -> Status:
+        return Status(await twin(self._observe)())
+
+    def result(self, timeout: float | timedelta | None = None) -> Any:
+        """Wait for the outcome: the body's return value, or its error raised.
+
+        Raises ResultTimeout after `timeout` seconds (the run goes on), WorkflowCancelled, WorkflowParked,
+        WorkflowFailed if the error's own type cannot be rebuilt here, and InsideTransaction where waiting
+        could not end: a run that is not finished inside atomic().
+        """
+        return perform("result()", lambda: self._outcome(timeout))
+
+    def _outcome(self, timeout: float | timedelta | None) -> DurableCall:
+        if current() is not None:
+            return results.result(self.id, timeout)
+        seconds = results.limit_of(timeout)
+        return results.poll_from_outside(self.id, lambda: self.using, self._ended, seconds)
+
+    @property
+    def result_now(self) -> Any:
+        """The body's return value if it has succeeded by now, else None: for templates, which cannot wait."""
+        refuse_inside("result_now")
+        ended = self._ended()
+        return ended.outcome() if ended is not None and ended.status == Status.SUCCESS else None
+
+    async def aresult_now(self) -> Any:
+        return await sync_to_async(lambda: self.result_now)()
+
+    def _ended(self) -> results.EndedRun | None:
+        """Return the ended run, or None if it is active or was restarted between the two queries."""
+        if self._status() not in FINAL:
+            return None
+        return results.settled([self.id], self.using).get(self.id)
+
+    def cancel(self, reason: str = "", *, cascade: bool = False) -> None:
+        """Stop the run at its next durable call; raises TransitionRefused if it has ended.
+
+        `cascade` also cancels the runs that it started. A body that cancels its own run ends there.
+        """
+        return calls.cancel([address_of(self)], reason=reason, cascade=cascade)
+
+    def resume(self, *, queue: str | None = None) -> None:
+        """Put a cancelled or parked run back in its queue; its recorded steps stay recorded."""
+        return self._do("resume", lambda ids: restart.resume(ids, queue=queue, using=self.using))
+
+    def retry(self) -> None:
+        """Put a failed run back in its queue, to go on from the step that failed."""
+        return self._do("retry", lambda ids: restart.retry(ids, using=self.using))
+
+    def steps(self) -> list[RecordedStep]:
+        """The durable calls that the run has recorded, in the order in which it made them."""
+        refuse_inside("steps()")
+        return perform("steps()", lambda: at_once(lambda: read_steps(self.record.id, self.using)))
+
+    def rewind(self, to_step: int | None = None) -> None:
+        """Enqueue an ended run again, and delete its history from `to_step` on.
+
+        Without `to_step` nothing is deleted: the body replays its whole history and continues.
+        """
+        return self._do("rewind", lambda ids: restart.rewind(ids, to_step=to_step, using=self.using))
+
+    def fork(
+        self, from_step: int | None = 1, *, new_id: str | None = None, app_version: str | None = None
+    ) -> Handle:
+        """Start a copy that keeps the results before `from_step`, or all results if that is None."""
+        fork = partial(commands.fork, from_step=from_step, new_id=new_id, app_version=app_version)
+        return calls.as_step(
+            "fork", lambda: fork([self.id], using=self.using), lambda ids: Handle(ids[0], self._using)
+        )
+
+    def delete(self) -> None:
+        """Delete an ended run and its related rows."""
+        return self._do("delete", lambda ids: commands.delete(ids, using=self.using))
+
+    asteps = twin(steps)
+    aresult = twin(result)
+    acancel = twin(cancel)
+    aresume = twin(resume)
+    aretry = twin(retry)
+    arewind = twin(rewind)
+    afork = twin(fork)
+    adelete = twin(delete)
+
+    def seen(self) -> Operation:
+        """Check that the run exists, and return this handle. Inside a body the check is recorded."""
+        return converted(self._observation(), lambda status: self)
+
+    def _do(self, verb: str, act: Callable[[list[str]], list[str]]) -> Any:
+        return calls.as_step(verb, lambda: act([self.id]))
+
+    def _observe(self) -> Any:
+        return perform("status", self._observation, instead="astatus()")
+
+    def _observation(self) -> Operation:
+        context = current()
+        if context is None:
+            return at_once(self._status)
+        return observe(context, STATUS, self._status)
+
+    @property
+    def _rows(self) -> QuerySet[WorkflowStatus]:
+        if not statements.is_storable(self.id):
+            raise WorkflowNotFound(self.id)
+        rows: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(self.using).filter(pk=self.id)
+        return rows
+
+    def _status(self) -> str:
+        status = self._rows.values_list("status", flat=True).first()
+        if status is None:
+            raise WorkflowNotFound(self.id)
+        return status
+
+
+refuse_in_templates(Handle, "result", "cancel", "resume", "retry", "rewind", "fork", "delete")

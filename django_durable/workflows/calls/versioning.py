@@ -1,0 +1,69 @@
+"""patch() and continue_as_new(), with which long-lived runs move to new code."""
+
+from __future__ import annotations
+
+from typing import Any, NoReturn
+
+from django_durable.core.run import NoLongerOwned, Outcome, Run, Wait, Waiting
+from django_durable.core.validators import check_identifier
+from django_durable.database.retry import through_outages
+from django_durable.exceptions import ContinuedAsNew
+from django_durable.payloads import serializer
+from django_durable.registry import workflows
+from django_durable.runs.ownership import fetch_as_owner, track
+from django_durable.workflows.calls.base import record_value
+from django_durable.workflows.replay.records import PATCH, Operation, at_once
+from django_durable.workflows.runtime.context import WorkflowContext, required
+
+
+def patch(name: str) -> Operation:
+    """Record a marker and return True; return False, taking no number, if old code passed this point."""
+    context, marker = _marker(name, "patch()")
+    recorded = context.history.get(context.numbering.next)
+    if recorded is not None and recorded.name != marker:
+        return at_once(False)
+    if recorded is None and context.numbering.next <= context.numbering.highest_recorded:
+        return at_once(False)  # old code began a call here, and recorded its timer or its failed attempts
+    number = context.take_number()
+    if recorded is not None:
+        return at_once(True)
+    return at_once(lambda: record_value(context, number, marker, True))
+
+
+def deprecate_patch(name: str) -> Operation:
+    """Skip the patch's marker in runs that have it. Use this once no run of the old branch is left."""
+    context, marker = _marker(name, "deprecate_patch()")
+    recorded = context.history.get(context.numbering.next)
+    if recorded is not None and recorded.name == marker:
+        context.take_number()
+    return at_once(True)
+
+
+def _marker(name: str, call: str) -> tuple[WorkflowContext, str]:
+    context = required(call)
+    context.refuse_open_transaction(call)
+    return context, f"{PATCH}{check_identifier('patch name', name)}"
+
+
+def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
+    """Restart the run with these arguments; raises TypeError or NotSerializable for invalid ones."""
+    context = required("continue_as_new()")
+    context.refuse_open_transaction("continue_as_new()")
+    declaration = workflows.get(context.run.name)
+    declaration.check_call(args, kwargs)
+    if context.broken_by is None:
+        text = serializer.encode_call(args, kwargs)
+        context.broken_by = ContinuedAsNew(context.run.id, text, serializer.own().tag)
+    raise context.broken_by
+
+
+def restart(run: Run, given: ContinuedAsNew, using: str) -> Outcome:
+    """Reset the run and suspend it for no time, so that other runs or a shutdown can come first."""
+    params = {"input": given.input, "serialization": given.serialization}
+    rows = through_outages(
+        lambda: fetch_as_owner(run.fence, "update_continued_as_new", using, **params), using
+    )
+    if not rows:
+        return NoLongerOwned()
+    track(run.fence).confirm_deletion(server=rows[0][0])
+    return Waiting(Wait(until=run.started_at))

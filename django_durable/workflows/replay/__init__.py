@@ -1,0 +1,1 @@
+"""Matches the calls of a body with its recorded history."""

@@ -1,0 +1,120 @@
+"""Reads what a run has recorded, and which messages wait for it."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Sequence
+from functools import partial
+from typing import NamedTuple
+
+from django_durable.database import statements
+from django_durable.database.retry import through_outages
+from django_durable.database.statements import Rows, text_array
+from django_durable.runs.checkpoints import StoredCheckpoint
+
+LARGE_RESULT = 100_000  # bytes; larger results are loaded on demand
+FEW_STEPS, SMALL = 20, 2_000  # a short history has at most so many checkpoints, of so many bytes each
+START = -(1 << 31)  # before all step numbers; failed attempts have negative ones
+UNSETTLED = 100  # the last checkpoints are not cached, as waits among them may have yet to be recorded
+CACHE_SIZE = 32 * 1024 * 1024  # about so many bytes
+CACHED_RUNS = 500
+CHECKPOINT_SIZE = 400  # bytes, without its payloads
+
+
+def read_history(workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:
+    """Return all checkpoints of a run, by step number."""
+    return _checkpoints(_rows_after(START, workflow_id, using), workflow_id, using)
+
+
+def _rows_after(mark: int, workflow_id: str, using: str) -> Rows:
+    return statements.fetch("select_steps", {"id": workflow_id, "mark": mark, "large": LARGE_RESULT}, using)
+
+
+def _checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:
+    def later(step: int) -> StoredCheckpoint:
+        return through_outages(lambda: read_step(workflow_id, step, using), using)
+
+    return {
+        row[0]: StoredCheckpoint(*row[:-2], later=partial(later, row[0]) if row[-2] else None)  # type: ignore[misc]
+        for row in rows
+    }
+
+
+class CachedHistory(NamedTuple):
+    """The checkpoints of a run up to the step `mark`."""
+
+    checkpoints: dict[int, StoredCheckpoint]
+    mark: int = START
+    checksum: int = 0
+    size: int = 0
+
+
+class HistoryCache:
+    """Keeps the long histories that were read last, so that a run that wakes again reads only what is new.
+
+    Other workers, a rewind or a retry may have changed them since, so the server compares a checksum first.
+    """
+
+    def __init__(self, using: str) -> None:
+        self.using = using
+        self._histories: dict[str, CachedHistory] = {}  # the least recently used first
+        self._lock = threading.Lock()
+
+    def read(self, workflow_id: str) -> dict[int, StoredCheckpoint]:
+        """Return all checkpoints of a run, by step number."""
+        cached = self._take(workflow_id)
+        rows = _rows_after(cached.mark, workflow_id, self.using)
+        if settled := rows[:-UNSETTLED]:
+            new = _checkpoints(settled, workflow_id, self.using)
+            size = sum(CHECKPOINT_SIZE + len(row.output or row.error or "") for row in new.values())
+            checksum = cached.checksum + sum(row[-1] for row in settled)
+            cached = CachedHistory(cached.checkpoints | new, max(new), checksum, cached.size + size)
+        if 0 < cached.size <= CACHE_SIZE:
+            self._keep(workflow_id, cached)
+        return cached.checkpoints | _checkpoints(rows[-UNSETTLED:], workflow_id, self.using)
+
+    def _take(self, workflow_id: str) -> CachedHistory:
+        """Remove and return what is cached of a run; nothing if it is out of date."""
+        with self._lock:
+            cached = self._histories.pop(workflow_id, None)
+        if cached is not None:
+            params = {"id": workflow_id, "mark": cached.mark}
+            if statements.fetch("select_steps_checksum", params, self.using) == [(cached.checksum,)]:
+                return cached
+        return CachedHistory({})
+
+    def _keep(self, workflow_id: str, cached: CachedHistory) -> None:
+        with self._lock:
+            self._histories[workflow_id] = cached
+            size = sum(each.size for each in self._histories.values())
+            while size > CACHE_SIZE or len(self._histories) > CACHED_RUNS:
+                size -= self._histories.pop(next(iter(self._histories))).size
+
+
+def read_short_histories(workflow_ids: Sequence[str], using: str) -> dict[str, dict[int, StoredCheckpoint]]:
+    """Return the checkpoints of those runs whose history is short, with one query."""
+    params = {"ids": text_array(workflow_ids), "most": FEW_STEPS + 1, "large": SMALL}
+    histories: dict[str, dict[int, StoredCheckpoint]] = {}
+    long = set()
+    for workflow_id, is_large, step, *rest in statements.fetch("select_steps_of_runs", params, using):
+        history = histories.setdefault(workflow_id, {})
+        history[step] = StoredCheckpoint(step, *rest)
+        if is_large or len(history) > FEW_STEPS:
+            long.add(workflow_id)
+    return {workflow_id: history for workflow_id, history in histories.items() if workflow_id not in long}
+
+
+def read_topics(workflow_id: str, using: str) -> frozenset[str]:
+    """Return the topics of the messages that the run has not received yet."""
+    rows = statements.fetch("select_topics_of_messages", {"id": workflow_id}, using)
+    return frozenset(topic for (topic,) in rows)
+
+
+def has_step(workflow_id: str, number: int, using: str) -> bool:
+    return bool(statements.fetch("select_step", {"id": workflow_id, "step": number}, using))
+
+
+def read_step(workflow_id: str, number: int, using: str) -> StoredCheckpoint:
+    """Return one checkpoint, which must exist."""
+    (row,) = statements.fetch("select_step", {"id": workflow_id, "step": number}, using)
+    return StoredCheckpoint(*row)

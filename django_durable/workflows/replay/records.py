@@ -1,0 +1,137 @@
+"""Defines a durable call, and answers it from its checkpoint.
+
+A durable call is a generator (`Operation`) that yields what it waits for: `Pause` (short), `Wait` (the run
+may suspend), `AwaitAttempt` (the body of an async step) or `Commit` (a checkpoint of an async body). It must
+check again after each yield. It returns the call's value, or `Raised`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Generator
+from functools import partial
+from hashlib import sha256
+from typing import Any, NamedTuple
+
+from django_durable.core.run import Run
+from django_durable.exceptions import ControlFlow, UnexpectedStep, UnknownPatch
+from django_durable.payloads import serializer
+from django_durable.payloads.errors import as_recorded
+from django_durable.payloads.model_references import may_hold
+from django_durable.runs.checkpoints import Receipt, StepNumber, StoredCheckpoint
+
+Operation = Generator[Any, Any, Any]
+
+PATCH = "durable.patch:"  # prefix of the name of a patch marker
+ENQUEUE, ENQUEUE_MANY, DEBOUNCE = "durable.enqueue", "durable.enqueue_many", "durable.debounce"
+ENQUEUES = (ENQUEUE, ENQUEUE_MANY, DEBOUNCE)  # the names of the calls that enqueue workflows
+UNCHANGING = frozenset({type(None), bool, int, float, str})
+
+
+class Pause(NamedTuple):
+    """A short wait that keeps the slot."""
+
+    seconds: float
+
+
+class NonBlocking(NamedTuple):
+    """A call that sends no query before its first yield, so that part can run on the event loop."""
+
+    operation: Operation
+
+
+class OnLoop(partial[Awaitable[Any]]):
+    """A durable call that is awaited directly on the event loop. Its one argument is `on_cancel`."""
+
+
+class AwaitAttempt(NamedTuple):
+    """A request to await one attempt of an async step, which returns (value, error)."""
+
+    body: Awaitable[tuple[Any, BaseException | None]]
+
+
+class Commit(NamedTuple):
+    """A request to wait until a checkpoint is committed."""
+
+    receipt: Receipt
+
+
+class FromRecord(NamedTuple):
+    """A call that is replayed from its checkpoint without a query."""
+
+    recorded: StoredCheckpoint
+
+
+DurableCall = Operation | NonBlocking | OnLoop | FromRecord
+
+
+class Raised(NamedTuple):
+    """The call's result is this error; `steps` are the numbers under which it is recorded."""
+
+    error: BaseException
+    steps: tuple[int, ...] = ()
+
+
+def converted(operation: Operation, becomes: Callable[[Any], Any]) -> Operation:
+    """Run the operation and apply `becomes` to its value. Errors pass through."""
+    value = yield from operation
+    return value if isinstance(value, Raised) else becomes(value)
+
+
+def at_once(result: Any) -> Operation:
+    """Make an operation that never waits, from a result or from a function that returns one."""
+    return result() if callable(result) else result
+    yield
+
+
+class EndOfHistory(ControlFlow):
+    """A dry run reached a call that is not recorded."""
+
+    def __init__(self, number: int, name: str) -> None:
+        super().__init__(f"call {number}, {name}")
+
+
+def mismatch(workflow_id: str, recorded: StoredCheckpoint, name: str) -> BaseException | None:
+    """Return the error to raise if the body calls `name` where its history holds another call."""
+    if recorded.name == name:
+        return None
+    if recorded.name.startswith(PATCH):
+        return UnknownPatch(workflow_id, recorded.step, recorded.name, f"calls {name!r} there")
+    return UnexpectedStep(workflow_id, recorded.step, recorded.name, name)
+
+
+def replayed(recorded: StoredCheckpoint) -> Any:
+    """Decode a checkpoint into its value, or into `Raised`."""
+    if recorded.later is not None:
+        recorded = recorded.later()
+    if recorded.error is not None:
+        return Raised(serializer.decode_error(recorded.error, in_body=True), (recorded.step,))
+    return None if recorded.output is None else serializer.decode(recorded.output, recorded.serialization)
+
+
+def as_replayed(value: Any, output: str, tag: str) -> Any:
+    """Return the value as a replay would decode it from `output`: a copy that no other code can change."""
+    return value if type(value) in UNCHANGING else serializer.decode(output, tag)
+
+
+def raised(error: BaseException, record: str, number: int) -> Raised:
+    """Return the error as a replay would raise it from `record`."""
+    return Raised(as_recorded(error, record), (number,))
+
+
+def is_light(recorded: StoredCheckpoint) -> bool:
+    """Whether the checkpoint replays without a query. Large results, models and codecs may need one."""
+    if recorded.later is not None or may_hold(recorded.error):
+        return False
+    return recorded.output is None or not serializer.may_query(recorded.output, recorded.serialization)
+
+
+def idempotency_key(run: Run, number: StepNumber, name: str) -> str:
+    """Build a step's idempotency key. It includes the name, as a retry or rewind may reuse the number.
+
+    In a task the number may change after a crash, so the call's key is used instead. Numbers begin again
+    after continue_as_new(), so restarts are counted too.
+    """
+    call = number if number.key is None else sha256(number.key.encode()).hexdigest()[:16]
+    if restarts := run.restarts:
+        call = f"{restarts}.{call}"
+    return f"{run.id}-{call}-{sha256(name.encode()).hexdigest()[:8]}"

@@ -1,0 +1,1 @@
+"""The state and the threads in which a body executes."""

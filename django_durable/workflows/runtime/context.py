@@ -1,0 +1,443 @@
+"""Holds the state of the current run and step.
+
+A real outage is waited out, however long it takes. But without a limit, a step that kills its own connection
+or exceeds the server's idle timeout would be retried forever. Losses do not count while the worker's own
+connections are being ended too, as when a pooler restarts.
+
+Imports no models, so that declarations can be made before Django has loaded them.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import math
+import threading
+import time
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import AbstractContextManager, ExitStack, contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from types import TracebackType
+from typing import Any, ClassVar, NamedTuple
+
+from django.db import connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+from django.utils.functional import cached_property
+
+from django_durable.core.run import Fence, Run
+from django_durable.exceptions import (
+    AnotherThread,
+    DeadlinePassed,
+    GivenUp,
+    InsideTransaction,
+    InsideWorkflow,
+    OutsideWorkflow,
+)
+from django_durable.exceptions.messages import excerpt
+from django_durable.runs.checkpoints import (
+    Checkpoint,
+    FailureOrigin,
+    Receipt,
+    Recorder,
+    SeenFailures,
+    StepNumber,
+    StoredCheckpoint,
+)
+from django_durable.runs.ownership import Witnesses, track
+from django_durable.workflows.replay.branches import Branches, SyncBodyTasks
+from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
+from django_durable.workflows.replay.ordering import ResultOrder
+from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light, mismatch
+
+REFUSALS = 100  # refused calls after which a body is assumed to loop forever
+REFUSED_FOR = 0.1  # seconds that each further call takes
+GOES_ON = (
+    "the body of workflow %s %s goes on although it was ended (%s): it catches BaseException, "
+    "and keeps its slot until it returns or the process ends"
+)
+
+MOST_LOSSES = 5
+FIRST_PAUSE = 0.2  # seconds, doubled each time
+LONGEST_PAUSE = 5.0
+RETRYING = (
+    "%s of workflow %s failed because its work on the database was interrupted (%s); retrying in %.1f s"
+)
+
+AwaitOnLoop = Callable[["WorkflowContext", Awaitable[Any]], Any]
+StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]
+
+GIVEN_UP = "durable.given_up"  # the recorded name of a cancelled call in an async body
+
+logger = logging.getLogger("django_durable.bodies")
+outage_logger = logging.getLogger("django_durable.outages")
+
+
+class StepContext(NamedTuple):
+    """The step whose body runs now; `attempt` counts from 1."""
+
+    workflow_id: str | None
+    number: int | None
+    name: str
+    attempt: int = 1
+    due: float | None = None
+    limit: asyncio.Timeout | None = None  # the timeout of an async step
+
+    def remaining(self) -> float | None:
+        """Seconds left of this attempt's timeout, below 0 once it is over; None: it has none."""
+        return None if self.due is None else self.due - time.monotonic()
+
+
+step_here: ContextVar[StepContext | None] = ContextVar("durable_step", default=None)
+
+
+@contextmanager
+def untimed() -> Iterator[None]:
+    """Pause the timeout of the current async step during the block."""
+    step = step_here.get()
+    due = None if step is None or step.limit is None else step.limit.when()
+    if step is None or step.limit is None or due is None:
+        yield
+        return
+    began = time.monotonic()
+    step.limit.reschedule(None)
+    try:
+        yield
+    finally:
+        step.limit.reschedule(due + time.monotonic() - began)
+
+
+# hooks for tests to inject faults: called before and after a step's body, and may raise
+interruptions: list[Callable[[StepContext, str], None]] = []
+
+# context managers that wrap each step's body, such as tracing spans
+around_steps: list[Callable[[StepContext], AbstractContextManager[None]]] = []
+
+
+class running_step:
+    """A context manager for the body of a step."""
+
+    __slots__ = ("_around", "_step", "_token")
+
+    def __init__(self, step: StepContext) -> None:
+        self._step = step
+        self._around = ExitStack() if around_steps else None
+
+    def __enter__(self) -> None:
+        for interrupt in interruptions:
+            interrupt(self._step, "before")
+        self._token = step_here.set(self._step)
+        if self._around is not None:
+            for surround in around_steps:
+                self._around.enter_context(surround(self._step))
+
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        if self._around is not None:
+            self._around.__exit__(kind, error, traceback)
+        try:
+            for interrupt in interruptions if error is None else ():
+                interrupt(self._step, "after")
+        finally:
+            step_here.reset(self._token)
+
+
+def step_context() -> StepContext:
+    """The step that runs here; raises OutsideWorkflow if none does."""
+    step = step_here.get()
+    if step is None:
+        raise OutsideWorkflow("step_context()", "a step that runs")
+    return step
+
+
+def step_number() -> int | None:
+    """The number of the step that runs here, if one does."""
+    step = step_here.get()
+    return None if step is None else step.number
+
+
+def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
+    """Log the body once, and delay each call after so many refusals."""
+    if refusals == REFUSALS:
+        logger.error(GOES_ON, run.name, run.id, reason)
+    if refusals >= REFUSALS:
+        time.sleep(REFUSED_FOR)
+
+
+class LostConnections:
+    """Counts the lost connections of one step or one body."""
+
+    def __init__(self, what: str, workflow_id: str | None, using: str) -> None:
+        self.what = what
+        self.workflow_id = workflow_id
+        self.using = using
+        self.count = 0
+        self._lost_at = math.inf
+
+    def pause(self, error: BaseException) -> float | None:
+        """Wait until the database is up. Returns the back-off in seconds, or None to stop retrying."""
+        # imported late: workflows can be declared without the driver
+        from django_durable.database.errors import ErrorKind, kind_of
+        from django_durable.database.retry import await_database, was_disrupted_since
+
+        was_away = await_database(self.using)
+        if was_away:
+            return 0.0
+        self.count = 1 if was_disrupted_since(self._lost_at, self.using) else self.count + 1
+        self._lost_at = time.monotonic()
+        if self.count >= MOST_LOSSES and kind_of(error) is ErrorKind.CONNECTION_LOST:
+            return None
+        pause = min(FIRST_PAUSE * (1 << min(self.count - 1, 10)), LONGEST_PAUSE)
+        outage_logger.warning(RETRYING, self.what, self.workflow_id, excerpt(f"{error}".strip(), 200), pause)
+        return pause
+
+    def allow_again(self, error: BaseException) -> bool:
+        """Wait for the database and sleep through the back-off. Returns whether to retry."""
+        pause = self.pause(error)
+        time.sleep(pause or 0)
+        return pause is not None
+
+
+@dataclass(eq=False)
+class WorkflowContext:
+    """The state of one execution of a run. Parts that only durable calls need are created lazily.
+
+    A call takes its number when it is made, so concurrent calls are numbered in source order; each async task
+    counts separately. Once the run is lost or has diverged, every durable call raises that error, even if the
+    body caught it before. Only the body's own `threads` may take numbers. `in_flight` is the receipt of the
+    last checkpoint until its commit is confirmed: a sync body continues up to its next durable call.
+    """
+
+    is_dry_run: ClassVar[bool] = False  # a dry run writes nothing
+
+    run: Run
+    history: dict[int, StoredCheckpoint]
+    recorder: Recorder
+    using: str
+    call_step: StepCaller
+    due: float | None = None  # the deadline, by the monotonic clock
+    atomic_depth: int = 0
+    is_async: bool = False
+    # the topics that had messages when they were last read; None: not read yet
+    topics: frozenset[str] | None = None
+    topics_until: float = 0.0  # by the monotonic clock; then they are read again
+    await_on_loop: AwaitOnLoop | None = None  # runs the async and isolated steps of a sync body
+    calls: int = 0  # how many step numbers were taken
+    broken_by: BaseException | None = None
+    in_flight: Receipt | None = None
+    refusals: int = 0
+    was_told_to_stop: bool = False  # cancelled() has returned True
+    given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
+    began: float = field(default_factory=time.monotonic)
+    is_over: bool = False  # an async body has returned, or raised
+    reported_at: float = -math.inf  # monotonic time of the last progress report
+    cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
+    threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
+    _connection: BaseDatabaseWrapper | None = None  # of a sync body's thread
+    witnesses: Witnesses = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.witnesses = track(self.fence)
+
+    @cached_property
+    def lost_connections(self) -> LostConnections:
+        return LostConnections(f"the body of {self.run.name}", self.run.id, self.using)
+
+    @cached_property
+    def numbering(self) -> Numbering:
+        return Numbering(self.run.id, self.history)
+
+    @cached_property
+    def deliveries(self) -> ResultOrder:
+        return ResultOrder(self.history if self.is_async else {}, self.numbering)
+
+    @cached_property
+    def branches(self) -> Branches:
+        return Branches()
+
+    @cached_property
+    def failures(self) -> SeenFailures:
+        return SeenFailures()
+
+    @cached_property
+    def sync_body_tasks(self) -> SyncBodyTasks:
+        return SyncBodyTasks()
+
+    @property
+    def fence(self) -> Fence:
+        return self.run.fence
+
+    @property
+    def is_due(self) -> bool:
+        return self.due is not None and time.monotonic() >= self.due
+
+    def refuse_open_transaction(self, call: str) -> None:
+        """Raise InsideTransaction in the body's own transaction: a checkpoint would outlive its rollback."""
+        if self.is_async or threading.get_ident() not in self.threads:
+            return
+        if self._connection is None and current_task() is None:  # Django gives a task another connection
+            self._connection = connections[self.using]
+        if self._connection is not None and len(self._connection.atomic_blocks) > self.atomic_depth:
+            raise InsideTransaction(
+                call, "a rollback would undo its record. Move the whole atomic() block into a step"
+            )
+
+    def begin_call(self, name: str, title: str) -> tuple[StepNumber, StoredCheckpoint | None]:
+        """Number a durable call, and find its checkpoint. Error messages refer to it by `title`."""
+        self.refuse_open_transaction(title)
+        number = self.take_number()
+        return number, self.find(number, name)
+
+    def take_number(self) -> StepNumber:
+        """Wait until the last checkpoint is committed, and return the next step number."""
+        if threading.get_ident() not in self.threads:
+            raise AnotherThread(self.run.id)
+        self.await_checkpoints()
+        if self.broken_by is None and self.is_due:
+            self.broken_by = DeadlinePassed(self.run.id)
+        if self.broken_by is not None:
+            self.refusals += 1
+            slow_down(self.run, self.refusals, self.broken_by)
+            raise self.broken_by
+        self.calls += 1
+        return self.numbering.take()
+
+    def find(self, number: int, name: str) -> StoredCheckpoint | None:
+        """The checkpoint of this number; raises UnexpectedStep if another call was recorded there."""
+        recorded = self.history.get(number)
+        if recorded is not None and recorded.name == GIVEN_UP and self.is_async:
+            return None  # `give_up_again` waits for the cancellation first
+        if recorded is not None and (error := mismatch(self.run.id, recorded, name)) is not None:
+            self.broken_by = error
+            raise error
+        return recorded
+
+    def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:
+        """Keep a call on the event loop if its step numbers, by default the last one, are recorded."""
+        rows = [self.history.get(number) for number in numbers or [self.numbering.last]]
+        is_replay = all(row is not None and row.error is None and is_light(row) for row in rows)
+        return NonBlocking(operation) if is_replay else operation
+
+    def record(self, checkpoint: Checkpoint) -> None:
+        """Hand a checkpoint to the recorder. In an async body, also wait for its commit."""
+        receipt = self.hand_over(checkpoint)
+        if receipt is not None:
+            self.await_commit(receipt)
+
+    def hand_over(self, checkpoint: Checkpoint) -> Receipt | None:
+        """Submit a checkpoint. Async bodies get the receipt, as `in_flight` would block other tasks."""
+        try:
+            receipt = self.recorder.hand_over(checkpoint)
+        except BaseException as error:
+            self.broken_by = self.broken_by or error
+            raise
+        if self.is_async:
+            return receipt
+        self.in_flight = receipt
+        return None
+
+    def await_checkpoints(self) -> None:
+        """Wait until all checkpoints are committed."""
+        receipt, self.in_flight = self.in_flight, None
+        if receipt is not None:
+            self.await_commit(receipt)
+
+    def await_commit(self, receipt: Receipt) -> None:
+        """Wait for the commit of a checkpoint. A failure ends the execution."""
+        try:
+            receipt.wait()
+        except BaseException as error:
+            self.broken_by = self.broken_by or error
+            raise
+
+    def unwrap(self, result: Any) -> Any:
+        """Return the value of a durable call, or raise its error."""
+        if isinstance(result, Raised):
+            self.note_failure(*result)
+            raise result.error
+        return result
+
+    def note_failure(self, error: BaseException, steps: tuple[int, ...]) -> None:
+        self.failures.note(error, self.numbering.ordinals(steps), self.calls)
+
+    def origin_of(self, error: BaseException) -> FailureOrigin | None:
+        """Return the steps that a retry must drop, including calls cancelled because of the failure."""
+        origin = self.failures.origin_of(error, self.calls)
+        if origin is None:
+            return None
+        given_up = tuple(number for number, reach in self.given_up.items() if reach >= origin.then - 1)
+        origin = origin._replace(steps=tuple(sorted({*origin.steps, *self.numbering.ordinals(given_up)})))
+        if not self.numbering.has_branches:
+            return origin
+        dropped = {*self.numbering.numbers(origin.steps), *self.numbering.taken_from(origin.then)}
+        return FailureOrigin(tuple(sorted(dropped)), LAST)
+
+    def refuse_unwanted_result(self, number: int) -> None:
+        """Raise if the body was cancelled in this call, or if cancelled() may have cut the step short."""
+        if self.was_told_to_stop and self.broken_by is not None:
+            raise self.broken_by
+        if number in self.given_up:
+            raise GivenUp(f"call {number} of workflow {self.run.id!r} was given up")
+
+    def was_given_up(self, number: int) -> bool:
+        """Whether an earlier execution recorded this call as cancelled."""
+        recorded = self.history.get(number)
+        return recorded is not None and recorded.name == GIVEN_UP
+
+    @property
+    def is_ending(self) -> bool:
+        """Whether what the body does from here on makes no difference to the run."""
+        return self.is_over or self.is_due or self.broken_by is not None
+
+    def refuse_live(self, number: int, name: str) -> None:
+        """Do nothing here. A dry run overrides this to refuse calls that are not recorded."""
+
+
+_workflow: ContextVar[WorkflowContext | None] = ContextVar("durable_workflow", default=None)
+
+
+class running_workflow:
+    """Makes `context` the current run within the block; with None, the block is outside any run."""
+
+    __slots__ = ("_context", "_token")
+
+    def __init__(self, context: WorkflowContext | None) -> None:
+        self._context = context
+
+    def __enter__(self) -> None:
+        self._token = _workflow.set(self._context)
+
+    def __exit__(self, *_: object) -> None:
+        _workflow.reset(self._token)
+
+
+def current() -> WorkflowContext | None:
+    """Return the current run's context if called from its body; None in a step or outside a run."""
+    return None if step_here.get() is not None else _workflow.get()
+
+
+def enclosing_workflow() -> WorkflowContext | None:
+    """Return the current run's context if called from its body or one of its steps."""
+    return _workflow.get()
+
+
+def required(call: str) -> WorkflowContext:
+    context = current()
+    if context is None:
+        step = step_here.get()
+        instead = f"step {step.name!r} calls it: do that in the body, between two steps" if step else ""
+        raise OutsideWorkflow(call, instead=instead)
+    return context
+
+
+def refuse_inside(call: str) -> None:
+    """Raise InsideWorkflow in a body, for calls whose result could differ in a replay."""
+    if current() is not None:
+        raise InsideWorkflow(call)
+
+
+def workflow_id() -> str | None:
+    """The id of the run that is executing here, in its body or in a step of it."""
+    context = _workflow.get()
+    return None if context is None else context.run.id

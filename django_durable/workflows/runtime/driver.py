@@ -1,0 +1,274 @@
+"""Runs each durable call for both sync and async code, so that it is written once."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Awaitable, Callable, Coroutine
+from contextlib import ExitStack
+from contextvars import ContextVar
+from dataclasses import dataclass
+from functools import partial, wraps
+from typing import Any, ParamSpec, TypeVar
+
+from asgiref.sync import async_to_sync, markcoroutinefunction, sync_to_async
+from django.core.exceptions import SynchronousOnlyOperation
+
+from django_durable.core.run import Wait
+from django_durable.database import tenants
+from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePassed, Superseded, Suspended
+from django_durable.workflows.replay.branches import cancelled_when
+from django_durable.workflows.replay.ordering import LAST
+from django_durable.workflows.replay.records import (
+    AwaitAttempt,
+    Commit,
+    DurableCall,
+    EndOfHistory,
+    FromRecord,
+    NonBlocking,
+    OnLoop,
+    Operation,
+    Pause,
+    Raised,
+    replayed,
+)
+from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
+from django_durable.workflows.runtime.guards import warn_if_thread_of_body
+from django_durable.workflows.runtime.tasks import (
+    AsyncCall,
+    give_up,
+    give_up_again,
+    refuse_to_record,
+    suspend_or_linger,
+    suspend_soon,
+)
+from django_durable.workflows.runtime.threads import committed, on_thread
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+LOST = (Superseded, Suspended, DeadlinePassed)
+
+wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
+
+
+@dataclass(slots=True)
+class _Finished:
+    value: Any
+
+
+def _unwrap(context: WorkflowContext | None, result: Any) -> Any:
+    if context is not None:
+        return context.unwrap(result)
+    if isinstance(result, Raised):
+        raise result.error
+    return result
+
+
+def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
+    """Run a durable call and return its value, or a coroutine if it is async or made through `twin`.
+
+    `begin` takes the step numbers, so calls are numbered in the order in which they are made. `instead` names
+    the async variant for error messages, if that is not the call's name with the prefix `a`.
+    """
+    context = current()
+    if context is None:
+        warn_if_thread_of_body()
+    is_awaited = is_async or wants_coroutine.get()
+    if context is not None and context.is_async:
+        if not is_awaited:
+            raise AwaitNeeded(call, instead or f"a{call}")
+        return _begin_async(context, call, begin)
+    if is_awaited and (not is_async or (context is not None and is_on_loop())):
+        return _adrive_freely(begin, context)
+    try:
+        return drive(context, begin())
+    except SynchronousOnlyOperation:
+        is_plain_step = not (instead or call.endswith("()"))
+        if context is not None or is_plain_step or not is_on_loop():  # the error is that of other code
+            raise
+        raise AwaitNeeded(call, instead or f"a{call}") from None
+
+
+def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], DurableCall]) -> Awaitable[Any]:
+    numbers = context.numbering.noted = []
+    try:
+        begun = begin()
+    except EndOfHistory as end:
+        begun = _raising(end)
+    finally:
+        context.numbering.noted = None
+    index = context.deliveries.index_of(numbers) if context.history else LAST
+    return _adrive(context, begun, AsyncCall(call, numbers[0], index) if numbers else None)
+
+
+def is_plain_call() -> bool:
+    """Whether the caller is sync code outside any run, so that the call can be made directly."""
+    warn_if_thread_of_body()
+    return enclosing_workflow() is None and not wants_coroutine.get() and not is_on_loop()
+
+
+def is_on_loop() -> bool:
+    try:
+        return asyncio.get_running_loop() is not None
+    except RuntimeError:
+        return False
+
+
+def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any, Any, R]]:
+    """Make the async variant of a durable call: numbered when it is called, run when it is awaited."""
+
+    @wraps(function)
+    def call(*args: P.args, **kwargs: P.kwargs) -> Any:
+        token = wants_coroutine.set(True)
+        try:
+            return function(*args, **kwargs)
+        finally:
+            wants_coroutine.reset(token)
+
+    call.__name__ = call.__qualname__ = name or f"a{function.__name__}"
+    return markcoroutinefunction(call)
+
+
+def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
+    if isinstance(begun, FromRecord):
+        return _unwrap(context, replayed(begun.recorded))
+    if isinstance(begun, OnLoop):
+        raise AsyncBodyNeeded
+    operation = begun.operation if isinstance(begun, NonBlocking) else begun
+    answer = None
+    try:
+        while not isinstance(turn := _advance(operation, answer), _Finished):
+            answer = _wait(context, turn)
+        return _unwrap(context, turn.value)
+    except LOST as loss:
+        note_loss(loss, context)
+        raise
+
+
+def _wait(context: WorkflowContext | None, turn: Any) -> Any:
+    match turn:
+        case Pause(seconds):
+            time.sleep(seconds)
+        case Wait():
+            raise Suspended(turn)
+        case AwaitAttempt(body):
+            body = tenants.bind_awaitable(body)
+            if context is None or context.await_on_loop is None:
+                return async_to_sync(_awaited)(body)
+            return context.await_on_loop(context, body)
+
+
+async def _awaited(body: Awaitable[Any]) -> Any:
+    return await body
+
+
+def _advance(operation: Operation, answer: Any) -> Any:
+    """Advance the operation to its next yield. Wraps its result, as StopIteration cannot cross threads."""
+    try:
+        return operation.send(answer)
+    except StopIteration as end:
+        return _Finished(end.value)
+
+
+def _raising(error: BaseException) -> Operation:
+    raise error
+    yield
+
+
+async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall | None) -> Any:
+    """Run a call of an async body."""
+    if isinstance(begun, FromRecord) and call is not None and not context.numbering.has_tasks:
+        context.deliveries.delivered(call.order)
+        return context.unwrap(replayed(begun.recorded))
+    branches = context.branches
+    branches.running += 1
+    if context.numbering.has_tasks:
+        branches.note_call()
+    try:
+        if call is None:
+            result = await adrive(context, begun, lambda: None)
+        else:
+            result = await _adrive_or_give_up(context, begun, call)
+    except EndOfHistory:
+        while True:  # until the other branches reach the end of their history
+            await suspend_or_linger(context, Wait())
+    except LOST as loss:
+        note_loss(loss, context)
+        raise
+    else:
+        return context.unwrap(result)
+    finally:
+        branches.running -= 1
+        if branches.waits:
+            suspend_soon(context)
+
+
+async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
+    try:
+        index = call.order
+        if context.history and context.was_given_up(call.number):
+            with context.deliveries.until_given_up(index):
+                await give_up_again(context, call)
+            index = LAST
+        result = await adrive(context, begun, partial(refuse_to_record, context, call))
+        if context.history or context.numbering.has_tasks:  # or there is no order to keep
+            await context.deliveries.turn(index)
+        return result
+    except asyncio.CancelledError as cancel:
+        await give_up(context, call, cancel)
+        raise
+
+
+async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel: Callable[[], None]) -> Any:
+    """Run a call from async code, its blocking parts on a thread. Returns its value, or `Raised`."""
+    if isinstance(begun, OnLoop):
+        return await begun(on_cancel)
+    if isinstance(begun, FromRecord):
+        return replayed(begun.recorded)
+    if isinstance(begun, NonBlocking):
+        operation = begun.operation
+        turn = _advance(operation, None)
+    else:
+        operation = begun
+        turn = await on_thread(partial(_advance, operation, None), on_cancel)
+    while not isinstance(turn, _Finished):
+        answer = await _await(context, turn, on_cancel)
+        if isinstance(turn, Commit):  # the call only has to return
+            turn = _advance(operation, answer)
+        else:
+            turn = await on_thread(partial(_advance, operation, answer), on_cancel)
+    return turn.value
+
+
+async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowContext | None) -> Any:
+    """Run an awaited call outside any body, or in async code of a sync body."""
+    with ExitStack() as stack:
+        if context is not None:
+            stack.enter_context(context.sync_body_tasks.calling())
+            stack.enter_context(cancelled_when(lambda: context.broken_by))
+        begun = await sync_to_async(begin, thread_sensitive=True)()
+        return _unwrap(None, await adrive(None, begun, lambda: None))
+
+
+async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable[[], None]) -> Any:
+    if isinstance(turn, AwaitAttempt):
+        return await turn.body
+    if isinstance(turn, Commit):
+        await committed(turn.receipt, on_cancel)
+        if context is not None:
+            context.await_commit(turn.receipt)  # raises if the write was refused
+    elif isinstance(turn, Pause):
+        if turn.seconds:  # sleep(0) would let later branches reach the thread first
+            await asyncio.sleep(turn.seconds)
+    elif context is None:  # only bodies yield Wait, so this is a sync body
+        raise AsyncBodyNeeded
+    else:
+        await suspend_or_linger(context, turn)
+    return None
+
+
+def note_loss(loss: BaseException, context: WorkflowContext | None) -> None:
+    """Remember that the run is lost, so that every later durable call raises the same error."""
+    if context is not None and context.broken_by is None:
+        context.broken_by = loss

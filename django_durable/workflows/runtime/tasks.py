@@ -1,0 +1,252 @@
+"""Identifies the tasks of an async body, and suspends the run once all of them wait.
+
+A task is identified when it starts, because the order in which tasks reach their calls is not deterministic.
+
+`asyncio.timeout`, a failing TaskGroup or the body itself may cancel a durable call. A replay must not see
+that call's result, or it would take another path. So it waits for the same cancellation, and makes the call
+only if none comes.
+
+asyncio logs a task's unretrieved exception when it collects the task, often after the execution. So the
+handler that silences the package's control-flow exceptions stays on the loop permanently.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import sys
+import time
+from collections.abc import Coroutine, Generator
+from contextlib import suppress
+from contextvars import Context, copy_context
+from types import FrameType
+from typing import Any, NamedTuple
+
+from django_durable.core.run import Wait
+from django_durable.database import tenants
+from django_durable.exceptions import (
+    DeadlinePassed,
+    GivenUp,
+    Superseded,
+    Suspended,
+    UnexpectedStep,
+)
+from django_durable.workflows.replay.branches import Branches
+from django_durable.workflows.replay.numbering import TaskScope, scope_here
+from django_durable.workflows.replay.ordering import LEAVING
+from django_durable.workflows.runtime.context import GIVEN_UP, WorkflowContext, current
+from django_durable.workflows.runtime.guards import refuse_left_behind
+from django_durable.workflows.runtime.threads import on_thread_uncancellable
+
+Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
+
+MAKERS = ("as_completed", "_AsCompletedIterator")
+DEEPEST = 10  # frames between the start of a task and as_completed
+
+POLL_TAKES = 0.002  # seconds that one poll of a waiting branch takes
+LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
+TURNS = 3  # loop iterations before suspending, in which a branch may make another call
+TURNS_AFTER = 24  # loop iterations before suspending, in which branches may react to a result
+
+
+class tasks_as_branches:
+    """Makes each task that the body starts within the block a branch of it."""
+
+    def __init__(self, context: WorkflowContext) -> None:
+        self._scope = TaskScope(context.numbering, context.numbering.body)
+        self._loop = asyncio.get_running_loop()
+        self._before = self._loop.get_task_factory()
+
+    def __enter__(self) -> None:
+        ignore_control_flow(self._loop)
+        self._token = scope_here.set(self._scope)
+        if not isinstance(self._before, CountingTaskFactory):
+            self._loop.set_task_factory(CountingTaskFactory(self._before))
+
+    def __exit__(self, *_: object) -> None:
+        self._loop.set_task_factory(self._before)
+        scope_here.reset(self._token)
+
+
+class CountingTaskFactory:
+    """Wraps the task factory `before`, and assigns each task to a branch of its run."""
+
+    def __init__(self, before: Any = None) -> None:
+        self.before = before
+
+    def __call__(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
+        if options.get("context") is None and tenants.is_installed():
+            options["context"] = tenants.create_task_context()
+        scope, run = scope_here.get(), current()
+        if scope is None or run is None:  # tasks of a step do not count: a replay does not start them
+            return self._make(loop, work, **options)
+        in_order = not _is_started_as_completed()
+        own = TaskScope(
+            scope.numbering, scope.numbering.started(scope.branch, _kind_of(work), in_order=in_order)
+        )
+        given = options.get("context")
+        options["context"] = _context_of(own, scope, copy_context() if given is None else given)
+        task = self._make(loop, work, **options)
+        run.branches.started(task, own)
+        return task
+
+    def _make(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
+        if self.before is None:
+            return asyncio.Task(work, loop=loop, **options)
+        return self.before(loop, work, **options)
+
+
+def _context_of(own: TaskScope, scope: TaskScope, context: Context) -> Context:
+    """Return the context for a new task. If tasks share one, all but the first get a copy."""
+    context = context if context.get(scope_here) is scope else context.copy()
+    context.run(scope_here.set, own)
+    return context
+
+
+def _kind_of(work: Any) -> str:
+    """Return the name of the function that a task runs, skipping coroutines that wrap another."""
+    for _ in range(DEEPEST):
+        frame = getattr(work, "cr_frame", None)
+        arguments = [] if frame is None else map(frame.f_locals.get, frame.f_code.co_varnames)
+        inner = next((each for each in arguments if isinstance(each, Coroutine)), None)
+        if inner is None:
+            break
+        work = inner
+    return str(getattr(work, "__qualname__", type(work).__name__)).rpartition("<locals>.")[2]
+
+
+def _is_started_as_completed() -> bool:
+    """Whether asyncio.as_completed starts this task. It uses a set, so its order is arbitrary."""
+    frame: FrameType | None = sys._getframe(1)
+    for _ in range(DEEPEST):
+        if frame is None:
+            break
+        if frame.f_globals.get("__name__") == "asyncio.tasks" and frame.f_code.co_qualname.startswith(MAKERS):
+            return True
+        frame = frame.f_back
+    return False
+
+
+MARGIN = 5.0  # seconds that a replay waits longer than the first time
+
+
+class AsyncCall(NamedTuple):
+    """A durable call of an async body, under the first number that it took."""
+
+    title: str
+    number: int
+    order: int  # its index among the recorded calls, by time of completion
+
+
+async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
+    """Record that the call was cancelled, unless it has a checkpoint or the execution is ending.
+
+    If the cancellation ends the body, this call counts as the one that failed.
+    """
+    context.note_failure(cancel, (call.number,))
+    refuse_to_record(context, call)
+    if not context.is_ending and call.number not in context.history:
+        await on_thread_uncancellable(lambda: _record(context, call))
+
+
+def refuse_to_record(context: WorkflowContext, call: AsyncCall) -> None:
+    """Keep the result of a cancelled step that is still running from being recorded."""
+    context.given_up.setdefault(call.number, context.calls)
+
+
+def _record(context: WorkflowContext, call: AsyncCall) -> None:
+    # needs the models, which may not be loaded when this module is
+    from django_durable.payloads import serializer
+
+    seconds = time.monotonic() - context.began
+    output = json.dumps({"call": call.title, "seconds": round(seconds, 3)})
+    error = serializer.encode_error(asyncio.CancelledError(f"the body gave up {call.title} before it ended"))
+    given = {"output": output, "error": error, "seconds": seconds, "key": getattr(call.number, "key", None)}
+    _write("insert_cancelled_call", context, call.number, **given)
+
+
+async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
+    """Wait for the recorded cancellation to repeat. If it does not, delete its record and return."""
+    kept = json.loads(context.history[call.number].output or "{}")
+    if kept["call"] != call.title:
+        context.broken_by = UnexpectedStep(context.run.id, call.number, kept["call"], call.title)
+        raise context.broken_by
+    await asyncio.sleep(max(kept["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
+    await on_thread_uncancellable(lambda: _forget(context, call.number))
+
+
+def _forget(context: WorkflowContext, number: int) -> None:
+    context.refuse_live(number, GIVEN_UP)
+    _write("delete_cancelled_call", context, number)
+    context.history.pop(number, None)
+
+
+def _write(statement: str, context: WorkflowContext, number: int, **values: object) -> None:
+    from django_durable.workflows.runtime.fencing import write_own_run  # needs the driver
+
+    write_own_run(context, statement, step=number, name=GIVEN_UP, **values)
+
+
+ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended)
+
+
+class IgnoreControlFlow:
+    """An exception handler for the loop: it ignores control flow, and passes the rest to the previous one."""
+
+    def __init__(self, before: Any) -> None:
+        self.before = before
+
+    def __call__(self, loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
+        if _is_an_end(context.get("exception")):
+            return
+        if self.before is None:
+            loop.default_exception_handler(context)
+        else:
+            self.before(loop, context)
+
+
+def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
+    before = loop.get_exception_handler()
+    if not isinstance(before, IgnoreControlFlow):
+        loop.set_exception_handler(IgnoreControlFlow(before))
+
+
+def _is_an_end(error: BaseException | None) -> bool:
+    """Whether the error is one of ENDS_THE_EXECUTION, or an exception group that holds only those."""
+    if isinstance(error, BaseExceptionGroup):
+        return error.split(ENDS_THE_EXECUTION)[1] is None
+    return isinstance(error, ENDS_THE_EXECUTION)
+
+
+async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
+    """Suspend the run if all its branches wait. Otherwise return after a pause, to poll again."""
+    await context.deliveries.turn(LEAVING)
+    branches = context.branches
+    branches.waits.append(wait)
+    try:
+        suspend_soon(context, TURNS)
+        await _linger(branches)
+    finally:
+        branches.waits.remove(wait)
+
+
+def suspend_soon(context: WorkflowContext, turns: int = TURNS_AFTER) -> None:
+    """Suspend the run if all its active calls are waiting after `turns` loop iterations."""
+    branches = context.branches
+    if turns:
+        asyncio.get_running_loop().call_soon(suspend_soon, context, turns - 1)
+    elif branches.waits and len(branches.waits) == branches.running and branches.left_for is None:
+        refuse_left_behind(context)
+        branches.left_for = branches.joined()
+        branches.leaves.set()
+
+
+async def _linger(branches: Branches) -> None:
+    """Sleep until the next poll; raises Suspended as soon as the run suspends."""
+    # long enough for every waiting branch to poll once, or they would never all wait at the same time
+    seconds = LINGER + POLL_TAKES * len(branches.waits)
+    with suppress(TimeoutError):
+        async with asyncio.timeout(seconds):  # makes no task, which would count as a branch
+            await branches.leaves.wait()
+    if branches.left_for is not None:
+        raise Suspended(branches.left_for)

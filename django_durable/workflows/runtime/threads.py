@@ -1,0 +1,146 @@
+"""Makes the blocking calls of an async body, on a thread.
+
+Nothing stops a thread, so a cancel waits for the end of work that has begun.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections import deque
+from collections.abc import Callable
+from concurrent.futures import Future
+from contextlib import suppress
+from contextvars import copy_context
+from functools import partial
+from typing import Any, TypeVar
+from weakref import WeakKeyDictionary, ref
+
+from asgiref.sync import sync_to_async
+
+from django_durable.exceptions import ControlFlow, GivenUp
+from django_durable.payloads.model_references import looked_up_at_once
+from django_durable.runs.checkpoints import Receipt
+from django_durable.workflows.runtime.context import enclosing_workflow
+
+R = TypeVar("R")
+
+
+async def in_thread(work: Callable[[], R]) -> R:
+    """Run blocking work that is not part of the body on a thread."""
+    return await sync_to_async(work, thread_sensitive=True)()
+
+
+async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> Any:
+    """Run `work` on a thread. If it has started, a cancellation is raised only after it has ended.
+
+    `on_cancel` is called at once in that case. An error that ends the execution wins over the cancellation.
+    """
+    future: Future[Any] = Future()
+    try:
+        await _run(future, work)
+    except asyncio.CancelledError:
+        if not future.cancel():
+            on_cancel()
+            await _end_of(future)
+            error = future.exception()
+            if isinstance(error, ControlFlow) and not isinstance(error, GivenUp):
+                raise error from None
+        raise
+    return future.result()
+
+
+async def on_thread_uncancellable(work: Callable[[], None]) -> None:
+    """Run `work` on a thread to its end, ignoring cancellations."""
+    done: list[bool] = []
+
+    def noting() -> None:
+        work()
+        done.append(True)
+
+    while not done:
+        try:
+            await on_thread(noting, lambda: None)
+        except asyncio.CancelledError:
+            continue
+
+
+async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
+    """Wait for the receipt's write. A cancellation calls `on_cancel`, and is raised after the write."""
+    loop = asyncio.get_running_loop()
+    resolver = _resolvers.get(loop) or _resolvers.setdefault(loop, FutureResolver(loop))
+    cancel: asyncio.CancelledError | None = None
+    while True:
+        answered = loop.create_future()
+        receipt.then(partial(resolver.resolve, answered))
+        try:
+            await answered
+            break
+        except asyncio.CancelledError as error:
+            cancel = error
+            on_cancel()
+    if cancel is not None:
+        receipt.wait()  # an error that ended the run wins over the cancellation
+        raise cancel
+
+
+class FutureResolver:
+    """Resolves a loop's futures from other threads, many in one callback."""
+
+    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
+        self._loop = ref(loop)  # weak, as the loop keeps this object alive
+        self._answered: deque[asyncio.Future[None]] = deque()
+        self._is_called = False
+
+    def resolve(self, answered: asyncio.Future[None]) -> None:
+        self._answered.append(answered)
+        loop = None if self._is_called else self._loop()
+        if loop is not None:
+            self._is_called = True
+            with suppress(RuntimeError):  # the loop is closed: nobody waits
+                loop.call_soon_threadsafe(self._pass_on)
+
+    def _pass_on(self) -> None:
+        self._is_called = False
+        while self._answered:
+            answered = self._answered.popleft()
+            if not answered.done():
+                answered.set_result(None)
+
+
+_resolvers: WeakKeyDictionary[asyncio.AbstractEventLoop, FutureResolver] = WeakKeyDictionary()
+
+
+def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
+    if not future.set_running_or_notify_cancel():
+        return
+    try:
+        with looked_up_at_once():
+            # use a copy: asgiref passes context changes to the body, even partial ones after a cancel
+            result = copy_context().run(work)
+    except BaseException as error:
+        _note_outage(error)
+        future.set_exception(error)
+    else:
+        future.set_result(result)
+
+
+def _note_outage(error: BaseException) -> None:
+    # needs the models, which may not be loaded when this module is
+    from django_durable.database.retry import note_outage
+
+    context = enclosing_workflow()
+    if context is not None:
+        note_outage(error, context.using)
+
+
+_run = sync_to_async(_run_here, thread_sensitive=True)
+
+
+async def _end_of(future: Future[Any]) -> None:
+    waiter = asyncio.wrap_future(future)
+    while not waiter.done():
+        try:
+            await asyncio.wait([waiter])
+        except asyncio.CancelledError:
+            continue
+    waiter.exception()  # retrieve it, or the loop would log it

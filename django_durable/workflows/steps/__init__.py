@@ -1,0 +1,1 @@
+"""Calls, retries and records steps."""

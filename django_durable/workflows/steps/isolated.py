@@ -1,0 +1,250 @@
+"""Runs a step that is declared `isolated=True` in a process of its own, which can be ended at any moment.
+
+This is the worker's side. `fork_server` creates the processes, and `isolated_process` runs in them.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import os
+import pickle
+import signal
+import socket
+import sys
+from collections.abc import Callable
+from contextlib import AbstractAsyncContextManager, ExitStack, nullcontext, suppress
+from contextvars import copy_context
+from typing import Any
+from weakref import WeakKeyDictionary
+
+from django_durable.database import tenants
+from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
+from django_durable.registry import StepDeclaration
+from django_durable.workflows.runtime import telemetry
+from django_durable.workflows.runtime.context import (
+    FIRST_PAUSE,
+    LONGEST_PAUSE,
+    MOST_LOSSES,
+    enclosing_workflow,
+    step_context,
+)
+from django_durable.workflows.steps import fork_server
+from django_durable.workflows.steps.process import (
+    NUMBER_SIZE,
+    IsolatedCall,
+    IsolatedResult,
+    get_levels,
+    handle_logs,
+)
+
+ASYNC_PROCESSES = 8  # isolated steps at a time for all async runs of a worker; sync runs have one per slot
+EXIT_TIMEOUT = 5.0  # seconds for a process to flush its telemetry, or to disappear after a kill
+CHUNK_SIZE = 1 << 18
+NO_CONNECTION = "%s got no connection to the database, or lost it; it is called again in %.1f s"
+
+logger = logging.getLogger("django_durable.outages")
+
+_fork_server = fork_server.ForkServer()
+_turns: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKeyDictionary()
+
+
+async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+    """Call the step in a child process, and return its value or raise its error."""
+    from django_durable.payloads import serializer  # needs the driver; steps can be declared without it
+
+    if not fork_server.is_supported():
+        raise InvalidOption(
+            f"{step.title} is isolated, which needs a POSIX system such as Linux or macOS. "
+            "Run the worker there, or remove isolated=True."
+        )
+    pickled = _pickled(step, args, kwargs)
+    async with _turn():
+        result = await _call_through_outages(step, pickled)
+    if result.is_out_of_memory:
+        raise StepOutOfMemory(step.name, step.max_memory or 0)
+    if result.error is not None:
+        raise serializer.decode_error(result.error)
+    return result.value
+
+
+async def _call_through_outages(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
+    """Call the step again after an outage, which costs no attempt.
+
+    If the database answers meanwhile, the step may be the cause, so it gets at most MOST_LOSSES such calls.
+    """
+    from django_durable.database.retry import wanting_connection
+
+    pause, lost = FIRST_PAUSE, 0
+    while True:
+        result = await _call_in_process(step, pickled)
+        lost += not result.is_database_away
+        if not result.is_outage or lost >= MOST_LOSSES:
+            return result
+        logger.warning(NO_CONNECTION, step.title, pause)
+        with wanting_connection():
+            await asyncio.sleep(pause)
+        pause = min(2 * pause, LONGEST_PAUSE)
+
+
+def _turn() -> AbstractAsyncContextManager[None]:
+    """Bound the processes of async runs, so that more runs need neither more connections nor more memory."""
+    context = enclosing_workflow()
+    if context is None or not context.is_async:
+        return nullcontext()
+    return _turns.setdefault(asyncio.get_running_loop(), asyncio.Semaphore(ASYNC_PROCESSES))
+
+
+async def _call_in_process(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
+    """Start a process and return its result. It is killed when this coroutine ends or is cancelled.
+
+    Nothing here waits for the database threads, which other steps may hold for long.
+    """
+    with ExitStack() as sockets:
+        process, is_late = StepProcess(sockets), False
+        try:
+            await process.start(pickled)
+            async with asyncio.timeout(step.timeout):
+                await process.wait_for(process.has_returned)
+            await process.wait_for(process.has_result)
+            await process.wait_for_exit()
+        except TimeoutError:
+            is_late = True  # The worker may be the late one, with the result waiting behind log records.
+        finally:
+            await process.kill()
+    if process.has_result():
+        return await asyncio.to_thread(process.load_result)
+    if is_late:
+        raise StepTimeout(step.name, step.timeout or 0)
+    raise StepProcessDied(step.name, process.exit_code)
+
+
+def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> bytes:
+    from django.db import connections
+
+    context, function = enclosing_workflow(), step.function
+    work = IsolatedCall(
+        function.__module__,
+        function.__qualname__,
+        args,
+        kwargs,
+        step.timeout,
+        step.max_memory,
+        step_context()._replace(limit=None),  # the timeout belongs to this process's event loop
+        None if context is None else context.run,
+        "default" if context is None else context.using,
+        {alias: connections[alias].settings_dict["NAME"] for alias in connections},  # tests change NAME
+        tenants.get_active(),
+        get_levels(),
+        telemetry.capture_trace(),
+    )
+    try:
+        return pickle.dumps(work)
+    except Exception as error:
+        what = f"{step.title} is isolated, so its arguments must be picklable"
+        raise InvalidOption(f"{what}: {error}") from None
+
+
+class StepProcess:
+    """The worker's ends of the three sockets of a step process, and what has arrived on them."""
+
+    def __init__(self, sockets: ExitStack) -> None:
+        pairs = [[sockets.enter_context(end) for end in socket.socketpair()] for _ in range(3)]
+        ours, self._theirs = zip(*pairs, strict=True)
+        self._lifeline, self._channel, self._logs = ours
+        self._received = {end: bytearray() for end in ours}
+        self._open = set(ours)
+        for end in ours:
+            end.setblocking(False)
+
+    async def start(self, pickled: bytes) -> None:
+        """Start the process, and wait until it calls the step."""
+        _fork_server.fork(*self._theirs)
+        for end in self._theirs:
+            end.close()
+        request = pickle.dumps((os.getcwd(), sys.path, pickled))
+        with suppress(ConnectionError):  # The process has died, which the wait will notice.
+            await asyncio.get_running_loop().sock_sendall(self._channel, request)
+        await self.wait_for(self.has_started)
+
+    def has_started(self) -> bool:
+        return len(self._received[self._channel]) >= NUMBER_SIZE
+
+    def has_returned(self) -> bool:
+        return len(self._received[self._channel]) >= 2 * NUMBER_SIZE
+
+    def has_result(self) -> bool:
+        reply = self._received[self._channel]
+        return len(reply) >= 2 * NUMBER_SIZE + int.from_bytes(reply[NUMBER_SIZE : 2 * NUMBER_SIZE])
+
+    def load_result(self) -> IsolatedResult:
+        result: IsolatedResult = pickle.loads(memoryview(self._received[self._channel])[2 * NUMBER_SIZE :])
+        return result
+
+    @property
+    def exit_code(self) -> int:
+        """The code that the supervisor has reported, or 1 if there was no supervisor."""
+        return int(self._received[self._lifeline] or 1)
+
+    async def wait_for(self, condition: Callable[[], bool]) -> None:
+        """Receive replies and log records until the condition holds or the process has exited."""
+        while self._open and not condition():
+            # A daemon that the step has forked may keep the sockets open, so do not wait for them to close.
+            has_exited = bool(self._received[self._lifeline])
+            if not has_exited:
+                await _readable(*(end.fileno() for end in self._open))
+            if not self._receive() and has_exited:
+                self._open.clear()
+            await self._handle_logs()
+
+    async def wait_for_exit(self) -> None:
+        with suppress(TimeoutError):
+            async with asyncio.timeout(EXIT_TIMEOUT):
+                await self.wait_for(lambda: False)
+
+    async def kill(self) -> None:
+        """Kill the process and all that it has started."""
+        if not self._open:
+            return
+        if self._lifeline in self._open:
+            with suppress(OSError):  # The supervisor has just exited.
+                self._lifeline.shutdown(socket.SHUT_WR)
+        elif self.has_started() and not self._received[self._lifeline]:  # The supervisor was killed.
+            with suppress(ProcessLookupError):
+                os.killpg(int.from_bytes(self._received[self._channel][:NUMBER_SIZE]), signal.SIGKILL)
+        if self.has_started():
+            await self.wait_for_exit()
+
+    def _receive(self) -> bool:
+        """Read what is available on each socket, and return whether there was anything."""
+        has_read = False
+        for end in list(self._open):
+            try:
+                data = end.recv(CHUNK_SIZE)
+            except BlockingIOError:
+                continue
+            except ConnectionError:
+                data = b""
+            self._received[end] += data
+            has_read = True
+            if not data:
+                self._open.remove(end)
+        return has_read
+
+    async def _handle_logs(self) -> None:
+        *lines, self._received[self._logs] = self._received[self._logs].split(b"\n")
+        if lines:  # Handlers may block or use the database, and a timeout must not drop their records.
+            loop = asyncio.get_running_loop()
+            await asyncio.shield(loop.run_in_executor(None, copy_context().run, handle_logs, lines))
+
+
+async def _readable(*files: int) -> None:
+    loop = asyncio.get_running_loop()
+    has_come = asyncio.Event()
+    for file in files:
+        loop.add_reader(file, has_come.set)
+    try:
+        await has_come.wait()
+    finally:
+        for file in files:
+            loop.remove_reader(file)
