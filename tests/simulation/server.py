@@ -6,6 +6,7 @@ import math
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
+from itertools import count
 from pathlib import Path
 
 import psycopg
@@ -29,6 +30,7 @@ SESSION_SETTINGS = {
     "track_counts": "off",
 }
 UNUSED = ("durable_schedule", "durable_app_version")
+VACUUM_EVERY = 25  # seeds; a vacuum invalidates the plans of all sessions
 
 
 class AlwaysRepeated(dict):
@@ -68,6 +70,7 @@ class Server:
         options = " ".join(f"-c {name}={value}" for name, value in SESSION_SETTINGS.items())
         self._conninfo = make_conninfo(conninfo, options=options)
         self._free: list[Session] = []
+        self._resets = count()
         self.failovers = 0
         self.control = Session(self._conninfo)
         self.control.ask(Path(__file__).with_name("schema.sql").read_text())
@@ -89,9 +92,10 @@ class Server:
         prepared.LIFETIME = math.inf
 
     def reset(self) -> None:
-        """Empty the tables. The vacuum gives each seed's rows the same places, and so the same order."""
+        """Empty the tables, and restart the sequences and the clock."""
         self.control.ask("EXECUTE empty_tables")
-        self.control.ask(f"VACUUM (INDEX_CLEANUP ON) {', '.join(self.tables)}")
+        if next(self._resets) % VACUUM_EVERY == 0:
+            self.control.ask(f"VACUUM (INDEX_CLEANUP ON) {', '.join(self.tables)}")
         restarts = ", ".join(f"setval('{sequence}', 1, false)" for sequence in self._sequences)
         self.control.ask(f"SELECT {restarts}, setval('clock', {EPOCH}000000), setval('starts', 1)")
 
