@@ -90,10 +90,12 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
     show_facets = admin.ShowFacets.NEVER
     actions = [_action(COMMANDS[name]) for name in ("cancel", "resume", "retry")]
 
-    def get_actions(self, request: HttpRequest) -> Any:
+    def get_actions(self, request: HttpRequest, action_location: Any = None) -> Any:
+        # Django 6.1 passes the location, and earlier versions do not accept it.
+        location = {} if action_location is None else {"action_location": action_location}
         return {
             name: action
-            for name, action in super().get_actions(request).items()
+            for name, action in super().get_actions(request, **location).items()
             if name not in COMMANDS or may(request, COMMANDS[name].permission)
         }
 
