@@ -12,6 +12,7 @@ from django.conf import settings as django_settings
 from django.core.exceptions import ImproperlyConfigured
 from django.core.signals import setting_changed
 
+from django_durable.core.states import FINAL, Status
 from django_durable.core.validators import check_identifier
 from django_durable.exceptions import InvalidIdentifier
 from django_durable.exceptions.messages import suggestion
@@ -21,8 +22,7 @@ HEARTBEATS_PER_LEASE = 3
 # escaping can turn one character into four, and PostgreSQL limits a statement to 1 GiB
 LARGEST_PAYLOAD = 128 * 1024 * 1024
 LONGEST_SECONDS = 100 * 365 * 86_400.0  # a century, which PostgreSQL can add to any instant
-# copied from `statuses`, which is in a higher layer and cannot be imported here
-FINAL_STATUSES = ("SUCCESS", "ERROR", "CANCELLED", "MAX_RECOVERY_ATTEMPTS_EXCEEDED")
+FINAL_STATUSES = tuple(status.value for status in Status if status in FINAL)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -3,10 +3,10 @@
 `workflow_enqueued` and `executor_lost` are sent after the fact with `send_robust`, so a receiver's error is
 only logged. An enqueue may still be rolled back with its transaction.
 
-`transition` is sent once for each change in `statuses.TRANSITIONS`, inside its transaction, with the changed
-`run` and the `verb`. For a claim, the sender and the type of `run` are `claimed_run.Run`; otherwise they are
-`WorkflowStatus`. The verb of an outcome is "settle". Creating or deleting a run changes no status and sends
-nothing.
+`transition` is sent once for each change in `core.states.TRANSITIONS`, inside its transaction, with the
+changed `run` and the `verb`. For a claim, the sender and the type of `run` are `core.run.Run`; otherwise they
+are `WorkflowStatus`. The verb of an outcome is "settle". Creating or deleting a run changes no status and
+sends nothing.
 
 A receiver that raises rolls the change back. An explicit call such as `cancel()` then raises
 `exceptions.Refused`; a claim, an outcome, a wait or a change by maintenance is retried later and blocks no

@@ -9,7 +9,6 @@ from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.conf import FINAL_STATUSES, KEYS, Settings
 from django_durable.conf import settings as durable
-from django_durable.core.states import FINAL
 
 
 def test_the_setting_is_cached_until_it_changes(settings):
@@ -45,10 +44,6 @@ def test_every_field_has_its_key_in_capitals():
 
 def test_the_lease_is_renewed_three_times():
     assert Settings(lease=30).heartbeat_interval == 10
-
-
-def test_the_statuses_that_can_be_pruned_are_those_that_are_final():
-    assert set(FINAL_STATUSES) == FINAL
 
 
 @pytest.mark.parametrize(

@@ -2,8 +2,8 @@
 
 Concurrent claims plan the same rows, so all but one waste their work: four in five, with ten workers on
 limited keys. After such contention, the next claims wait for their peers in order of arrival, before they
-read or lock anything (see `contention`). No limit or row depends on this wait, and a claim whose wait
-times out continues without it.
+read or lock anything (see `Contention`). No limit or row depends on this wait, and a claim whose wait times
+out continues without it.
 """
 
 from __future__ import annotations

@@ -1,12 +1,13 @@
 """Decides when a claim may start at a cursor, and keeps the cursors valid.
 
-The query compares the transaction that enqueued a row with the snapshot of the last poll. So the next poll
-finds a row of any priority, even if it was committed late. One query serves all queues of a process.
-
 While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
 front reads them all. Cursors skip them. With CURSORS "auto", a queue gets cursors after several reads in a
 row took more than a few milliseconds, unless its full pass shows that they have nothing to skip. The setting
 can also force or forbid cursors.
+
+To find runs that have arrived before a cursor, a query compares the transaction that enqueued a row with the
+snapshot of the last poll. So the next poll finds a row of any priority, even if it was committed late. One
+query serves all queues of a process.
 
 Cursors are only an optimization. If the server rejects one of their statements, as Amazon Aurora rejects
 pg_control_checkpoint(), the queue is read from the front.
@@ -222,7 +223,7 @@ class Cursors:
             self._polled_at.pop(queue, None)
 
     def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
-        """Rebuild the cursors by reading the whole queue; `cursor_positions` says what this can find."""
+        """Rebuild the cursors by reading the whole queue; `planner.cursors` says what this can find."""
         self.arrivals.start(queue)
         try:
             with instrument("claim.full_pass", queue=queue) as facts:

@@ -1,6 +1,6 @@
 """Computes when a rate limit allows the next start, and counts or takes back starts outside of a claim.
 
-A claim itself counts starts in `count_limit_usage`, together with the runs in flight.
+A claim itself counts starts in `usage`, together with the runs in flight.
 """
 
 from __future__ import annotations

@@ -1,13 +1,13 @@
 """Reads queued runs without locking them, from the front or from the cursors.
 
-A claim alternates between windows, which scan a bounded number of rows, and a walk, which lists a bounded
-number of groups per step. Both bounds grow at the same rate. So a claim costs at most a few times as much as
-the cheaper of the two: skipping rows or listing all groups.
+From the front, a claim alternates between windows, which scan a bounded number of rows, and a walk, which
+lists a bounded number of groups per step. Both bounds grow at the same rate. So a claim costs at most a few
+times as much as the cheaper of the two: skipping rows or listing all groups.
 
-In default order, the first cursors give the next rows, window by window. Excluded groups cost nothing,
-because their cursors are skipped in memory. So the cost depends on the runs claimed and the groups met, not
-on the total number of groups. In fair order, a group further back may come first, so all groups are compared:
-at once if there are few, else after windows that cost as much as the comparison.
+With cursors and in default order, the first cursors give the next rows, window by window. Excluded groups
+cost nothing, because their cursors are skipped in memory. So the cost depends on the runs claimed and the
+groups met, not on the total number of groups. In fair order, a group further back may come first, so all
+groups are compared: at once if there are few, else after windows that cost as much as the comparison.
 """
 
 from __future__ import annotations

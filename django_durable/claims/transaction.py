@@ -1,17 +1,18 @@
 """Claims runs from one queue in one transaction, or in one statement if it has no limits.
 
-Such a claim needs no plan: it takes the first unlocked rows. The statement checks its own preconditions. If
-the limits have just changed, it takes nothing, and the claim falls back to a plan.
+A claim from a queue without limits or fairness needs no plan: it takes the first unlocked rows. The statement
+checks its own preconditions. If the limits have just changed, it takes nothing, and the claim falls back to a
+plan.
 
-A claim takes its locks late and waits for none, so it cannot deadlock with another claim (a *peer*) or with a
-user who edits limits. It always locks in this order:
+A planned claim takes its locks late and waits for none, so it cannot deadlock with another claim (a *peer*)
+or with a user who edits limits. It always locks in this order:
 
 * the queue's row, if it has a limit over all workers; if a peer holds it, the claim ends and is retried soon
 * the limit rows of the planned keys; a key that a peer holds is left to the next claim
 * the planned rows; a row that another transaction holds keeps its position and is left to that transaction
 
 What a lock protects is counted in a later statement, at READ COMMITTED, so the count sees every claim that
-held the lock before. A queue without limits or fairness needs no plan (see `unlimited_queue`).
+held the lock before.
 """
 
 from __future__ import annotations

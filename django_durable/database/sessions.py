@@ -1,6 +1,6 @@
 """Sets up database sessions, and recognizes SQL that changes one.
 
-Only the text is read, so a change that a stored function or procedure makes is not seen.
+Only the text of a statement is read, so a change that a stored function or procedure makes is not seen.
 """
 
 from __future__ import annotations

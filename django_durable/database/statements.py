@@ -4,7 +4,8 @@ Statements in UNSORTED must read in index order, so they run with sorts disabled
 or while an old snapshot holds back vacuum, statistics may show a queue or table as empty. The planner then
 rates a full scan and sort as cheap as reading a few rows from the index, and could choose either.
 
-The driver would inspect the type of each element, which takes most of a batch's time; here it is known.
+Many rows are sent as array literals. The driver would inspect the type of each element, which takes most of a
+batch's time.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
 """Brings the tables up to date after `migrate` and `loaddata`.
 
-They are written after each migrate. A declared queue is owned by the code: its limits are set anew each time.
-One that is not declared any more keeps its limits and its workflows, and can be edited again.
+The default queue and the declared ones are written after each `migrate`. The code owns a declared queue, so
+its limits are reset each time. A queue that is no longer declared keeps its limits and its workflows, and can
+be edited again.
 """
 
 from __future__ import annotations

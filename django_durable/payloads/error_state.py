@@ -2,7 +2,7 @@
 
 Each object is written once, so shared and circular references survive. Objects that no other process could
 rebuild are omitted and listed by name. Credentials, such as those in request headers, are masked.
-`held_objects` decides which classes a record may instantiate.
+`error_classes` decides which classes a record may instantiate.
 """
 
 from __future__ import annotations

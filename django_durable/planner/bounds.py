@@ -30,8 +30,8 @@ In fair order with a full plan, a row after all rows read, at the rank of the la
 lower load than that turn. An unseen group may have load 0, so without a directory such a plan is final only
 if the last turn had load 0.
 
-Exclusions. Every unread row is after the cursor or in an excluded bucket (see `unread_rows`). The same test,
-applied at the cursor, says what later reads can exclude:
+Exclusions. Every unread row is after the cursor or in an excluded bucket. The same test, applied at the
+cursor, says what later reads can exclude:
 
 * A bucket that is full from the start closes at turn 0 and never passes.
 * A limit key that the plan fills never passes in default order, where no row after the cursor gets an earlier

@@ -159,7 +159,7 @@ class RankedLine:
             self._subqueues.pop(stand, None)
 
 
-# (rank, load before the turn, line): strictly growing from turn to turn, see `plan_is_final`
+# (rank, load before the turn, line): strictly growing from turn to turn, see `bounds`
 Turn = tuple[int, int, int]
 
 

@@ -14,7 +14,7 @@
             planner.taken(got), planner.held(held), planner.gone(gone)
     mark(planner.plan)
 
-The plan is exactly what a ranking of the whole queue would take (`plan_is_final` proves it), given the free
+The plan is exactly what a ranking of the whole queue would take (`bounds` proves it), given the free
 capacity, the busy groups and the rows found held or gone. It respects every limit, even before it is final.
 If rows have two keys (partition and limit key), a row found held or gone can push an already locked row out
 of the plan. So lock and mark in two statements, and mark only `plan`.

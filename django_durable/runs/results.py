@@ -2,8 +2,9 @@
 
 Each write is guarded by the token of its own claim.
 
-A row that a statement does not return is superseded or locked. Its token is read afterwards to decide: if the
-execution still owns the run, the row was only locked, and is written later.
+A batch skips locked rows, so a row that its statement does not return is either superseded or locked. Its
+token is read afterwards to decide: if the execution still owns the run, the row was only locked, and is
+written later.
 """
 
 from __future__ import annotations

@@ -1,8 +1,9 @@
 """Decides whether an error fails its run, cancels it or defers it.
 
-Such runs keep their positions, which may be at the front of the queue. Their delays are spread out, or a
-worker with thousands of them would do nothing but claim and defer them. A worker that meets many runs of one
-unknown workflow stops claiming that name for a while, so that they do not delay the runs behind them.
+A run is left to other workers if this one lacks its workflow, its patch or its serializer. Such runs keep
+their positions, which may be at the front of the queue. Their delays are spread out, or a worker with
+thousands of them would do nothing but claim and defer them. A worker that meets many runs of one unknown
+workflow stops claiming that name for a while, so that they do not delay the runs behind them.
 """
 
 from __future__ import annotations

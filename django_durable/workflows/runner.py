@@ -1,6 +1,6 @@
 """Executes a claimed run, and follows it until its outcome is written.
 
-Receivers run where the task ran, never on the thread that writes the results of all runs.
+Receivers of `task_finished` run where the task ran, never on the thread that writes the results of all runs.
 """
 
 from __future__ import annotations

@@ -14,7 +14,7 @@ from django_durable.planner.bounds import Exclusions, ReadProgress
 from django_durable.planner.capacity import END, CapacityLeft, FreeCapacity, PartitionCapacity
 from django_durable.planner.ordering import TURN, RankedLine, Ranking
 from django_durable.planner.plan import Planner
-from tests.queues.test_random_worlds import Claim, random_world
+from tests.planner.test_random_worlds import Claim, random_world
 
 WORLDS = 6000
 MUTANTS: list[ParameterSet] = []

@@ -1,7 +1,7 @@
 -- Find which of a worker's queues have a run that it may start, and read their limits.
 --   rides on   durable_line, one seek per queue; a plain EXISTS would be planned as a join with all queued runs
 --   locks      nothing
---   returns    name, then the columns of queues.limits.QueueLimits
+--   returns    name, then the columns of planner.limits.QueueLimits
 SELECT given.name, {{queue_limit_columns}}
 FROM unnest(%(queues)s::text[]) AS given (name)
 JOIN durable_queue AS q ON q.name = given.name

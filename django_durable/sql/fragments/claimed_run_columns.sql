@@ -1,4 +1,4 @@
--- The columns of claimed_run.Run, in its order. Times are microseconds, which are cheaper to read than datetimes.
+-- The columns of core.run.Run, in its order. Times are microseconds, which are cheaper to read than datetimes.
 w.id, w.claim_token, w.name, w.queue, w.input, w.serialization, w.attempt, w.max_attempts, w.claims,
     w.partition_key, w.limit_key, (extract(epoch FROM w.created_at) * 1000000)::bigint,
     (extract(epoch FROM w.started_at) * 1000000)::bigint, (extract(epoch FROM w.deadline) * 1000000)::bigint,

@@ -3,8 +3,8 @@
 A thread that takes a run and sees more waiting wakes or starts another thread. So short runs use only a few
 threads, with little contention, while runs that block get a thread each.
 
-A thread has one connection to each database, which the runs share. So a call that leaves a transaction open
-fails, and what else it changed about its session is undone before the next call.
+A thread for blocking calls has one connection to each database, which the async runs share. So a call that
+leaves a transaction open fails, and what else it changed about its session is undone before the next call.
 """
 
 from __future__ import annotations

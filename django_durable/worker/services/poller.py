@@ -1,13 +1,14 @@
 """Polls the queues of a worker, and claims runs for its free slots.
 
-Each queue has its own interval (`poll_intervals`); notices and wakes add polls (`polls_after_notices`).
+Each queue has its own interval, and notifications and wake-ups add polls (see `timing`).
 
 One batch of bodies runs while the results of the last are written. With a backlog, a single result causes no
 wake-up: it waits briefly for others, and all are written with one claim. If runs take only milliseconds, the
 worker claims more than it has free slots, so that no slot is idle.
 
-That happens when the response to a claim is lost, when a failover loses the outcome of a run, and when a
-claim is revoked because a failover lost some of its records.
+The poller also adopts runs that this worker owns but is not executing. Such runs appear when the response to
+a claim is lost, when a failover loses the outcome of a run, and when a claim is revoked because a failover
+lost some of its records.
 """
 
 from __future__ import annotations

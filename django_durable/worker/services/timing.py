@@ -1,7 +1,8 @@
 """Decides which queues a worker polls, and when.
 
-It polls at a notice, and when a waiting run wakes. A process sends only so many notices a second, so one may
-stand for several enqueues: a few more polls follow one that found work, and one more follows an empty one.
+Apart from its intervals, it polls after a notification and when a waiting run wakes. Senders throttle their
+notifications, so one may stand for several enqueues: a few more polls follow one that found work, and one
+more follows an empty one.
 """
 
 from __future__ import annotations

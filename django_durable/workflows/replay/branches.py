@@ -1,7 +1,7 @@
 """Tracks the asyncio tasks that a body starts.
 
-Tasks with one durable call each start in order, so they replay alike. A task's second call is refused if it
-could race with a call of another task.
+In a sync body, tasks with one durable call each start in order, so they replay alike. A task's second call is
+refused if it could race with a call of another task.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
 """Holds the state of the current run and step.
 
-A real outage is waited out, however long it takes. But without a limit, a step that kills its own connection
-or exceeds the server's idle timeout would be retried forever. Losses do not count while the worker's own
-connections are being ended too, as when a pooler restarts.
+A run waits for a real outage to end, however long it takes. But without a limit on lost connections, a step
+that kills its own connection or exceeds the server's idle timeout would be retried forever. Losses do not
+count while the worker's own connections are being ended too, as when a pooler restarts.
 
-Imports no models, so that declarations can be made before Django has loaded them.
+This module imports no models, so that declarations can be made before Django has loaded them.
 """
 
 from __future__ import annotations

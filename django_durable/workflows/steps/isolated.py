@@ -1,6 +1,6 @@
 """Runs a step that is declared `isolated=True` in a process of its own, which can be ended at any moment.
 
-This is the worker's side. `fork_server` creates the processes, and `isolated_process` runs in them.
+This is the worker's side. `fork_server` creates the processes, and `process` runs in them.
 """
 
 from __future__ import annotations
