@@ -1,4 +1,4 @@
-"""The admin pages: runs and workers are read-only; queues, limits and schedules can be edited."""
+"""The admin pages. Runs and workers are read-only, while queues, limits and schedules can be edited."""
 
 from __future__ import annotations
 
@@ -9,4 +9,4 @@ from django_durable.admin.workers import ExecutorAdmin
 
 __all__ = ["ExecutorAdmin", "LimitAdmin", "QueueAdmin", "RunAdmin", "ScheduleAdmin", "WorkflowAdmin"]
 
-WorkflowAdmin = RunAdmin  # its former name
+WorkflowAdmin = RunAdmin  # an alias for backwards compatibility

@@ -1,7 +1,7 @@
-"""Base classes of the admin pages, with their permissions and choice of database.
+"""Base classes for the admin pages, and helpers for permissions, logging and choosing a database.
 
-A page has its database in its URL, and so has the target of each form. A POST goes by its URL alone, so
-nothing that happens in another tab can send it to another database.
+If there are several databases, the URL of each page and of each form's target names the one to use. A POST
+relies on its URL alone, so nothing that happens in another tab can send it to another database.
 """
 
 from __future__ import annotations
@@ -45,11 +45,11 @@ from django_durable.database import routing, statements
 from django_durable.models import WorkflowStatus
 from django_durable.workflows.calls.base import database_of
 
-LAST_SHOWN = "durable_database"  # a key of the session
+LAST_SHOWN = "durable_database"  # the session key for the database that was last shown
 
 
 def requested_database(request: HttpRequest) -> str:
-    """Choose the database from the URL, else from the referring page, else from the session."""
+    """Return the database alias from the URL, falling back to the referring page and then the session."""
     known, session = routing.aliases(), getattr(request, "session", {})
     alias = request.GET.get(DATABASE)
     if alias is None:
@@ -63,7 +63,7 @@ def requested_database(request: HttpRequest) -> str:
 
 
 def switch(address: str) -> dict[str, Any]:
-    """Return the template context of the database switch, whose links lead to `address`."""
+    """Return the template context for the database switcher, whose links lead to `address`."""
     choices = [(alias, with_query(address, urlencode({DATABASE: alias}))) for alias in routing.aliases()]
     return {"current": routing.current(), "choices": choices}
 
@@ -81,7 +81,7 @@ def in_requested_database(model_admin: Any, view: Callable[..., Any]) -> Callabl
         alias = requested_database(request)
         list_url = Links(model_admin.admin_site.name).to(model_admin.opts.model_name)
         query: Any = request.GET.copy()
-        del query[DATABASE]  # a change list would take it for a filter
+        del query[DATABASE]  # A change list would treat this parameter as a filter.
         request.GET = query
         with routing.DatabaseScope(alias, pinned=True):
             response = view(request, *args, **kwargs)
@@ -93,7 +93,10 @@ def in_requested_database(model_admin: Any, view: Callable[..., Any]) -> Callabl
 
 
 def _redirect_or_refuse(request: HttpRequest, run_id: str | None) -> Any:
-    """Handle a URL without a database, as in Django's own links: guess one to read, refuse to write."""
+    """Handle a URL that names no database, such as one of Django's own links.
+
+    A GET or HEAD request is redirected to the most likely database. Any other request is rejected.
+    """
     if request.method not in ("GET", "HEAD"):
         return HttpResponseBadRequest(
             _("This form names no database, so nothing was changed. Reload the page and try again.")
@@ -106,11 +109,14 @@ def _redirect_or_refuse(request: HttpRequest, run_id: str | None) -> Any:
 
 
 def _render_with_switch(response: Any, list_url: str) -> None:
-    """Add the switch and render while the database is pinned: templates run queries and build links."""
+    """Add the database switcher to the response, and render it.
+
+    The response must be rendered while the database is pinned, because templates run queries and build links.
+    """
     context = response.context_data = response.context_data or {}
     context["durable_template"] = response.resolve_template(response.template_name).template.name
     context["durable_databases"] = switch(list_url)
-    if context.get("form_url"):  # an empty one posts to the URL of the page
+    if context.get("form_url"):  # An empty form_url posts to the page's own URL.
         context["form_url"] = with_query(context["form_url"], urlencode({DATABASE: routing.current()}))
     response.template_name = "admin/durable/with_database_switch.html"
     response.render()
@@ -123,7 +129,7 @@ else:
 
 
 class DurableAdmin(Admin):
-    """The base ModelAdmin: it shows text fields as one-line inputs and skips the full row count."""
+    """The base ModelAdmin. It shows text fields as one-line inputs and skips the full row count."""
 
     formfield_overrides = {
         models.TextField: {"widget": AdminTextInputWidget},
@@ -139,7 +145,7 @@ class DurableAdmin(Admin):
     def urls(self) -> list[Any]:
         patterns = self.get_urls()
         for pattern in patterns:
-            if pattern.callback is not None:  # an include() has none
+            if pattern.callback is not None:  # An include() has no callback.
                 pattern.callback = with_dots_restored(in_requested_database(self, pattern.callback))
         return patterns
 
@@ -212,7 +218,7 @@ def log_once(request: HttpRequest, model: type[models.Model], title: str, text: 
     LogEntry.objects.create(
         user_id=user,
         content_type=ContentType.objects.get_for_model(model),
-        object_id="",  # with None, Django would link to a row called "None"
+        object_id="",  # With None, Django would link to a row called "None".
         object_repr=title[:200],
         action_flag=CHANGE,
         change_message=text,
@@ -220,7 +226,7 @@ def log_once(request: HttpRequest, model: type[models.Model], title: str, text: 
 
 
 def may(request: HttpRequest, permission: str) -> bool:
-    """Whether the user has a permission of the app, by its codename."""
+    """Return whether the user has this app's permission with the given codename."""
     return bool(request.user.has_perm(f"{WorkflowStatus._meta.app_label}.{permission}"))
 
 

@@ -10,8 +10,8 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
 FULL_WIDTH = 1000.0
-LONG = 0.1  # an idle period longer than this share of the shown time is shortened
-CUT = 0.04  # the share of the width that a shortened period takes
+LONG = 0.1  # An idle period longer than this fraction of the displayed time is shortened.
+CUT = 0.04  # the fraction of the width that a shortened period occupies
 
 BAR_WIDTH, HEIGHT, GAP = 4, 24, 1
 LEAST = 3.0  # the minimum width of a bar, so that short steps are visible
@@ -108,7 +108,7 @@ def _rectangle(left: int, top: float, bottom: float) -> str:
 
 
 class TimelineBar(NamedTuple):
-    """A time range on a timeline; `kind` is "work", "wait", "bad" (failed) or "open" (unfinished)."""
+    """A time range on a timeline. `kind` is "work", "wait", "bad" (failed) or "open" (unfinished)."""
 
     begin: datetime
     end: datetime
@@ -116,7 +116,7 @@ class TimelineBar(NamedTuple):
 
 
 def timeline(scale: TimeScale, parts: Iterable[TimelineBar]) -> SafeString:
-    """Draw one row of a run's timeline; the surrounding table has the same facts as text."""
+    """Draw one row of a run's timeline. The surrounding table gives the same information as text."""
     cuts = [("durable-cut", _at(scale, gap.begin, gap.end), 0, 12) for gap in scale.cuts]
     shapes = [
         (f"durable-timeline-{part.kind}", _at(scale, part.begin, part.end), *BAR_SHAPES[part.kind])

@@ -32,7 +32,7 @@ from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 
 UNITS = ((86_400, "d"), (3_600, "h"), (60, "min"), (1, "s"))
-NOTHING = "-"  # as the admin shows an empty value
+NOTHING = "-"  # the admin's placeholder for an empty value
 
 DATABASE = "database"  # the query parameter that names the database of a page
 # A browser removes these segments from a path, even if they are percent-encoded. Django's `quote` never
@@ -43,7 +43,10 @@ LIMITS = frozenset({Cause.LIMIT_FULL, Cause.LIMIT_IS_ZERO, Cause.LIMIT_BLOCKS_IT
 
 
 def length(span: timedelta | None) -> str:
-    """Format a duration in its two largest units, with a fraction below a minute. Negative shows as 0."""
+    """Format a duration in its two largest units.
+
+    A duration under a minute is shown in milliseconds or fractional seconds, and a negative one as zero.
+    """
     if span is None:
         return NOTHING
     seconds = max(span.total_seconds(), 0.0)
@@ -89,7 +92,7 @@ def _parts(seconds: int) -> list[str]:
 
 
 def short(key: str) -> str:
-    """Shorten a long id to its end, where generated ids of the same moment differ."""
+    """Shorten a long id to its last characters, because ids generated at the same time differ at the end."""
     return f"…{key[-8:]}" if len(key) >= 32 else key
 
 
@@ -134,7 +137,7 @@ class LengthField(forms.DurationField):
         if value in self.empty_values or isinstance(value, timedelta):
             return super().to_python(value)
         if is_written_as_length(str(value)):
-            return _read(str(value))  # Django would cut off what is finer than a microsecond
+            return _read(str(value))  # Django would silently truncate the value to microseconds.
         try:
             return super().to_python(value)
         except ValidationError:
@@ -149,7 +152,7 @@ def _read(text: str) -> timedelta:
 
 
 def with_dots_restored(view: Callable[..., Any]) -> Callable[..., Any]:
-    """Wrap an admin view so that it understands the keys in the URLs that `Links` builds."""
+    """Wrap an admin view so that it decodes the keys `.` and `..`, which `Links` escapes in URLs."""
     keys = {segment: key for key, segment in DOT_SEGMENTS.items()}
 
     @wraps(view)
@@ -162,19 +165,19 @@ def with_dots_restored(view: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def with_query(address: str, query: str) -> str:
-    """Append encoded parameters to an address, which may have some already."""
+    """Append an encoded query string to a URL, which may already have one."""
     return f"{address}{'&' if '?' in address else '?'}{query}"
 
 
 class Links:
-    """Builds URLs within the AdminSite named `site`; a project may have several."""
+    """Builds URLs within the AdminSite named `site`, since a project may have several sites."""
 
     def __init__(self, site: str) -> None:
         self.site = site
         self._lists: dict[str, str] = {}  # cached, because a page needs the same URLs many times
 
     def to(self, model: str, *keys: object, page: str = "", **query: object) -> str:
-        """Return the URL of a change list, or of a row if a key is given; `query` adds parameters."""
+        """Return the URL of a change list, or of a row if a key is given. `query` adds query parameters."""
         page = page or ("change" if keys else "changelist")
         name = f"admin:{WorkflowStatus._meta.app_label}_{model}_{page}"
         address = self._lists.get(name, "") if not keys else ""
@@ -216,7 +219,10 @@ def back(request: HttpRequest, otherwise: str) -> str:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ShownReason:
-    """A reason, ready for display. `links` are (label, URL) pairs; `unpause` is the button's URL."""
+    """A reason that is ready for display.
+
+    `links` holds (label, URL) pairs, and `unpause` is the URL of the unpause button.
+    """
 
     text: str
     ending: str
@@ -272,7 +278,7 @@ class ReasonsOnPage:
 
 
 def explain(runs: Sequence[Any], using: str) -> None:
-    """Set `reasons` on each run of a list, and load the data that they share only once."""
+    """Set `reasons` on each of the runs, loading the data that they share only once."""
     found = reasons_in_brief([run.pk for run in runs if run.status not in FINAL], using)
     for run in runs:
         run.reasons = found.get(run.pk, ())

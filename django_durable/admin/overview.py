@@ -34,7 +34,7 @@ from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
 from django_durable.models import WorkflowStatus
 
 MOST_QUEUES = 100
-MOST_COUNTED = 10_000  # larger counts are shown as "10,000+"
+MOST_COUNTED = 10_000  # Larger counts are shown as "10,000+".
 MOST_EXPLAINED = 25  # queues for which the page explains why the first run waits
 HOUR = 3600
 BARS_PER_HOUR = 30  # bars per hour in the charts
@@ -44,11 +44,11 @@ REFRESH = (0, 5, 15, 60)  # seconds to choose from
 
 @dataclass(frozen=True, slots=True)
 class LinkedCount:
-    """A number that is a link to what it counts."""
+    """A count that links to the list of what it counts."""
 
     number: int
     url: str
-    alarms: bool = False  # highlight the number unless it is 0
+    alarms: bool = False  # whether to highlight a nonzero count
 
     def __str__(self) -> str:
         return f"{MOST_COUNTED:,}+" if self.number > MOST_COUNTED else f"{self.number:,}"
@@ -131,13 +131,13 @@ def _refresh(request: HttpRequest) -> int:
 
 def _chart_label(ends: Sequence[HistogramBar], *, is_cut: bool) -> str:
     words = {"ended": sum(part.ended for part in ends), "failed": sum(part.failed for part in ends)}
-    if is_cut:  # so many ended that only the latest of all queues were read
+    if is_cut:  # So many runs ended that only the newest, across all queues, were counted.
         return _("Lately: %(ended)s ended, %(failed)s of them failed") % words
     return _("Last hour: %(ended)s ended, %(failed)s of them failed") % words
 
 
 class Overview:
-    """Reads what the page shows: a few statements, however many queues there are."""
+    """Loads the data for the page in a few statements, regardless of the number of queues."""
 
     def __init__(self, links: Links, using: str) -> None:
         self.links = links
@@ -160,7 +160,7 @@ class Overview:
         return [self._row(queue, ends[queue.name], reasons.get(queue.first or "", ())) for queue in found]
 
     def needing(self, queues: Sequence[QueueRow]) -> list[tuple[Backlog, Reason]]:
-        """List the problems that need a person; "no worker is alive" appears once for all queues."""
+        """Return the problems that need attention. "No worker is alive" appears only once for all queues."""
         found = [(queue, reason) for queue in queues for reason in queue.reasons if reason.needs_you]
         nobody = [reason for _queue, reason in found if reason.cause == Cause.NO_WORKER]
         if self.workers.alive or not nobody:
@@ -180,7 +180,7 @@ class Overview:
                 yield Backlog(waiting=waiting, waited=waited), reason
 
     def failures(self, span: str) -> list[FailureRow]:
-        """Group the failures by workflow and error type, the latest first."""
+        """Return the failures grouped by workflow and error type, most recent first."""
         within, _words = SPANS[span]
         found = self._failed if span == "hour" else recent_failures(self.using, MOST_COUNTED + 1, within)
         return [self._failure(alike, span) for alike in found.alike[:MOST_GROUPS]]

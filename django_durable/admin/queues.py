@@ -107,7 +107,7 @@ class QueueAdmin(DurableAdmin):
         return not kept and super().has_delete_permission(request, obj)
 
     def get_deleted_objects(self, objs: Any, request: HttpRequest) -> Any:
-        """Protect queues that are still needed: their unfinished runs would wait forever."""
+        """Protect queues that are still needed, such as those whose unfinished runs would wait forever."""
         deleted, counts, lacking, protected = super().get_deleted_objects(objs, request)
         for queue in objs:
             protected = [*protected, *_reasons_to_keep(queue)]
@@ -126,11 +126,11 @@ class QueueAdmin(DurableAdmin):
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Show above the form why the queue's first run does not start."""
+        """Explain, above the form, why the queue's first run does not start."""
         queue = kwargs.get("obj")
         if queue is not None and may(request, "view_workflowstatus"):
             links = Links(self.admin_site.name)
-            reasons = ReasonsOnPage(links, may_pause=False)  # the button is below
+            reasons = ReasonsOnPage(links, may_pause=False)  # The page has its own unpause button.
             context["durable"] = {
                 "state": self.state(queue),
                 "reasons": reasons.shown(why_queue_waits(queue.pk, self.using)),
@@ -191,7 +191,7 @@ def _summary(queue: Queue, limits: list[str]) -> str:
 
 
 def _in_words(queue: Queue, limit: str) -> str:
-    """Describe one limit; one without a short form is shown with its name."""
+    """Describe one limit. A limit that has no short form is shown with its name."""
     count = getattr(queue, limit)
     if limit in PERIODS:
         return _("%(count)s in %(time)s") % {"count": count, "time": in_words(getattr(queue, PERIODS[limit]))}

@@ -1,4 +1,4 @@
-"""The admin for schedules: shows when they run, and saves edits through `schedules.set()`."""
+"""The admin for schedules. It shows when they run, and saves edits through `schedules.set()`."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ DECLARED = gettext_lazy("The code declares this schedule with @schedule: change 
 
 
 class ScheduleForm(Form):
-    """The form for a schedule; it offers the workflows that have `schedulable=True`."""
+    """The form for a schedule. It offers the workflows that have `schedulable=True`."""
 
     workflow = forms.ChoiceField(
         label=gettext_lazy("Workflow"),
@@ -88,7 +88,7 @@ class ScheduleForm(Form):
                 self.add_error(None, ValidationError(str(refusal)))
 
     def _call(self) -> tuple[Any, Any]:
-        """Return the stored args and the edited kwargs, or Nones if the form hid the arguments."""
+        """Return the stored args and the edited kwargs, or (None, None) if the form hid the arguments."""
         if "arguments" not in self.data:
             return None, None
         call = {"args": self._stored.get("args", []), "kwargs": self.cleaned_data["arguments"] or {}}
@@ -141,7 +141,7 @@ class ScheduleAdmin(DurableAdmin):
     actions = [pause, resume, run_now]
 
     def has_change_any_permission(self, request: HttpRequest) -> bool:
-        """Whether the user may pause and start schedules, including those declared in code."""
+        """Return whether the user may pause and start schedules, including those declared in code."""
         return super().has_change_permission(request)
 
     def has_change_permission(self, request: HttpRequest, obj: Schedule | None = None) -> bool:

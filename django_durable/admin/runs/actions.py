@@ -33,10 +33,11 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
 
-BATCH = 1000  # runs per statement, so that no lock is held for long
-MOST_TRACEBACKS = 3  # for each batch: one cause may fail all its runs
+BATCH = 1000  # runs per statement, so that locks are held only briefly
+# The maximum number of tracebacks logged per batch, because one cause may make all of its runs fail.
+MOST_TRACEBACKS = 3
 
-LONGEST_ARGUMENTS = 100_000  # characters that a form holds
+LONGEST_ARGUMENTS = 100_000  # the maximum number of characters that can be edited in a form
 KEPT = ("queue", "priority", "partition_key", "limit_key", "app_version", "max_attempts", "timeout")
 
 logger = logging.getLogger("django_durable.admin")
@@ -52,7 +53,10 @@ class CommandInput:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunCommand:
-    """A command on runs. `name` appears in URLs; `does` explains the effect on the confirmation page."""
+    """A command that can be applied to runs.
+
+    `name` appears in URLs, and `does` explains the command's effect on the confirmation page.
+    """
 
     name: str
     permission: str
@@ -66,11 +70,11 @@ class RunCommand:
         return status in self.sources
 
     def fits_list(self, status: str | None) -> bool:
-        """Whether a list with this status filter can contain runs that the command applies to."""
+        """Return whether a list with this status filter can contain runs that the command applies to."""
         return status is None or status not in WORDS or self.allows(status)
 
     def why_not(self, status: str) -> str:
-        """Return why the command does not apply to this status; empty if it does."""
+        """Return why the command does not apply to this status, or an empty string if it does."""
         if self.allows(status):
             return ""
         fit = ", ".join(str(WORDS[each]).lower() for each in Status if each in self.sources)
@@ -102,7 +106,8 @@ COMMANDS = {
             label=gettext_lazy("Resume"),
             done=gettext_lazy("resumed"),
             does=gettext_lazy("Each goes to the end of its queue, and continues where it was."),
-            sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},  # a queued run would lose its position
+            # Queued runs are excluded, because they would lose their position in the queue.
+            sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},
             act=lambda ids, order: control.resume(ids),
         ),
         RunCommand(
@@ -140,7 +145,11 @@ COMMANDS = {
 
 
 class CommandResult(NamedTuple):
-    """The ids of the runs that a command changed or failed for, and the others counted by status."""
+    """The result of a command.
+
+    `ids` lists the runs that it changed, and `failed` those for which it failed. `left` counts the remaining
+    runs by status.
+    """
 
     ids: list[str]
     left: Counter[str]
@@ -163,7 +172,10 @@ def carry_out(command: RunCommand, ids: Sequence[str], order: CommandInput, usin
 def _apply(
     command: RunCommand, batch: list[str], order: CommandInput, using: str, result: CommandResult
 ) -> None:
-    """Change a batch and add to `result`. After an error, try each half, to find the runs that cause it."""
+    """Apply the command to a batch of runs, and add the outcome to `result`.
+
+    After an error, try each half of the batch separately to find the runs that cause it.
+    """
     parts = [batch] if batch else []
     while parts:
         part = parts.pop()
@@ -171,7 +183,7 @@ def _apply(
             result.ids.extend(in_transaction(partial(_changed, command, part, order), using))
         except Exception as error:
             if succeeds_later(error) or is_conflict(error) or is_locked(error):
-                raise  # no run is at fault, and a worker tries the whole step again
+                raise  # No run caused this error. In a bulk change, the worker retries the whole step.
             if half := len(part) // 2:
                 parts += [part[half:], part[:half]]
                 continue
@@ -189,7 +201,8 @@ def _apply(
 def _changed(command: RunCommand, batch: list[str], order: CommandInput) -> list[str]:
     try:
         changed = set(command.act(batch, order))
-    except (TransitionRefused, WorkflowNotFound):  # raised for a single run; larger batches skip such runs
+    except (TransitionRefused, WorkflowNotFound):
+        # These errors are raised only for a batch of one run. Larger batches skip such runs.
         return []
     return batch if command.name == "fork" else [each for each in batch if each in changed]
 
@@ -236,7 +249,7 @@ class MessageForm(forms.Form):
 
 
 class Indented(json.JSONEncoder):
-    """Writes each argument on a line of its own."""
+    """A JSON encoder that indents its output, so that each argument is on its own line."""
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**{**options, "indent": 2})
@@ -265,7 +278,7 @@ class ArgumentsForm(forms.Form):
 
 
 class RunCommands:
-    """The views of one run; each has its own permission and changes something only when posted to."""
+    """The views that act on one run. Each requires its own permission and makes changes only on POST."""
 
     def __init__(self, admin: Any, request: HttpRequest, key: str) -> None:
         self.admin, self.request = admin, request
@@ -305,7 +318,7 @@ class RunCommands:
         return self._back()
 
     def again(self) -> HttpResponse:
-        """Let the user edit the arguments and start a new run with them; the original is unchanged."""
+        """Let the user edit the arguments and start a new run with them. The original run is unchanged."""
         require(self.request, "fork_workflow", "view_payload")
         if refusal := cannot_run_again(self.run):
             self.admin.message_user(self.request, refusal, messages.ERROR)
@@ -336,7 +349,8 @@ class RunCommands:
         self.run = WorkflowStatus.objects.using(new.using).get(pk=new.id)
         self._log(_("Started from the page of another run, with other arguments."))
         self.admin.message_user(self.request, _("A new run is queued."), messages.SUCCESS)
-        with routing.DatabaseScope(new.using, pinned=True):  # the queue may have moved
+        # The queue may have moved to another database.
+        with routing.DatabaseScope(new.using, pinned=True):
             return redirect(self.links.run(new.id))
 
     def _log(self, text: str) -> None:
@@ -351,7 +365,7 @@ class RunCommands:
 
 
 def cannot_run_again(run: WorkflowStatus) -> str:
-    """Return why the run's arguments cannot be edited; empty if they can."""
+    """Return why the run's arguments cannot be edited, or an empty string if they can."""
     if run.serialization != "json":
         return _("Its arguments are not stored as JSON.")
     if redacts():

@@ -63,7 +63,7 @@ PAYLOADS = {"given": "input", "result": "output", "failure": "error"}
 
 
 def _action(command: RunCommand) -> Any:
-    """Build an admin action for a command; selecting all rows leads to the confirmation page."""
+    """Build an admin action for a command. Selecting all rows leads to the confirmation page."""
 
     @admin.action(description=_("%(command)s selected runs") % {"command": command.label})
     def act(model_admin: Any, request: HttpRequest, runs: QuerySet[Any]) -> HttpResponse | None:
@@ -120,7 +120,7 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         return own + super().get_urls()
 
     def lookup_allowed(self, lookup: str, value: str, request: HttpRequest | None = None) -> bool:
-        """Allow only known filters: lookups on a payload could reveal it letter by letter."""
+        """Allow only known filters, because lookups on a payload could reveal it character by character."""
         return lookup in FILTERS
 
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[BoundedList]:
@@ -173,7 +173,10 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         return response
 
     def question_url(self, request: HttpRequest, command: RunCommand, search: str | None) -> str:
-        """Return the URL of the confirmation page for this list; `search` has the kind that it showed."""
+        """Return the URL of the confirmation page for applying a command to this list.
+
+        `search` is the search term as the list interpreted it, in the form `kind:text`.
+        """
         filters = request.GET.copy()
         if search:
             filters["q"] = search

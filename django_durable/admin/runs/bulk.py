@@ -44,14 +44,15 @@ from django_durable.runs import enqueue
 from django_durable.workflows.calls.handle import Handle
 
 NAME = "django_durable.change_runs"
-AT_ONCE = 100  # the most runs changed within the request; more are changed in the background
+# Up to this many runs are changed during the request. A larger selection is changed in the background.
+AT_ONCE = 100
 
 MOST_COUNTED = 10_000
 
 
 @dataclass(frozen=True, slots=True)
 class BulkProgress:
-    """The progress of a bulk change; `of` is the initial number of runs, capped by the count limit."""
+    """The progress of a bulk change. `of` is the initial number of runs, counted up to MOST_COUNTED + 1."""
 
     title: str
     changed: int
@@ -78,19 +79,20 @@ class BulkProgress:
 
 
 def ids_if_few(chosen: ChosenRuns, using: str) -> list[str] | None:
-    """Return the ids of the runs if the request can change them itself; None if they need `start`."""
+    """Return the ids of the chosen runs, or None if there are too many to change during the request."""
     ids = list(ordered(chosen.rows(using)).values_list("pk", flat=True)[: AT_ONCE + 1])
     return ids if len(ids) <= AT_ONCE else None
 
 
 def start(command: str, chosen: ChosenRuns, order: CommandInput, count: int) -> Handle:
-    """Enqueue the change on a queue where a worker takes it."""
+    """Enqueue the bulk change, preferably in a queue that a worker serves."""
     using = routing.current()
     change = f"{COMMANDS[command].label}: {chosen.in_words(using)}"
     words = {"change": change, "count": count, "by": order.by}
     line = change_runs.using(queue=_queue(using), priority=PRIORITIES[-1], attributes=words)
     given = enqueue.encoded(NAME, ((command, dict(chosen.filters), chosen.at, order.by, order.from_step), {}))
-    # not routed: the change acts on the database that it runs in, which must be the one that was shown
+    # Bypass database routing. The change acts on the database that it runs in, which must be the one that the
+    # user was shown.
     run = enqueue.enqueue_one(NAME, line.options, given, using=using, makes_queue=routing.has_several())
     return Handle(run.id, using)
 
@@ -107,7 +109,7 @@ def change_runs(command: str, filters: dict[str, str], at: datetime, by: str, fr
 
 @step(atomic=True, name="django_durable.change_batch")
 def change_batch(command: str, selection: list[Any], so_far: dict[str, Any]) -> dict[str, Any]:
-    """Change the next batch, oldest first; return the totals and the position to continue from."""
+    """Change the next batch of runs, oldest first. Return the totals and the position to continue from."""
     filters, at, by, from_step = selection
     rows = ordered(ChosenRuns(filters, at).rows(routing.current()), so_far["after"])
     found = list(rows.values_list("pk", "created_at")[:BATCH])
@@ -138,7 +140,7 @@ def progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
     found: dict[str, Any] = json.loads(last) if last else {"changed": 0, "left": {}}
     of = run.attributes.get("count", 0)
     title = run.attributes.get("change", "")
-    failed = found.get("failed", 0)  # steps that an older release recorded have no such count
+    failed = found.get("failed", 0)  # Steps recorded by an older release lack this count.
     return BulkProgress(title, found["changed"], Counter(found["left"]), failed, of, run.status in FINAL)
 
 

@@ -37,7 +37,8 @@ from django_durable.registry import workflows
 
 READ = 4000  # characters read from a recorded error
 MESSAGE_CHARACTERS = 120  # characters shown of its message
-OFFERED = ("retry", "resume", "start_now", "cancel")  # a row offers the first that its status allows
+# Each row has a button for the first of these commands that the run's status allows.
+OFFERED = ("retry", "resume", "start_now", "cancel")
 
 
 if TYPE_CHECKING:
@@ -45,9 +46,10 @@ if TYPE_CHECKING:
 else:
     Pages = Paginator
 
-MOST_ROWS = 1_000  # rows that pagination reaches; users filter the list to find others
+# The maximum number of rows that pagination can reach. Users filter the list to find the others.
+MOST_ROWS = 1_000
 MOST_CHOICES = 100
-FURTHER = 20  # each click on the link to older runs multiplies the time range by this
+FURTHER = 20  # Each click on the link to older runs multiplies the time range by this factor.
 
 
 class BoundedPaginator(Pages):
@@ -55,7 +57,7 @@ class BoundedPaginator(Pages):
 
     @cached_property
     def first(self) -> list[Any]:
-        """The rows of the first page, and one more if there are more."""
+        """The rows of the first page, plus one extra row if there is a second page."""
         rows: Any = self.object_list
         return list(rows[: self.per_page + 1])
 
@@ -76,7 +78,7 @@ class BoundedPaginator(Pages):
 
 
 class BoundedList(RowLinks):
-    """A change list that reuses the paginator's rows, because a rare value can cost a full scan."""
+    """A change list that reuses the paginator's rows, because finding a rare value can take a full scan."""
 
     def get_ordering(self, request: HttpRequest, queryset: QuerySet[Any]) -> list[Any]:
         """Sort unsuccessful runs by their end time by default."""
@@ -93,7 +95,7 @@ class BoundedList(RowLinks):
     def get_queryset(self, request: HttpRequest, *args: Any, **kwargs: Any) -> QuerySet[Any]:
         """Filter through ChosenRuns, so that the list and bulk commands select the same runs."""
         if any("__" in name and "\0" in value for name, value in request.GET.items()):
-            raise IncorrectLookupParameters  # PostgreSQL rejects NUL; treat it as any invalid lookup
+            raise IncorrectLookupParameters  # PostgreSQL rejects NUL, so treat this as an invalid lookup.
         rows: QuerySet[Any] = super().get_queryset(request, *args, **kwargs)
         chosen = ChosenRuns.of(request.GET, now(), rows.db)
         self.since = instant(chosen.filters.get("since", ""))
@@ -102,7 +104,7 @@ class BoundedList(RowLinks):
 
     @property
     def scanned_back_to(self) -> datetime | None:
-        """The time back to which ended runs were searched; None if no run is older."""
+        """The earliest creation time that was searched for ended runs, or None if no run is older."""
         runs = WorkflowStatus.objects.using(self.queryset.db)
         return self.since if self.since and runs.filter(created_at__lt=self.since).exists() else None
 
@@ -192,7 +194,7 @@ class ListRows:
         self.commands = [COMMANDS[name] for name in OFFERED if may(request, COMMANDS[name].permission)]
 
     def complete(self, runs: Sequence[Any]) -> None:
-        """Give each run `reasons`, `first_start`, `error_summary` and `button`."""
+        """Set `reasons`, `first_start`, `error_summary` and `button` on each run."""
         explain(runs, self.using)
         starts = first_starts(runs, self.using)
         errors = self._errors([run.pk for run in runs if run.status == Status.ERROR])
@@ -250,6 +252,6 @@ def _error_summary(kind: str, message: str | None) -> SafeString:
         return format_html("<strong>{}</strong>", name)
     try:
         text = json.loads(f'"{message}"')
-    except ValueError:  # the text was cut inside an escape sequence
+    except ValueError:  # The message was truncated inside an escape sequence.
         text = message
     return format_html("<strong>{}</strong> {}", name, legible(text[:MESSAGE_CHARACTERS]))

@@ -38,10 +38,10 @@ VALUE_CHARACTERS = 2_000
 
 REFRESH = 5  # seconds between reloads while a bulk change runs
 MOST_ENTRIES = 5
-MESSAGE_CHARACTERS = 300  # characters of an error's message on top
+MESSAGE_CHARACTERS = 300  # characters of the error message shown at the top of the page
 BUTTONS = ("retry", "resume", "start_now", "cancel")
 
-SHORT = 300  # a payload with more characters is collapsed
+SHORT = 300  # A payload with more characters than this is collapsed.
 LONGEST_SUMMARY = 80
 
 
@@ -72,7 +72,11 @@ class PublishedValues:
         ]
 
     def _ends_of_streams(self) -> Iterator[Any]:
-        """Jump from stream to stream in the primary key: a window function would read all their entries."""
+        """Yield the last entries of each stream.
+
+        This skips from one stream to the next in the primary key index, because a window function would read
+        all of their entries.
+        """
         wanted: dict[str, Any] = {"closes": False}
         for _stream in range(MOST_SHOWN):
             rows = list(self._rows(StreamEntry, "value", "-key", "-position", **wanted)[:MOST_OF_STREAM])
@@ -112,7 +116,7 @@ def _sent(topic: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Button:
-    """A button on a run's page. `why_not` says why it is disabled, and is empty otherwise."""
+    """A button on a run's page. `why_not` explains why it is disabled, and is empty if it is enabled."""
 
     name: str
     label: str
@@ -223,7 +227,7 @@ class RunPageFields:
 
     @admin.display(description=gettext_lazy("took"))
     def duration(self, run: Any) -> str:
-        """Show the time from the first start to the end or now, and the part not spent waiting."""
+        """Show the time from the run's first start to its end (or now), and the part not spent waiting."""
         whole, at_work = time_of(run, run._state.db) or (None, None)
         if at_work == whole:
             return length(whole)
@@ -286,7 +290,7 @@ def _block(run: WorkflowStatus, name: str) -> SafeString | str:
 
 
 def _folded(text: str) -> SafeString:
-    """Render text; long text is collapsed to its beginning until it is clicked."""
+    """Render a block of text. Long text is collapsed to a summary that expands when it is clicked."""
     shown = format_html('<pre class="durable-payload">{}</pre>', text)
     if len(text) <= SHORT:
         return shown

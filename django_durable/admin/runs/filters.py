@@ -27,12 +27,13 @@ from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.fields import ErrorType
 from django_durable.payloads.redaction import redacted
 
-LAST_LETTER = "\u9fa5"  # sorts behind whatever may follow in an id, in every usual collation
+# In all common collations, this character sorts after any that may follow a prefix in an id.
+LAST_LETTER = "\u9fa5"
 MOST_QUEUES = 1000  # queues in which a deduplication id is searched
 GUESSED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
 KINDS = (*GUESSED, "attribute")
 
-EVENT = "approval"  # as django_durable.agents.Approvals publishes it
+EVENT = "approval"  # the key of the event that django_durable.agents.Approvals publishes
 KEYS = {"id", "tool", "arguments"}
 
 IN_FLIGHT = "in_flight"
@@ -42,21 +43,23 @@ SPANS = {
     "day": (timedelta(days=1), gettext_lazy("in the last day")),
     "week": (timedelta(days=7), gettext_lazy("in the last week")),
 }
-# These conditions follow from the status by the table's constraints. Adding them lets PostgreSQL use a small
-# partial index. The failure statuses have their own index.
+# The table's constraints guarantee these conditions for each status. Adding them to a query lets PostgreSQL
+# use a small partial index. The failure statuses have their own index.
 BESIDE_STATUS = {
     Status.ENQUEUED: Q(line__isnull=False),
     Status.PENDING: Q(executor__isnull=False),
     Status.WAITING: Q(claim_seq__isnull=True) | Q(claim_seq__isnull=False),
 }
-BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED})  # listed by their end time
-NOT_ENDED = (  # matches the conditions of the partial indexes, so that each can find a queue's runs
+BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED})  # statuses whose runs are sorted by end time
+# These conditions match those of the partial indexes, so that each index can be used to find a queue's runs.
+NOT_ENDED = (
     Q(line__isnull=False)
     | Q(claim_seq__isnull=False, queue__isnull=False)
     | Q(status=Status.WAITING, claim_seq__isnull=True)
     | Q(status=Status.DELAYED)
 )
-MOST_SCANNED = 50_000  # ended runs scanned for a rare queue or name; takes 10 ms
+# The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
+MOST_SCANNED = 50_000
 
 
 class SearchResult(NamedTuple):
@@ -67,9 +70,10 @@ class SearchResult(NamedTuple):
 
 
 def with_kind(term: str, using: str) -> str:
-    """Return the term as `kind:text`, which keeps its meaning whatever happens to the runs later.
+    """Return the search term as `kind:text`, so that its meaning does not change when the runs do.
 
-    Unless the term names its kind, this is the first one that matches now. `id:` is a whole id or a prefix.
+    If the term does not name a kind, use the first kind that currently matches a run. `id:` stands for either
+    a whole id or a prefix.
     """
     term = term.strip()
     named, colon, rest = term.partition(":")
@@ -93,7 +97,7 @@ def found_by(term: str, using: str) -> SearchResult:
     kind, text = map(str.strip, with_kind(term, using).split(":", 1))
     words = {"term": text}
     match kind:
-        case "prefix" if text:  # an empty prefix would match every run
+        case "prefix" if text:  # An empty prefix would match every run.
             return SearchResult(_("an id that begins with '%(term)s'") % words, _begins(text))
         case "key":
             queues = list(Queue.objects.using(using).values_list("name", flat=True)[:MOST_QUEUES])
@@ -110,18 +114,22 @@ def found_by(term: str, using: str) -> SearchResult:
 
 
 def _begins(term: str) -> Q:
-    """Match an id prefix by a range: the index has the database's collation and cannot serve LIKE."""
+    """Match an id prefix with a range, because an index in the database's collation cannot serve LIKE."""
     return Q(pk__gte=term, pk__lt=term + LAST_LETTER, pk__startswith=term)
 
 
 def _attribute(path: str, value: str) -> SearchResult:
-    """Match an attribute: `order=4711` finds the number or the string, `customer.id=7` a nested key."""
+    """Match an attribute.
+
+    `order=4711` finds either the number or the string, and `customer.id=7` matches a nested key.
+    """
     values = [value]
     with contextlib.suppress(ValueError, RecursionError):
         values.append(json.loads(value))
     wanted = Q(pk__in=[])
     for each in values:
-        with contextlib.suppress(InvalidOption):  # no run has what `using()` refuses, such as NaN
+        # No run can have a value that `using()` rejects, such as NaN.
+        with contextlib.suppress(InvalidOption):
             wanted |= Q(attributes__contains=Options(attributes=_nested(path.split("."), each)).attributes)
     return SearchResult(f"{path} = {value}", wanted & ~Q(attributes={}))
 
@@ -133,7 +141,7 @@ def _nested(keys: list[str], value: Any) -> Any:
 
 
 class OpenApproval(NamedTuple):
-    """A tool call that waits for approval. A message on `topic` decides it."""
+    """A tool call that is waiting for approval. A message on `topic` approves or denies it."""
 
     topic: str
     tool: str
@@ -152,14 +160,14 @@ def waits_for_approval() -> Q:
 
 
 def calls_to_approve(run: Any, using: str) -> list[OpenApproval]:
-    """Return the run's tool calls that nobody has approved or refused yet."""
+    """Return the run's tool calls that have not been approved or denied yet."""
     events = Event.objects.using(using).filter(workflow_id=run.pk, key=EVENT, serialization="json")
     event = events.first() if run.status == Status.WAITING else None
     calls = json.loads(event.value) if event else None
     if not isinstance(calls, list) or any(
         not isinstance(call, dict) or call.keys() != KEYS for call in calls
     ):
-        return []  # the project uses this event key for something else
+        return []  # The project uses this event key for something else.
     sent = Message.objects.using(using).filter(workflow_id=run.pk, consumed_step__isnull=True)
     answered = set(sent.values_list("topic", flat=True))
     by_topic = [(f"{EVENT} {call['id']}", call) for call in calls]
@@ -183,10 +191,11 @@ class ChosenRuns:
 
     @classmethod
     def of(cls, query: Mapping[str, str], at: datetime, using: str) -> ChosenRuns:
-        """Read the filters from URL parameters, and ignore empty ones.
+        """Read the filters from URL parameters, ignoring empty ones.
 
-        If no index serves them, a `since` filter is added, so that only the newest ended runs are scanned.
-        A search gets its kind, so that it cannot turn to other runs when those that it found have ended.
+        If no index can serve the filters, a `since` filter is added so that only the newest ended runs are
+        scanned. A search term is prefixed with its kind, so that it cannot start to match different runs once
+        those that it found have ended.
         """
         filters = {name: query[name] for name in FILTERS if query.get(name)}
         if "q" in filters and statements.is_storable(filters["q"]):
@@ -199,7 +208,7 @@ class ChosenRuns:
         return self.of_these(WorkflowStatus.objects.using(using).filter(updated_at__lte=self.at))
 
     def of_these(self, rows: QuerySet[Any]) -> QuerySet[Any]:
-        """Apply the filters to `rows`; a value that PostgreSQL cannot store matches nothing."""
+        """Apply the filters to `rows`. A value that PostgreSQL cannot store matches nothing."""
         for name, value in self.filters.items():
             known = statements.is_storable(value)
             condition = FILTERS[name].condition(value, self.at, rows.db) if known else None
@@ -261,7 +270,7 @@ def _within(column: str, words: Any) -> Filter:
 
 
 def instant(text: str) -> datetime | None:
-    """Parse an aware datetime from a URL parameter; None if it is invalid or naive."""
+    """Parse an aware datetime from a URL parameter. Return None if it is invalid or naive."""
     try:
         found = parse_datetime(text)
     except ValueError:

@@ -17,9 +17,9 @@ from django_durable.payloads.redaction import redacted, redacted_failure, redact
 from django_durable.payloads.supported_types import PLAIN_TAGS
 from django_durable.payloads.values import DATA, MARK
 
-PAYLOAD_CHARACTERS = 20_000  # characters of a payload on a page
+PAYLOAD_CHARACTERS = 20_000  # characters of a payload shown on a page
 LONGEST_INDENTED = 60_000
-LONGEST_RECORD = 1_000_000  # characters of an error's record that are read
+LONGEST_RECORD = 1_000_000  # characters read from a recorded error
 LONGEST_TRACEBACK = 70_000
 INDENTED = json.JSONEncoder(indent=2, ensure_ascii=False)
 HIDDEN = "Hidden: your account may not see payloads."
@@ -28,14 +28,14 @@ UNREADABLE = object()
 
 
 class Payload(NamedTuple):
-    """The beginning of a stored text, and how many characters all of it has."""
+    """The beginning of a stored payload, and its total length in characters."""
 
     beginning: str
     size: int
 
     @classmethod
     def columns(cls, name: str, longest: int = PAYLOAD_CHARACTERS) -> dict[str, Any]:
-        """Annotations that read no more of the column than is shown."""
+        """Return annotations that select the column's length and its first `longest` characters."""
         return {f"{name}_beginning": Left(F(name), longest), f"{name}_size": Length(F(name))}
 
     @classmethod
@@ -64,7 +64,7 @@ class Payload(NamedTuple):
         return f"{legible(shown)}\n… {self.size - len(shown)} more characters"
 
     def failure(self, workflow: str, step: str | None = None) -> Failure:
-        """Parse the text as a recorded error; if it was truncated, use its beginning as the message."""
+        """Parse the payload as a recorded error. If it was truncated, use its beginning as the message."""
         if not self.is_whole:
             return Failure("", self._beginning(), "")
         kind, message, traceback = redacted_failure(summary(self.beginning), workflow, step)
@@ -76,9 +76,10 @@ class Payload(NamedTuple):
 
 
 def check_edited(edited: Any, stored: Any) -> None:
-    """Raise ValidationError if JSON from a form brings in a type that the stored JSON does not have.
+    """Raise ValidationError if the edited JSON introduces a type that the stored JSON does not contain.
 
-    The right to edit arguments is not the right to load any class or row, or to mark text as safe HTML.
+    Permission to edit arguments must not let a user load arbitrary classes or rows, or mark a string as safe
+    HTML.
     """
     known = {*_special_types(stored)}
     for kind in _special_types(edited):
@@ -121,7 +122,10 @@ def _parsed(text: str) -> Any:
 
 
 def _indented(value: Any) -> str | None:
-    """Return indented JSON; None if the value is not JSON or gets too long, as with deep nesting."""
+    """Return the value as indented JSON.
+
+    Return None if the value is not JSON, or if the result is too long, as it can be with deep nesting.
+    """
     if value is UNREADABLE:
         return None
     parts: list[str] = []

@@ -39,7 +39,7 @@ class ChildRow:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StepRow:
-    """One recorded step; `result` is None where the reader may not see it or the step failed."""
+    """One recorded step. `result` is None if the step failed or the user may not see it."""
 
     number: int
     name: str
@@ -56,7 +56,7 @@ class StepRow:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StepPage:
-    """One page of the steps; `unfinished` is drawn for a run that has not ended."""
+    """One page of a run's steps. `unfinished` is the timeline bar for a run that has not ended."""
 
     rows: list[StepRow]
     number: int
@@ -73,7 +73,7 @@ class Steps:
         self.run, self.using, self.links, self.with_results = run, using, links, with_results
 
     def page(self, number: int, *, only_failed: bool = False) -> StepPage:
-        """Return page `number`, counted from 1, with a count of the failed steps for a link to them."""
+        """Return page `number`, starting at 1, with a count of the failed steps for the link to them."""
         recorded = StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk, step__gt=0)
         failed = recorded.filter(error__isnull=False)
         columns = {**Payload.columns("output", LONGEST_RESULT), **Payload.columns("error", LONGEST_ERROR)}
@@ -100,7 +100,7 @@ class Steps:
         )
 
     def _whole(self, steps: Sequence[Any], *, is_last: bool) -> TimeRange:
-        """Return the time range of these steps; on the last page of an unfinished run, up to now."""
+        """Return the time range of these steps. On the last page of an unfinished run, it extends to now."""
         instants = [instant for step in steps for instant in (step.started_at, step.completed_at)]
         if is_last and self.run.completed_at is None:
             instants.append(self.run.clock)
@@ -167,9 +167,10 @@ def _waits(step: Any) -> bool:
 
 
 def time_of(run: Any, using: str) -> tuple[timedelta, timedelta] | None:
-    """Return how long a run took from its first start, and how much of that it did not wait.
+    """Return how long a run took from its first start, and how much of that time it was not waiting.
 
-    This needs its steps, because its row has only the last claim. None if it has not started.
+    Return None if the run has not started. This reads the run's steps, because its own row has only the time
+    of the last claim.
     """
     began = first_starts([run], using).get(run.pk)
     if began is None:
