@@ -1,6 +1,7 @@
-"""Agents of pydantic-ai whose model requests and tool calls are recorded as steps of a workflow.
+"""Runs pydantic-ai agents in workflows, recording their model requests and tool calls as steps.
 
-Needs the extra `pydantic-ai`. Without it the package looks empty to tools that import every module.
+This package requires the `pydantic-ai` extra. Without it, the package appears empty to tools that import
+every module.
 """
 
 from __future__ import annotations

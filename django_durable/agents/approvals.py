@@ -1,7 +1,7 @@
-"""Lets people approve an agent's tool calls. The run holds no worker while it waits for their message.
+"""Lets people approve an agent's tool calls. The run occupies no worker while it waits for an answer.
 
-Some providers give many tool calls the same id. An answer must never decide a later call, so a request
-whose id the run has used before gets a suffix. The step that publishes the requests records their ids.
+Some providers give the same id to many tool calls. An answer must never apply to a later call, so a request
+gets a suffix if the run has already used its id. The step that publishes the requests records their ids.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ from django_durable.workflows.runtime.fencing import guarded
 from django_durable.workflows.runtime.threads import in_thread
 
 EVENT = "approval"
-SUFFIX_FORMAT = 3  # workers of earlier formats listen on the provider's id, without the suffix
+SUFFIX_FORMAT = 3  # Workers with an earlier format listen on the provider's id, without the suffix.
 
-Request = dict[str, Any]  # an entry of the event
+Request = dict[str, Any]  # one entry in the approval event
 
 
 @dataclass(slots=True)
@@ -50,9 +50,10 @@ class Requests:
         }
 
     def choose_id(self, call_id: str, restarts: int) -> str:
-        """Return an id that no request of the run has had.
+        """Return an id that no request of this run has used.
 
-        continue_as_new() forgets the ids of earlier rounds, so later rounds always add their number.
+        continue_as_new() forgets the ids of earlier rounds, so ids in later rounds always include the round
+        number.
         """
         first = f"{call_id}#round{restarts + 1}" if restarts else call_id
         candidates = chain([first], (f"{first}#{number}" for number in count(2)))
@@ -63,11 +64,11 @@ _requests: WeakKeyDictionary[Numbering, Requests] = WeakKeyDictionary()
 
 
 class Approvals(HandleDeferredToolCalls[Any]):
-    """Asks people before tools with `requires_approval=True` are called.
+    """Asks a person for approval before a tool with `requires_approval=True` is called.
 
-    The run's event `approval` lists the calls that wait, with `id`, `tool` and `arguments`. A message to the
-    run with the topic `approval <id>` decides one: True approves it; False, or a text that says why, refuses
-    it. After `timeout` without a message it is refused.
+    The run's `approval` event lists the waiting calls, each with its `id`, `tool` and `arguments`. To answer,
+    send the run a message on the topic `approval <id>`. True approves the call. False, or a string that gives
+    the reason, denies it. The call is also denied if no message arrives within `timeout`.
     """
 
     def __init__(self, *, timeout: timedelta | None = None) -> None:
@@ -99,14 +100,14 @@ async def _publish_new(workflow: WorkflowContext, state: Requests, calls: list[T
     """Publish a request for each call in one step, and return the ids of the requests."""
 
     async def publish() -> list[Request]:
-        if not state.has_read_history:  # a concurrent agent may not have replayed its requests yet
+        if not state.has_read_history:  # A concurrent agent may not have replayed its requests yet.
             state.used_ids.update(await in_thread(lambda: _read_recorded_ids(workflow)))
             state.has_read_history = True
         chosen = []
         for call in calls:
             chosen.append(state.choose_id(call.tool_call_id, workflow.run.restarts))
             state.add(chosen[-1], call)
-        result = list(state.waiting.values())  # it ends with the new requests
+        result = list(state.waiting.values())  # The new requests are at the end of this list.
         if chosen != [call.tool_call_id for call in calls]:
             await in_thread(lambda: guarded(lambda: _exclude_older_workers(workflow)))
         await _publish(state)
@@ -135,7 +136,7 @@ def _read_recorded_ids(workflow: WorkflowContext) -> set[str]:
 
 
 def _exclude_older_workers(workflow: WorkflowContext) -> None:
-    """Raise the run's `min_format`. The caller has locked its row."""
+    """Increase the run's `min_format` to SUFFIX_FORMAT. The caller must have locked the run's row."""
     run = WorkflowStatus.objects.using(workflow.using).filter(pk=workflow.run.id)
     headers = run.values_list("headers", flat=True).get()
     if headers.get("min_format", 0) < SUFFIX_FORMAT:

@@ -1,4 +1,4 @@
-"""The capability that makes an agent of pydantic-ai durable."""
+"""The capability that makes a pydantic-ai agent durable."""
 
 from __future__ import annotations
 
@@ -41,8 +41,8 @@ from django_durable.workflows.runtime.context import current, enclosing_workflow
 class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
     """Records each model request, tool call and MCP call of an agent as a step of an async workflow.
 
-    Anywhere else it has no effect. `model` and `tool` set the retries of requests and tool calls; `tools`
-    sets them for single tools, by name.
+    Outside a workflow, the capability has no effect. `model` and `tool` configure the retries of model
+    requests and tool calls. `tools` overrides `tool` for individual tools, by name.
     """
 
     engine_spec: ClassVar = DurabilityEngineSpec(
@@ -50,7 +50,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         durable_unit_noun="step",
         durable_container_noun="workflow",
         codec=JSON_CODEC,
-        # Steps run in the body's own process and on its loop, so a run keeps one MCP connection.
+        # Steps run in the same process and event loop as the body, so a run keeps one MCP connection.
         toolset_lifecycles={
             "function": "enter-always",
             "mcp": "enter-in-durable-unit",
@@ -113,7 +113,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return _tried_by_steps_alone
 
     def get_wrapper_model(self, model: Model) -> Model | None:
-        """Apply the provider's limit inside a step; a fallback model counts toward its first provider."""
+        """Apply the provider's limit inside a step. A fallback model counts toward its first provider."""
         if not self.in_durable_unit:
             return None
         provider = model.system.removeprefix("fallback:").partition(",")[0]

@@ -1,4 +1,7 @@
-"""Lets an agent wait for an answer from outside: it hands out a token, and a message to its run answers."""
+"""Lets an agent wait for an external answer.
+
+The agent hands out a token, and the answer arrives as a message to its run.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ from django_durable import arecv, asend, send, step_context, workflow_id
 from django_durable.agents.operations import run_as_step
 from django_durable.agents.run_ids import calls_of
 
-TOPIC = "pydantic_ai:"  # the prefix of the topics of answers
+TOPIC = "pydantic_ai:"  # the topic prefix for answers
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,13 +48,13 @@ class MessageWaiter(ExternalEventWaiter):
 
 
 def answer(token: str, payload: object) -> None:
-    """Answer what a run asked when it handed out the token; the first answer counts."""
+    """Send an answer to the run that handed out the token. Only the first answer counts."""
     run, topic = _parts(token)
     send(run, {"payload": to_jsonable_python(payload)}, topic, idempotency_key=topic)
 
 
 async def aanswer(token: str, payload: object) -> None:
-    """The async version of `answer()`."""
+    """Send an answer to the run that handed out the token. This is the async version of `answer()`."""
     run, topic = _parts(token)
     await asend(run, {"payload": to_jsonable_python(payload)}, topic, idempotency_key=topic)
 
@@ -63,7 +66,7 @@ def decline(token: str, reason: str) -> None:
 
 
 async def adecline(token: str, reason: str) -> None:
-    """The async version of `decline()`."""
+    """Tell the run that no answer will come. This is the async version of `decline()`."""
     run, topic = _parts(token)
     await asend(run, {"error": reason}, topic, idempotency_key=topic)
 

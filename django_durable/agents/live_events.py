@@ -20,18 +20,19 @@ from pydantic_core import to_jsonable_python
 
 from django_durable import awrite_stream
 
-PAUSE = 0.2  # seconds between two writes of text
+PAUSE = 0.2  # seconds between writes of text
 
 EventHandler = Callable[[RunContext[Any], AsyncIterable[AgentStreamEvent]], Awaitable[None]]
 
 
 def write_to(stream: str) -> EventHandler:
-    """Return an `event_stream_handler` that appends to this stream of the run.
+    """Return an `event_stream_handler` that appends the agent's events to the given stream of the run.
 
-    Its values are `{"request": 1}` where the model begins to answer, `{"text": "…"}` for each piece of the
-    answer, `{"tool": name, "id": id, "arguments": {…}}` for a call, and `{"id": id, "result": …}` for what it
-    gave, with an `"outcome"` such as `"denied"` where it did not succeed. If the number of a request comes
-    again, its answer begins anew.
+    The handler writes `{"request": 1}` when the model begins to answer, and `{"text": "…"}` for each piece of
+    the answer. If a request number is repeated, the answer to that request starts over.
+
+    It writes `{"tool": name, "id": id, "arguments": {…}}` for a tool call, and `{"id": id, "result": …}` for
+    its result. If the call did not succeed, the result also has an `"outcome"`, such as `"denied"`.
     """
 
     async def handle(ctx: RunContext[Any], events: AsyncIterable[AgentStreamEvent]) -> None:

@@ -29,16 +29,17 @@ from django_durable.agents.usage import record_tool_usage
 from django_durable.exceptions import StepRetriesExhausted
 
 REFUSALS = frozenset({400, 401, 402, 403, 404, 413, 422})  # HTTP statuses that a retry would get again
-LONGEST_DELAY = 600.0  # seconds between two tries, whatever a provider asks for
+LONGEST_DELAY = 600.0  # the maximum seconds between attempts, even if a provider asks for more
 
 AgentOperation = Callable[[], Awaitable[Any]]
 
 
 @dataclass(frozen=True, slots=True)
 class StepOptions:
-    """The retries of an operation, and its timeout per attempt in seconds (None for no timeout).
+    """The retry settings of an operation, and its timeout per attempt in seconds (None for no timeout).
 
-    A retry waits as long as the provider asks, or else for `interval`, which doubles each time.
+    A retry waits for as long as the provider asks. If the provider does not say, it waits for `interval`
+    seconds, doubling the wait after each attempt.
     """
 
     max_attempts: int = 1
@@ -57,7 +58,10 @@ FIVE_TIMES = StepOptions(max_attempts=5)
 async def run_as_step(
     name: str, operation: AgentOperation, options: StepOptions = ONCE, *, run_id: str | None = None
 ) -> Any:
-    """Run the operation as a step. Its last error is raised unwrapped, because fallback models check it."""
+    """Run the operation as a step.
+
+    If every attempt fails, raise the last error unwrapped, because fallback models inspect it.
+    """
     try:
         with calls_of(name, run_id):
             return await _step(name, options)(operation)
@@ -67,7 +71,7 @@ async def run_as_step(
 
 @cache
 def _step(name: str, options: StepOptions) -> Callable[[AgentOperation], Awaitable[Any]]:
-    """Build a step that takes the operation as an argument, which works as arguments are not stored."""
+    """Build a step that takes the operation as its argument. Step arguments are not stored, so this works."""
 
     @step(
         name=name,

@@ -13,18 +13,18 @@ from pydantic_ai.concurrency import AbstractConcurrencyLimiter
 from django_durable.workflows.runtime.context import untimed
 from django_durable.workflows.runtime.threads import in_thread
 
-REFRESH = 5.0  # the most seconds until a changed limit is noticed
+REFRESH = 5.0  # the maximum seconds until a changed limit takes effect
 
 
 @dataclass(slots=True)
 class WaitingRequests:
-    """The requests of this process that wait for one provider; only the first queries the database."""
+    """The requests in this process that are waiting for one provider. Only the first queries the database."""
 
     front: asyncio.Lock = field(default_factory=asyncio.Lock)
     unlimited_until: float = -math.inf
 
     async def is_open(self, provider: str) -> bool:
-        """Whether the first request may start; if not, sleep until another try is worthwhile."""
+        """Return whether the first request may start. If it may not, sleep until it is worth trying again."""
         if time.monotonic() < self.unlimited_until:
             return True
         seconds = await in_thread(lambda: _take_start(provider))
@@ -35,7 +35,7 @@ class WaitingRequests:
 
 
 def _take_start(provider: str) -> float | None:
-    # needs the models, which may not be loaded when this module is
+    # These imports need the models, which may not be loaded yet when this module is imported.
     from django_durable.claims.rates import take_start
     from django_durable.database import routing
 

@@ -1,7 +1,8 @@
 """Gives agent runs and their durable calls names that stay the same in every replay.
 
-An agent makes nearly all its calls in tasks of its own, and each capability may start more of them. So the
-record of a call is found by a key: which run of which agent, which tool call, and which operation.
+An agent makes nearly all of its calls in its own asyncio tasks, and each capability may start more tasks. The
+record of a call is therefore looked up by a key that identifies the agent run, the tool call and the
+operation.
 """
 
 from __future__ import annotations
@@ -11,7 +12,8 @@ from collections import Counter
 from contextlib import AbstractContextManager
 from weakref import WeakKeyDictionary
 
-from pydantic_ai._run_context import get_current_run_context  # its own engines find the run by it, too
+# This module is private, but pydantic-ai's own durable engines also use it to find the current run.
+from pydantic_ai._run_context import get_current_run_context
 
 from django_durable import keyed
 from django_durable.core.validators import MAX_BYTES
@@ -22,7 +24,7 @@ _begun: WeakKeyDictionary[Numbering, Counter[str]] = WeakKeyDictionary()  # runs
 
 
 def new_run_id(agent: str) -> str | None:
-    """Return the id for a new run of the agent; None outside a workflow body.
+    """Return the id for a new run of the agent, or None outside a workflow body.
 
     Runs are numbered per asyncio task, so concurrent runs keep their ids in a replay.
     """
@@ -43,7 +45,7 @@ def calls_of(operation: str, run_id: str | None = None) -> AbstractContextManage
 def _key(operation: str, run_id: str | None) -> str:
     workflow, run = current(), get_current_run_context()
     run_id = run_id or (run.run_id if run else None) or ""
-    if workflow is not None:  # a fork has another id, and the same record
+    if workflow is not None:  # A fork has a different id, but must find the same records.
         run_id = run_id.removeprefix(f"{workflow.run.id}:")
     tool_call = run.tool_call_id if run else None
     key = " ".join(filter(None, (run_id, tool_call, operation)))

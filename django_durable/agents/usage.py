@@ -18,7 +18,7 @@ from django_durable.workflows.replay.numbering import Numbering
 from django_durable.workflows.runtime.context import WorkflowContext, current
 from django_durable.workflows.runtime.threads import in_thread
 
-PAUSE = 10.0  # seconds between two writes while an agent works
+PAUSE = 10.0  # seconds between writes while an agent is running
 
 COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
@@ -41,7 +41,10 @@ _used: WeakKeyDictionary[Numbering, UsageTotals] = WeakKeyDictionary()
 
 
 async def keep_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
-    """Save the usage periodically, and at once with `has_ended`: the agent finished or is suspended."""
+    """Save the usage if PAUSE seconds have passed since the last write.
+
+    With `has_ended`, which means that the agent has finished or is suspended, save it immediately.
+    """
     workflow = current()
     if workflow is None or workflow.is_dry_run:
         return
@@ -53,17 +56,17 @@ async def keep_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
 
 
 async def record_tool_usage(call_tool: Callable[[Any], Awaitable[Any]], params: Any) -> Any:
-    """Call a tool, and record in its result what it added to `ctx.usage`, as by running a second agent.
+    """Call a tool, and record in its result what it added to `ctx.usage`, such as a second agent's usage.
 
-    The tool gets a copy of the usage, which keeps concurrent tools apart. pydantic-ai adds the recorded
-    difference to the run's usage, both now and in every replay.
+    The tool gets a copy of the usage, so that concurrent tools do not affect each other. pydantic-ai adds the
+    recorded difference to the run's usage, both now and in every replay.
     """
     shared: RunUsage = params.ctx.usage
     before, own = copy(shared), copy(shared)
     try:
         result = await call_tool(replace(params, ctx=replace(params.ctx, usage=own)))
     except BaseException:
-        shared.incr(own - before)  # there is no result to record it in
+        shared.incr(own - before)  # There is no result to record the usage in.
         raise
     return result if own == before else replace(result, usage_delta=own - before)
 
