@@ -45,7 +45,10 @@ def length(text: str) -> timedelta:
 
 
 def instant(text: str) -> datetime:
-    """Parse a time argument: `now`, a duration ago, or a date or datetime in the project's time zone."""
+    """Parse a time argument.
+
+    It can be `now`, a duration before now, or a date or datetime in the project's time zone.
+    """
     if text == "now":
         return datetime.now(UTC)
     if is_written_as_length(text):
@@ -69,7 +72,7 @@ def shown(moment: datetime | None) -> str | None:
 
 
 def ago(since: timedelta | None) -> str | None:
-    """Format a duration in its largest unit only, which is easy to scan in a column: `3 h`."""
+    """Format a duration in its largest unit only, such as `3 h`, so that a column is easy to scan."""
     if since is None:
         return None
     for name, unit in LARGEST_FIRST:
@@ -122,11 +125,10 @@ class SelectedRuns:
         return rows
 
     def batches(self) -> Iterator[list[str]]:
-        """Yield batches of ids, each run once, even if the subcommand changes the filtered columns."""
+        """Yield the ids in batches. Each appears once, even if the subcommand changes a filtered column."""
         given = self.ids
-        if (
-            self._verb == "fork" and not given
-        ):  # read them all first, because the copies match the filters too
+        if self._verb == "fork" and not given:
+            # Read all of the ids first, because the forks will match the filters too.
             given = list(self.rows().order_by("pk").values_list("pk", flat=True))
         if given or self._verb == "fork":
             yield from (given[start : start + BATCH] for start in range(0, len(given), BATCH))
@@ -155,7 +157,7 @@ def _attribute(text: str) -> tuple[str, Any]:
 
 
 def plain(text: str) -> Any:
-    """Parse JSON such as 7, true or [1, 2]; return any other text unchanged."""
+    """Parse JSON such as 7, true or [1, 2]. Return any other string unchanged."""
     try:
         return json.loads(text)
     except ValueError:

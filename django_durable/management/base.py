@@ -1,4 +1,4 @@
-"""The base class of the commands: their database, their errors and their output."""
+"""The base class for the management commands, and helpers for their database, errors and output."""
 
 from __future__ import annotations
 
@@ -76,9 +76,9 @@ class EscapedOutput(OutputWrapper):
 
 
 class DurableCommand(BaseCommand):
-    """A command whose subclasses implement `work()`; the package's errors become a CommandError."""
+    """A command whose subclasses implement `work()`. This package's errors are raised as CommandError."""
 
-    requires_system_checks = ["durable"]  # other checks may query a database that is down
+    requires_system_checks = ["durable"]  # Other checks may query a database that is down.
 
     def handle(self, *args: Any, **options: Any) -> None:
         self.stdout, self.stderr = EscapedOutput(self.stdout), EscapedOutput(self.stderr)

@@ -30,7 +30,8 @@ PARTS: dict[str, type[models.Model]] = {
 }
 BAD_VALUE = (OverflowError, RecursionError, TypeError, ValueError)
 KEYS_OF_PARTS = {"id", "workflow_id"}
-# Columns that tie a run to its queue position, its worker and its wait; they mean nothing elsewhere.
+# These columns tie a run to its queue position, its worker and its wait. They would be meaningless where the
+# run is imported.
 OF_THIS_PLACE = {
     *(
         "seq",
@@ -64,7 +65,7 @@ def read_document(path: str) -> dict[str, Any]:
     """Read an exported run from a file, or from standard input for "-", in UTF-8, UTF-16 or UTF-32."""
     try:
         text = sys.stdin.buffer.read() if path == "-" else Path(path).read_bytes()
-        document = json.loads(text)  # detects the encoding from the first bytes
+        document = json.loads(text)  # json.loads() detects the encoding from the first bytes.
     except OSError as error:
         raise CommandError(f"{path} cannot be read: {error.strerror}") from None
     except UnicodeDecodeError:
@@ -127,7 +128,7 @@ def _row(model: type[models.Model], columns: dict[str, Any], without: set[str], 
 
 
 def _read(field: Any, given: Any) -> Any:
-    """Convert a column, and reject values that PostgreSQL accepts but that would break the row's readers."""
+    """Convert a column value, rejecting any that PostgreSQL accepts but that would break reading the row."""
     value = given if isinstance(field, models.JSONField) else field.to_python(given)
     if field.default is dict and not isinstance(value, dict):
         raise ValueError(f"{field.name} must be a JSON object")

@@ -70,7 +70,7 @@ def _columns(char: str) -> int:
 
 
 class ProgressBar:
-    """Redraws one line of a terminal, and wipes it at the end."""
+    """A progress bar that redraws one line of the terminal, and clears the line at the end."""
 
     def __init__(self, total: int, out: Any, *, shown_after: float = SHOWN_AFTER) -> None:
         self.total = total
@@ -98,7 +98,8 @@ class ProgressBar:
         return f"[{'#' * filled}{'.' * (WIDTH - filled)}] {part:4.0%}  {self.done:,} of {self.total:,}"
 
     def _write(self, text: str) -> None:
-        # As the ending, the text is not escaped. `str` as the style avoids the error colour of stderr.
+        # Pass the text as `ending` so that it is not escaped, and `str` as the style function so that it does
+        # not get stderr's error colour.
         self._out.write("", str, ending=text)
         self._out.flush()
 
@@ -117,7 +118,10 @@ def facts(run: WorkflowStatus) -> dict[str, Any]:
 
 
 def describe(run: WorkflowStatus) -> Iterator[str]:
-    """Yield the lines about a run: summary, reasons to wait, steps, and the error last, to be seen first."""
+    """Yield the lines that describe a run: a summary, why it is waiting, its steps and its error.
+
+    The error comes last, because the end of the output is what the user sees first.
+    """
     yield f"{printable(run.name)}  {printable(run.pk)}"
     yield f"{LABELS[Status(run.status)]}, queue {printable(run.queue)}, " + ", ".join(
         f"{name} {shown(getattr(run, column))}" for name, column in MOMENTS.items() if getattr(run, column)
@@ -147,7 +151,7 @@ def failure(error: str, workflow: str) -> list[str]:
 def _occurrence(stored: Any) -> str | None:
     try:
         return shown(datetime.fromisoformat(stored))
-    except (OverflowError, TypeError, ValueError):  # an imported run can have any headers
+    except (OverflowError, TypeError, ValueError):  # An imported run can have arbitrary headers.
         return f"{stored}"
 
 

@@ -55,7 +55,8 @@ class Command(DurableCommand):
             added = target.enqueue(**_arguments(options["arguments"]))
         except TypeError as error:
             raise CommandError(str(error)) from None
-        run = added if isinstance(added, Handle) else control.handle(added.id)  # a task gives its result
+        # Enqueueing a task returns a TaskResult instead of a Handle.
+        run = added if isinstance(added, Handle) else control.handle(added.id)
         self.stdout.write(run.id)
         if options["wait"] is not None:
             result = _result(run, options["wait"])

@@ -1,4 +1,4 @@
-"""Check the health of the queues for a probe: exit with 0, or with 1 and the reasons."""
+"""Check the health of the queues for a probe. Exit with 0 if they are healthy, or with 1 and the reasons."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from django_durable.management.output import printable
 
 
 class Command(BaseCommand):
-    requires_system_checks = []  # a probe runs often and reports problems itself
+    requires_system_checks = []  # A probe runs often and reports problems itself.
     help = "Exit 1 with the reasons if no worker is alive, or runs are stuck."
 
     def add_arguments(self, parser: CommandParser) -> None:

@@ -15,7 +15,7 @@ from django_durable.management.output import printable, table
 from django_durable.models import Limit
 from django_durable.models.limit import LimitInUse
 
-NONE = "none"  # takes a limit away
+NONE = "none"  # the value that removes a limit
 HEADS = ("key", "running", "max", "starts", "max", "within", "waiting")
 GIVEN = {"running": "max_running", "starts": "max_starts", "per": "per"}
 

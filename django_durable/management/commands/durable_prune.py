@@ -1,4 +1,4 @@
-"""Delete runs that ended long ago, now rather than when a worker comes to it."""
+"""Delete old runs now, without waiting for a worker to prune them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Run a recorded workflow here against its checkpoints, writing nothing, and show where it diverges."""
+"""Replay a run against its checkpoints in this process, writing nothing, and show where it diverges."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Find runs and see what they did; cancel, resume, retry, fork, delete, export and import them."""
+"""List, inspect, cancel, resume, retry, fork, delete, export and import runs."""
 
 from __future__ import annotations
 
@@ -101,7 +101,7 @@ class Command(DurableCommand):
                 changed += self._one_batch(verb, ids, options)
                 progress.advance(len(ids))
         self.stdout.write(f"{changed:,} {done}")
-        if (left := total - changed) > 0:  # a cascade changes more than were chosen
+        if (left := total - changed) > 0:  # A cascade can change more runs than were selected.
             why = "their status does not allow it, or they do not exist"
             self.stderr.write(f"{left:,} left as they were: {why}", self.style.WARNING)
 
@@ -115,7 +115,7 @@ class Command(DurableCommand):
         except TransitionRefused:
             if options["ids"]:
                 raise
-            return 0  # the only run of the batch changed its status meanwhile
+            return 0  # The batch had only one run, and its status has changed since it was selected.
         if options["ids"] and verb == "fork":
             self.stdout.write("\n".join(map(printable, changed)))
         return len(changed)

@@ -1,4 +1,4 @@
-"""List schedules and their next times; run, pause, resume, delete and backfill them."""
+"""List schedules and their next times, and run, pause, resume, delete or backfill them."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ class Command(DurableCommand):
             getattr(self, f"_{verb.replace('-', '_')}")(using, options)
 
     def _list(self, using: str, options: dict[str, Any]) -> None:
-        sync(using, only_missing=True)  # create newly declared schedules, as a starting worker does
+        sync(using, only_missing=True)  # Create newly declared schedules, as a worker does at startup.
         rows = list(Schedule.objects.using(using))
         if options["format"] == "json":
             self.stdout.write(json.dumps([_facts(row) for row in rows]))
@@ -134,7 +134,7 @@ def _next(row: Schedule) -> str | None:
 
 
 def _on_its_clock(row: Schedule, moment: datetime | None) -> str | None:
-    """Format a time in the schedule's zone; use UTC for a broken schedule, whose zone may be invalid."""
+    """Format a time in the schedule's time zone. Use UTC for a broken schedule, whose zone may be invalid."""
     if moment is None:
         return None
     local = aware(moment).astimezone(time_zone(row.zone) if row.problem is None else UTC)

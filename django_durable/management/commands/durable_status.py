@@ -21,9 +21,9 @@ from django_durable.models import Executor, WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
 
-MOST_COUNTED = 10_000  # failures that are counted
+MOST_COUNTED = 10_000  # the maximum number of failures counted
 MOST_FAILURES = 10
-MOST_WORKERS = 20  # only the newest are shown
+MOST_WORKERS = 20  # Only the newest workers are shown.
 CLEAR = "\x1b[H\x1b[2J"
 QUEUES = ("queue", "queued", "oldest", "running", "limit", "workers")
 WORKERS = ("worker", "running", "since", "release", "queues")
@@ -62,12 +62,12 @@ class Command(DurableCommand):
             return
         text = "\n".join(_lines(now))
         if options["watch"] is not None and self.stdout.isatty():
-            self.stdout.write("", ending=CLEAR)  # only the message is escaped
+            self.stdout.write("", ending=CLEAR)  # The ending is not escaped, unlike the message.
         self.stdout.write(text)
 
 
 def status(using: str) -> dict[str, Any]:
-    """Return the status as JSON values; durations are in seconds, and counts are capped at 100,000."""
+    """Return the status as JSON values. Durations are in seconds, and counts are capped at 100,000."""
     workers = AbleWorkers(using)
     return {
         "workers": _workers(workers.alive, using),

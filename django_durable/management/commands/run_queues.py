@@ -1,4 +1,4 @@
-"""`manage.py run_queues`: work on the queues until the process is stopped."""
+"""The `run_queues` command, which executes runs from the queues until the process is stopped."""
 
 from __future__ import annotations
 
@@ -51,10 +51,10 @@ class Command(BaseCommand):
         super().__init__(*args, **kwargs)
         self.requests = StopRequests()
         self.unchecked = ""  # the reason, if the system checks were skipped
-        self._may_reload = False  # stays off under call_command()
+        self._may_reload = False  # This stays False under call_command().
 
     def run_from_argv(self, argv: list[str]) -> None:
-        self.requests.install()  # first, so that a stop signal during startup is not lost
+        self.requests.install()  # Do this first, so that a stop signal during startup is not lost.
         self._may_reload = True
         newest, *older = gc.get_threshold()
         if 0 < newest < NEW_OBJECTS:
@@ -63,17 +63,17 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: CommandParser) -> None:
         add_arguments(parser)
-        parser.set_defaults(verbosity=None)  # so that only an explicit level overrides LOGGING
+        parser.set_defaults(verbosity=None)  # Only an explicit verbosity overrides LOGGING.
 
     def check(self, *args: Any, **kwargs: Any) -> None:
-        """Run the system checks, but skip them if the database is down: the worker waits for it."""
+        """Run the system checks. Skip them if the database is down, because the worker will wait for it."""
         _require_driver()
         bound_waits(*_postgres_aliases())
         try:
             super().check(*args, **{"databases": _postgres_aliases(), **kwargs})
         except (OperationalError, ProgrammingError) as error:
             if isinstance(error, ProgrammingError) and code_of(error) is not None:
-                raise  # the server is up and rejected a check's query
+                raise  # The server is up, and it rejected a check's query.
             self.unchecked = first_line(error)
         except ImproperlyConfigured as error:
             raise CommandError(first_line(error)) from None
@@ -98,7 +98,7 @@ class Command(BaseCommand):
         return bool(self._may_reload and django_settings.DEBUG) if wanted is None else bool(wanted)
 
     def _worker(self, options: dict[str, Any]) -> ExitStatus:
-        # these imports need the driver, which has been checked by now
+        # These imports need the database driver, which has been checked by now.
         from django_durable.worker.startup import TooFewConnections, within_budget
         from django_durable.worker.worker import Worker
 
@@ -108,7 +108,7 @@ class Command(BaseCommand):
             parsed = within_budget(parsed)
         except TooFewConnections as error:
             raise CommandError(str(error)) from None
-        except OperationalError as error:  # the database is down; the worker waits for it
+        except OperationalError as error:  # The database is down, and the worker will wait for it.
             logger.warning("could not count the available connections: %s", first_line(error))
         _close_idle_connections()
         if options["child"]:
@@ -142,9 +142,10 @@ class Command(BaseCommand):
         return ExitStatus(parent.run(), is_hung=False)
 
     def _require_databases(self, using: str, *, waits: bool) -> None:
-        """Fail now if a database is misconfigured or not migrated; the worker waits for one that is down.
+        """Raise CommandError if a database is misconfigured or not migrated.
 
-        With `waits`, first wait for a `migrate` that was started at the same time.
+        A database that is down is not an error, because the worker will wait for it. If `waits` is true,
+        first wait for a `migrate` that was started at the same time.
         """
         for alias in dict.fromkeys((using, routing.for_listening(using))):
             require_postgres(alias)
@@ -152,7 +153,7 @@ class Command(BaseCommand):
                 raise CommandError(f"the database {alias!r} cannot be used as it is configured: {reason}")
         if waits:
             await_migrations(using, self.requests)
-        with suppress(DatabaseError, InterfaceError):  # the database is down, or denies the query
+        with suppress(DatabaseError, InterfaceError):  # The database is down, or it denies the query.
             if missing := missing_migrations(using):
                 option = "" if using == DEFAULT_DB_ALIAS else f" --database {using}"
                 raise CommandError(NOT_MIGRATED.format(using, missing[0], option))
@@ -183,7 +184,7 @@ def _serve_metrics(port: int) -> None:
 
 
 def _parse_options(options: dict[str, Any]) -> WorkerOptions:
-    from django_durable.worker.worker import refuse_gevent  # needs the driver
+    from django_durable.worker.worker import refuse_gevent  # This import needs the database driver.
 
     try:
         refuse_gevent()
@@ -198,7 +199,7 @@ def _require_driver() -> None:
 
 
 def _exit(exit_status: ExitStatus) -> None:
-    """Exit with the status code, by os._exit() if hung threads would block a normal exit."""
+    """Exit with the status code. Use os._exit() if hung threads would block a normal exit."""
     if exit_status.is_hung:
         logging.shutdown()
         sys.stdout.flush()
