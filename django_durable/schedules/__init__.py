@@ -1,6 +1,7 @@
 """Schedules start workflows at set times. Declare them with `@schedule`, or create them at run time.
 
-`from django_durable import schedules` and then `schedules.set(…)`, `schedules.pause(…)`, and so on.
+To manage schedules at run time, use `from django_durable import schedules` and call `schedules.set()`,
+`schedules.pause()` and so on.
 """
 
 from __future__ import annotations

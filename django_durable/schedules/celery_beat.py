@@ -1,7 +1,7 @@
 """Imports the periodic tasks of django-celery-beat, and disables them there so that none runs twice.
 
-A row is imported only if the schedule does what beat would have done (see `ModelEntry` in its source). Any
-other row stays enabled, and the result gives the reason.
+A task is imported only if a schedule can do what beat would have done (see `ModelEntry` in beat's source).
+Any other task stays enabled, and its result gives the reason.
 """
 
 from __future__ import annotations
@@ -29,7 +29,8 @@ from django_durable.schedules.management import set_schedule, upcoming, why_not_
 
 APP = "django_celery_beat"
 CELERY_CLEANUP_TASK = "celery.backend_cleanup"
-LONG_NAME = re.compile(r"([a-z]{3})[a-z]+", re.IGNORECASE)  # Celery reads "monday", cron "mon"
+# Celery accepts long names such as "monday", but cron accepts only "mon".
+LONG_NAME = re.compile(r"([a-z]{3})[a-z]+", re.IGNORECASE)
 BROKER_OPTIONS = {
     "exchange": "set its queue instead",
     "routing_key": "set its queue instead",
@@ -38,7 +39,7 @@ BROKER_OPTIONS = {
 
 
 class ImportResult(NamedTuple):
-    """What became of one periodic task."""
+    """The result of importing one periodic task."""
 
     name: str
     is_imported: bool
@@ -46,7 +47,10 @@ class ImportResult(NamedTuple):
 
 
 def import_tasks(using: str, *, dry_run: bool = False) -> list[ImportResult]:
-    """Create a schedule for each enabled periodic task. Raises InvalidOption if the app is missing."""
+    """Create a schedule for each enabled periodic task.
+
+    Raise InvalidOption if django-celery-beat is not installed.
+    """
     if not apps.is_installed(APP):
         raise InvalidOption(f"{APP!r} is not in INSTALLED_APPS; keep it there until its tasks are taken over")
     rows = apps.get_model(APP, "PeriodicTask").objects.filter(enabled=True).order_by("name")
@@ -54,7 +58,8 @@ def import_tasks(using: str, *, dry_run: bool = False) -> list[ImportResult]:
 
 
 def _import_task(row: Any, using: str, dry_run: bool) -> ImportResult:
-    databases = dict.fromkeys((using, *routing.visible()))  # the schedule is saved in its queue's database
+    # The schedule is saved in the database of its queue, which may differ from `using`.
+    databases = dict.fromkeys((using, *routing.visible()))
     try:
         with ExitStack() as transactions:
             for alias in databases:
@@ -82,7 +87,7 @@ def _create_schedule(row: Any) -> Schedule:
         if schedule.interval is not None:
             schedule.origin = last_run.replace(microsecond=0)
             schedule.save(update_fields=["origin"])
-        # This is saved on its own, because the table's trigger resets it whenever the timing changes.
+        # Save `starts_after` separately, because the table's trigger resets it whenever the timing changes.
         schedule.starts_after = last_run
         schedule.save(update_fields=["starts_after"])
     return schedule
@@ -119,7 +124,7 @@ def _read_target(row: Any, call: Call) -> Target:
     if not workflows.get(row.task).schedulable:
         raise InvalidOption(why_not_schedulable(row.task))
     target = target_of(row.task, call)
-    if row.expire_seconds:  # beat reads 0 as no expiry
+    if row.expire_seconds:  # Beat treats 0 as no expiry.
         target.options = target.options.changed(expires_in=timedelta(seconds=row.expire_seconds))
     if row.queue:
         target.options = target.options.changed(queue=row.queue)
@@ -163,7 +168,7 @@ def _is_zone_aware() -> bool:
 
 
 def _read_zone(crontab: Any) -> str:
-    """Return the crontab's time zone, or Celery's if beat is set to ignore the former."""
+    """Return the crontab's time zone, or Celery's if beat is configured to ignore the crontab's."""
     if _is_zone_aware():
         return str(crontab.timezone)
     zone = getattr(settings, "CELERY_TIMEZONE", None) or import_module("celery").current_app.conf.timezone
@@ -182,5 +187,5 @@ def _read_last_run(row: Any) -> datetime | None:
     last_run = aware(row.last_run_at)
     if _is_zone_aware():
         return last_run
-    # Beat saved a naive time in UTC, which Django took for local time.
+    # Beat saved a naive UTC time, which Django interpreted as local time.
     return last_run.astimezone(get_default_timezone()).replace(tzinfo=UTC)

@@ -1,4 +1,4 @@
-"""The decorator `@schedule`, its targets, and the occurrence that started a run."""
+"""The `@schedule` decorator, its targets, and the occurrence that started a run."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from django_durable.exceptions.messages import quoted
 from django_durable.registry import Call, WorkflowDeclaration, workflows
 from django_durable.workflows.runtime.context import enclosing_workflow
 
-LONGEST_NAME = 200  # bytes; a run's id must fit the name and a timestamp
+LONGEST_NAME = 200  # in bytes, because a run's id must hold the name and a timestamp
 CATCH_UP = ("none", "latest", "all")
 
 
@@ -87,9 +87,10 @@ def schedule(
 ) -> Callable[[S], S]:
     """Start the decorated workflow or task on a `cron` or `every` schedule, once across all workers.
 
-    `timezone` defaults to the project's. `catch_up` handles times at which no worker ran: "none" skips them,
-    "latest" runs the last one, "all" runs each. `jitter` is the longest random delay of a run. Several
-    schedules of one workflow each need a `name`.
+    `timezone` defaults to the project's time zone. `catch_up` decides what happens to occurrences that were
+    missed while no worker was running: "none" skips them, "latest" runs the last one, and "all" runs each of
+    them. `jitter` is the maximum random delay of a run. If a workflow has several schedules, each needs its
+    own `name`.
     """
 
     def declare(target: S) -> S:
@@ -114,7 +115,7 @@ def schedule(
 
 
 def _checked(target: Any, call: Call) -> tuple[Schedulable, Source]:
-    """Return what the schedule starts and its source; raises TypeError if the arguments do not fit."""
+    """Return what the schedule starts, and its source. Raise TypeError if the arguments do not match."""
     if hasattr(target, "as_scheduled"):
         task = target.as_scheduled(*call)
         return task, task
@@ -129,7 +130,7 @@ def _checked(target: Any, call: Call) -> tuple[Schedulable, Source]:
 
 
 def _add(new: DeclaredSchedule) -> None:
-    """Register a schedule; a duplicate name is an error unless its module is being reloaded."""
+    """Register a schedule. A duplicate name is an error unless its module is being reloaded."""
     old = declared.get(new.name)
     if old is not None:
         one, other = old.source, new.source
@@ -150,9 +151,13 @@ class Target:
 
 
 def target_of(given: Any, call: Call) -> Target:
-    """Resolve a target; raises UnknownWorkflow, or TypeError for a wrong object or wrong arguments."""
+    """Resolve a workflow, a task or the name of either to a Target.
+
+    Raise UnknownWorkflow for an unknown name, and TypeError for any other object or for arguments that do not
+    match.
+    """
     found = workflows.get(given) if isinstance(given, str) else given
-    if hasattr(found, "as_scheduled"):  # a task, whose keys depend on the call
+    if hasattr(found, "as_scheduled"):  # The keys of a task depend on its arguments.
         found = found.as_scheduled(*call)
     declaration = getattr(found, "declaration", found)
     if not isinstance(declaration, WorkflowDeclaration):
@@ -166,7 +171,7 @@ def target_of(given: Any, call: Call) -> Target:
 def occurrence() -> datetime | None:
     """Return the time, in UTC, for which the current run was scheduled, even if it started late.
 
-    Returns None if no schedule started the run.
+    Return None if the run was not started by a schedule.
     """
     context = enclosing_workflow()
     timestamp = None if context is None else json.loads(context.run.headers).get("occurrence")

@@ -1,7 +1,7 @@
-"""Starts the runs of due schedules, once each, however many workers there are.
+"""Starts one run for each due occurrence of a schedule, regardless of the number of workers.
 
-The worker that locks a schedule enqueues its run and notes the next occurrence in one transaction. The id of
-the run is made of the schedule's name and the occurrence, so that nothing could start it twice.
+The worker that locks a schedule enqueues its run and records the next occurrence in one transaction. The
+run's id consists of the schedule's name and the occurrence, so the run cannot be started twice.
 """
 
 from __future__ import annotations
@@ -36,15 +36,15 @@ from django_durable.schedules.sync import declared_elsewhere
 
 BATCH = 500  # schedules in one transaction
 MOST_AT_ONCE = 1000  # missed occurrences of one schedule that one transaction catches up on
-ON_TIME = timedelta(seconds=5)  # an occurrence that is more overdue counts as missed
-PUT_OFF = 60.0  # seconds until this worker retries a schedule that raised
+ON_TIME = timedelta(seconds=5)  # An occurrence that is later than this counts as missed.
+PUT_OFF = 60.0  # seconds until this worker retries a schedule that raised an error
 NO_SCHEDULES: dict[str, list[str]] = {"declared": [], "opened": [], "put_off": []}
 
 logger = logging.getLogger("django_durable.schedules")
 
 
 class DueSchedule(NamedTuple):
-    """The locked row of a due schedule; `now` is the database's time."""
+    """The locked row of a due schedule. `now` is the database's current time."""
 
     name: str
     workflow: str
@@ -74,7 +74,7 @@ class Fired(NamedTuple):
 
 
 class Scheduler:
-    """Fires due schedules. All workers may run it at once, because only one locks each schedule."""
+    """Fires due schedules. It can run in all workers at once, because only one can lock each schedule."""
 
     def __init__(self, using: str, batch: int = BATCH) -> None:
         self.using = using
@@ -84,14 +84,17 @@ class Scheduler:
 
     @property
     def may_fire(self) -> dict[str, list[str]]:
-        """The parameters of statements that look for schedules which this worker may fire."""
+        """The statement parameters that select the schedules that this worker may fire."""
         now = time.monotonic()
         self._put_off = {name: until for name, until in self._put_off.items() if until > now}
         skipped = [*self._put_off, *declared_elsewhere(self.using)]
         return {"declared": list(declared), "opened": schedulable_names(), "put_off": skipped}
 
     def run_once(self) -> int:
-        """Fire one batch of due schedules and return their number; an error in one stops no other."""
+        """Fire one batch of due schedules, and return how many there were.
+
+        An error in one schedule does not stop the others.
+        """
         try:
             return self._take(self.batch)
         except Exception as error:
@@ -165,9 +168,9 @@ def _due(row: DueSchedule, times: Times, first: datetime) -> list[datetime]:
 
 
 def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[str]:
-    """Enqueue a run per occurrence, with one statement per set of options; return the new ids.
+    """Enqueue a run for each occurrence, using one statement per set of options. Return the new ids.
 
-    `overrides` replace options of the schedules.
+    `overrides` take precedence over the options of the schedules.
     """
     groups: dict[tuple[Any, ...], list[ScheduledRun]] = defaultdict(list)
     for each in fired:
@@ -186,7 +189,7 @@ def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[s
 
 
 def _extend_expiry(row: DueSchedule, run: ScheduledRun) -> timedelta | None:
-    """Return `expires_in` plus the run's wait for its jitter, or None if it lacks one of the two."""
+    """Return `expires_in` plus the run's remaining jitter delay, or None if it has no expiry or no jitter."""
     if run.starts_at is None:
         return None
     expires_in = duration("expires_in", _read_options(row.options).expires_in)
@@ -194,7 +197,7 @@ def _extend_expiry(row: DueSchedule, run: ScheduledRun) -> timedelta | None:
 
 
 def enqueue_extra_run(row: DueSchedule, using: str) -> str:
-    """Enqueue a run for `row.now`. Raises Deduplicated if an unfinished run has its deduplication id."""
+    """Enqueue a run for `row.now`. Raise Deduplicated if an unfinished run has its deduplication id."""
     options = _options(row.workflow, row.queue, row.options, row.serialization, None)
     rejecting, queue = options.changed(on_duplicate="reject"), options.queue or DEFAULT_QUEUE
     own_id = _run(row, row.now).id

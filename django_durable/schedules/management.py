@@ -1,4 +1,4 @@
-"""Creates and changes schedules at run time: `schedules.set()`, `pause()`, `run_now()`."""
+"""Creates and changes schedules at run time: `schedules.set()`, `pause()`, `run_now()` and so on."""
 
 from __future__ import annotations
 
@@ -50,10 +50,11 @@ def set_schedule(
     catch_up: str | None = None,
     jitter: timedelta | float | None = None,
 ) -> Schedule:
-    """Create a schedule, or update the one with this name; omitted values stay unchanged.
+    """Create a schedule, or update the one with this name. Omitted values stay unchanged.
 
-    `workflow` is a workflow or a task with `schedulable=True`, its name, or what its `using()` gives. Workers
-    follow within a second, or if this is called in a transaction, after its commit. Raises InvalidSchedule.
+    `workflow` is a workflow or task with `schedulable=True`, its name, or the result of its `using()`.
+    Workers pick up the change within a second or, if it is made in a transaction, after the commit. Raise
+    InvalidSchedule if the schedule is invalid or is declared in code.
     """
     using = _database_of(name)
     with transaction.atomic(using=using):
@@ -93,7 +94,7 @@ def check(row: Schedule) -> None:
 
 
 def is_in_code(row: Schedule) -> bool:
-    """Whether workers of this release fire the schedule; another release may differ."""
+    """Return whether workers of this release fire the schedule. Those of another release may differ."""
     return row.name in declared if row.code_owned else row.workflow in schedulable_names()
 
 
@@ -104,7 +105,7 @@ def why_not_schedulable(workflow: str) -> str:
 
 
 def delete(name: str) -> bool:
-    """Delete a schedule but keep its runs; return whether it existed."""
+    """Delete a schedule but keep its runs. Return whether the schedule existed."""
     row = _rows(name).filter(pk=name).first()
     if row is None:
         return False
@@ -115,25 +116,25 @@ def delete(name: str) -> bool:
 
 
 def pause(name: str) -> bool:
-    """Pause a schedule until `resume()`; return False if it was already paused."""
+    """Pause a schedule until `resume()` is called. Return False if it was already paused."""
     row = schedule_named(name)
     return bool(_rows(name).filter(pk=row.name, paused_at__isnull=True).update(paused_at=ClockTimestamp()))
 
 
 def resume(name: str) -> bool:
-    """Resume a schedule, and skip the occurrences during its pause; return whether it was paused."""
+    """Resume a schedule, skipping the occurrences during its pause. Return whether it was paused."""
     row = schedule_named(name)
     if row.paused_at is None:
         return False
     row.paused_at = None
-    row.save(update_fields=["paused_at"])  # save() notifies the workers
+    row.save(update_fields=["paused_at"])  # save() notifies the workers.
     return True
 
 
 def run_now(name: str) -> Handle:
     """Start an extra run of a schedule now, even if it is paused.
 
-    Raises Deduplicated if the schedule's runs have a deduplication id, and one of them is unfinished.
+    Raise Deduplicated if the schedule's runs have a deduplication id and one of them is unfinished.
     """
     using, due = _database_of(name), _fired(schedule_named(name), [datetime.now(UTC)]).row
     return Handle(guarded(lambda: enqueue_extra_run(due, using)), using)
@@ -145,7 +146,7 @@ def next_times(name: str, count: int = 5) -> list[datetime]:
 
 
 def upcoming(row: Schedule, start: datetime) -> Iterator[datetime]:
-    """Yield the occurrences after `start`, without end."""
+    """Yield the occurrences after `start` indefinitely."""
     zone = time_zone(row.zone)
     while True:
         start = row.times.after(start)
@@ -153,10 +154,10 @@ def upcoming(row: Schedule, start: datetime) -> Iterator[datetime]:
 
 
 def backfill(name: str, start: datetime, end: datetime) -> int:
-    """Start a run for each past occurrence from `start` to `end` (exclusive) that has none.
+    """Start a run for each past occurrence from `start` to `end` (exclusive) that does not have one.
 
-    Returns how many are new. The runs have no deduplication id and do not expire, as either would skip
-    occurrences.
+    Return the number of new runs. The runs have no deduplication id and do not expire, because either could
+    cause occurrences to be skipped.
     """
     return sum(map(len, backfill_in_parts(schedule_named(name), start, end)))
 
@@ -172,7 +173,7 @@ def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator
 
 
 def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
-    """Return the occurrences in a range; raises InvalidOption unless all of it is in the past."""
+    """Return the occurrences in a range. Raise InvalidOption unless the whole range is in the past."""
     for what, instant in (("start", start), ("end", end)):
         if not isinstance(instant, datetime) or instant.utcoffset() is None:
             raise InvalidOption(f"{what} must be an aware datetime; it is {quoted(instant)}")
@@ -184,7 +185,7 @@ def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
 def _set_call(
     row: Schedule, workflow: Any, args: Iterable[Any] | None, kwargs: Mapping[str, Any] | None
 ) -> None:
-    """Set the schedule's workflow, options and arguments; omitted values stay unchanged."""
+    """Set the schedule's workflow, options and arguments. Omitted values stay unchanged."""
     if workflow is None and not row.workflow:
         return
     call = (
@@ -224,7 +225,10 @@ def _database_of(name: str) -> str:
 
 
 def _database_to_save(row: Schedule, using: str) -> str:
-    """Return the database of the schedule's queue; raise if that would make a second copy that fires."""
+    """Return the database of the schedule's queue.
+
+    Raise an error if saving the schedule there would create a second copy that also fires.
+    """
     if not routing.has_several():
         return using
     queue = row.queue or workflows.get(row.workflow).options.queue
@@ -242,10 +246,10 @@ def _rows(name: str) -> QuerySet[Schedule]:
 
 
 def schedule_named(name: str) -> Schedule:
-    """Return the schedule; raises Schedule.DoesNotExist, which suggests a similar name."""
+    """Return the schedule with this name, or raise Schedule.DoesNotExist, suggesting a similar name."""
     row = _rows(name).filter(pk=name).first()
     if row is None and name in declared and name not in declared_elsewhere(_database_of(name)):
-        # it was declared after the last migrate, and no worker has started since
+        # The schedule was declared after the last migrate, and no worker has started since.
         sync(_rows(name).db, only_missing=True)
         return schedule_named(name)
     if row is None:

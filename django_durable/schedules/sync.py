@@ -1,10 +1,10 @@
 """Keeps the schedule table in sync with the schedules that the code declares.
 
 Workers sync at startup and once a minute, so the new code wins after a rolling deploy. A worker does not fire
-a declared schedule that its own code lacks; the next migrate deletes the row, unless it is paused.
+a declared schedule that is missing from its own code. The next migrate deletes that row, unless it is paused.
 
-A pause is an operator's decision, so it outlasts the migrate of another service, and it follows a schedule
-that is renamed or moved to another database.
+A pause is an operator's decision, so it survives when another service runs migrate, and it carries over when
+a schedule is renamed or moved to another database.
 """
 
 from __future__ import annotations
@@ -38,14 +38,17 @@ NOT_MOVED = (
 
 
 def sync(using: str, *, only_missing: bool = False) -> int:
-    """Create missing declared schedules and, unless `only_missing`, update the rest; count the changes."""
+    """Create the declared schedules that are missing and, unless `only_missing` is true, update the rest.
+
+    Return the number of schedules that were created or updated.
+    """
     wanted = {name: columns(declared[name]) for name in sorted(declared.keys() - declared_elsewhere(using))}
     rows = Schedule.objects.using(using)
     found = {row.name: row for row in rows.filter(pk__in=wanted)} if wanted else {}
     missing = [Schedule(name=name, **values) for name, values in wanted.items() if name not in found]
     if missing:
         _inherit_pauses(missing, using)
-        rows.bulk_create(missing, ignore_conflicts=True)  # other workers may be starting at the same time
+        rows.bulk_create(missing, ignore_conflicts=True)  # Other workers may be starting at the same time.
     changed = len(missing)
     if only_missing:
         return changed
@@ -65,7 +68,7 @@ def _inherit_pauses(new_rows: list[Schedule], using: str) -> None:
 
 
 def _is_renamed(old: Schedule, new: Schedule) -> bool:
-    """Whether a declared schedule is an undeclared one under a new name."""
+    """Return whether the declared schedule `new` is the undeclared schedule `old` under a new name."""
     declaration = declared[new.name].target.declaration
     names = {declaration.name, *declaration.aliases}
     has_default_names = {old.name, new.name} <= names
@@ -84,7 +87,7 @@ def sync_after_migrate(
     try:
         columns = {field.name for field in apps.get_model("durable", "Schedule")._meta.fields}
     except LookupError:
-        return  # all migrations of the app were reversed
+        return  # All of the app's migrations were reversed.
     is_current = columns == {field.name for field in Schedule._meta.fields}
     if (
         is_current
@@ -104,7 +107,7 @@ def sync_after_migrate(
 
 
 def _move_pause(row: Schedule) -> bool:
-    """Pause the schedule in the new database of its queue; return False if that is not migrated yet."""
+    """Pause the schedule in its queue's new database. Return False if that database is not migrated yet."""
     target = routing.for_enqueue(declared[row.name].target.options.queue)
     executor = MigrationExecutor(connections[target])
     if executor.migration_plan(executor.loader.graph.leaf_nodes("durable")):
@@ -115,7 +118,7 @@ def _move_pause(row: Schedule) -> bool:
 
 
 def declared_elsewhere(using: str) -> list[str]:
-    """The declared schedules whose queues are in other databases; they must not fire in this one."""
+    """Return the declared schedules whose queues are in other databases. They must not fire in this one."""
     if not routing.has_several():
         return []
     return [
@@ -143,7 +146,7 @@ def columns(schedule: DeclaredSchedule) -> dict[str, Any]:
 
 
 def encoded_call(target: Schedulable, args: Iterable[Any], kwargs: dict[str, Any]) -> str:
-    """Serialize the arguments for the runs; raises TypeError if the function does not accept them."""
+    """Serialize the arguments for the runs. Raise TypeError if the function does not accept them."""
     given = tuple(args)
     target.declaration.check_call(given, kwargs)
     return serializer.encode_call(given, kwargs, names=target.declaration.parameters)
@@ -156,7 +159,10 @@ def own_queue(target: Schedulable) -> str | None:
 
 
 def own_options(target: Schedulable) -> dict[str, Any]:
-    """Return the options that `using()` changed, as JSON values; raises InvalidOption."""
+    """Return the options that `using()` changed, as JSON values.
+
+    Raise InvalidOption for an option that the runs of a schedule cannot share.
+    """
     defaults = target.declaration.options
     given = {
         name: getattr(target.options, name)
