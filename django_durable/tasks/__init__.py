@@ -1,4 +1,7 @@
-"""The backend of `django.tasks`: TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}."""
+"""A backend for `django.tasks`.
+
+Enable it with TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The backend that settings name in TASKS: it enqueues tasks as runs, and reads their results."""
+"""The backend for the TASKS setting. It enqueues tasks as runs, and reads their results."""
 
 from __future__ import annotations
 
@@ -37,12 +37,12 @@ from django_durable.tasks.declaration import (
 from django_durable.workflows.runtime.driver import perform, twin
 
 OPTIONS = ("id_function", *OWN_OPTIONS)
-# database functions and their Python equivalents; None means the default ids of runs
+# This maps database functions to their Python equivalents. None stands for the default run ids.
 IDS_OF_DATABASE = {"RandomUUID": uuid4, "UUID4": uuid4, "UUID7": None}
 
 
 class DurableBackend(BaseTaskBackend):
-    """Tasks become runs in the project's PostgreSQL, which `manage.py run_queues` executes."""
+    """A task backend that stores tasks as runs in PostgreSQL, for `manage.py run_queues` to execute."""
 
     task_class = DurableTask
     supports_defer = True
@@ -65,7 +65,7 @@ class DurableBackend(BaseTaskBackend):
         In a workflow body this is a recorded step and happens once. In another task it is repeated whenever
         that task runs again, as on every backend.
         """
-        # Tasks are declared before the models are loaded.
+        # Import these lazily, because tasks are declared before the models are loaded.
         from django_durable.tasks import enqueueing
         from django_durable.workflows.calls.enqueues import unrecorded_in_task_transaction
 
@@ -148,7 +148,7 @@ class DurableBackend(BaseTaskBackend):
 
 
 def _plain(arguments: Any) -> Any:
-    """Normalize arguments to their stored form; raises TypeError if they are not JSON values."""
+    """Normalize arguments to their stored form. Raise TypeError if they are not JSON values."""
     return normalize_json(arguments)
 
 

@@ -33,7 +33,7 @@ else:
 if TYPE_CHECKING:
     from typing import Any
 
-    AnyTask = Task[..., Any]  # generic for type checkers alone
+    AnyTask = Task[..., Any]  # Task is generic only for type checkers.
 else:
     AnyTask = Task
 

@@ -1,4 +1,4 @@
-"""`@task` and the task class with this backend's options."""
+"""The `@task` decorator, the task class with this backend's options, and test backends that accept them."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ KEYS = ("limit_key", "partition_key", "unique")
 OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "timeout", *KEYS)
 
 Function = Callable[..., Any]
-DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # Django 6.0 requires these
+DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # Django 6.0 requires these fields.
 
 
 class ScheduledTask:
-    """A task with its schedule's arguments. Lookups are lazy, as its module may still be loading."""
+    """A task with its schedule's arguments. Lookups are lazy, because its module may still be loading."""
 
     def __init__(self, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
         self.name = self.origin = task.module_path
@@ -45,19 +45,24 @@ class ScheduledTask:
     @property
     def options(self) -> Options:
         """The enqueue options that the task and its backend set for this call."""
-        backend: Any = self._task.get_backend()  # a DurableBackend, as only its tasks come here
+        backend: Any = self._task.get_backend()  # Only tasks of a DurableBackend reach this code.
         options: Options = backend.options_of(self._task, *self._call)
         return options.changed(id=None, on_duplicate="reject")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DurableTask(AnyTask):
-    """A task with extra options. None falls back to the backend's OPTIONS, then to no retry, timeout or key.
+    """A task with extra options.
 
-    `backoff` is a factor, or a callable (exception, task_result) that returns the seconds until the next
-    attempt, or None for no further one. Keys are texts with names of arguments in braces, as in
-    "account:{account_id}"; `unique=True` is the key of the task with all its arguments. Schedules of a
-    `schedulable` task can be made while workers run, as in the admin.
+    An option that is None falls back to the backend's OPTIONS, and then to no retries, timeout or key.
+
+    `backoff` is either a factor or a callable. The callable takes (exception, task_result) and returns the
+    seconds until the next attempt, or None to stop retrying.
+
+    Keys are strings that can contain argument names in braces, as in "account:{account_id}". With
+    `unique=True`, the key consists of the task and all of its arguments.
+
+    A `schedulable` task can be given schedules while workers are running, for example in the admin.
     """
 
     max_attempts: int | None = None
@@ -75,11 +80,11 @@ class DurableTask(AnyTask):
             schedulable_tasks.add(self.module_path)
 
     def as_scheduled(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> ScheduledTask:
-        """Prepare the task for a schedule; raises TypeError if it does not accept the arguments."""
+        """Prepare the task for a schedule. Raise TypeError if it does not accept the arguments."""
         return ScheduledTask(self, args, kwargs)
 
     def using(self, **changes: Any) -> DurableTask:
-        """Return a copy of the task with other options; None leaves an option unchanged."""
+        """Return a copy of the task with the given options. None leaves an option unchanged."""
         return replace(self, **{name: value for name, value in changes.items() if value is not None})
 
 
@@ -96,13 +101,13 @@ def check_options(task: AnyTask) -> None:
 
 
 def retry_policy(backoff: float | TaskBackOff | None, retry_on: RetryOn | None) -> RetryPolicy:
-    """Build a task's retry policy; a callable `backoff` is left to the caller."""
+    """Build a task's retry policy. If `backoff` is a callable, the caller must apply it."""
     factor = 2.0 if backoff is None or callable(backoff) else backoff
     return RetryPolicy(backoff=factor, retry_on=retry_on)
 
 
 def filled_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
-    """Fill a key template from one call. Raises TypeError if the arguments do not fit the function."""
+    """Fill a key template from a call's arguments. Raise TypeError if they do not match the function."""
     given = ["context", *args] if task.takes_context else args
     bound = get_signature(task.func).bind(*given, **kwargs)
     bound.apply_defaults()
@@ -110,7 +115,7 @@ def filled_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, 
 
 
 def key_of_call(task: AnyTask, *call: Any) -> str:
-    """Build a deduplication id from the task's path and the call; hash it if it is too long."""
+    """Build a deduplication id from the task's path and the call, hashing it if it is too long."""
     text = json.dumps([task.module_path, *call], sort_keys=True, ensure_ascii=False)
     return text if len(text.encode()) <= MAX_BYTES else sha256(text.encode()).hexdigest()
 
@@ -118,13 +123,14 @@ def key_of_call(task: AnyTask, *call: Any) -> str:
 def hash_call(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
     """Hash a call so that it does not matter whether an argument is positional, a keyword or the default.
 
-    The deduplication id cannot do this. To match the ids of earlier releases, it holds the call as written.
+    The deduplication id cannot be normalized in this way. It has to match the ids that earlier releases
+    stored, so it holds the call as it was written.
     """
     signature = get_signature(task.func)
     call: object
     try:
         bound = signature.bind(*["context"] * task.takes_context, *args, **kwargs)
-    except TypeError:  # the run fails with this error
+    except TypeError:  # The run will fail with the same error.
         call = args, kwargs
     else:
         given = bound.arguments.items()
@@ -138,7 +144,7 @@ def _is_default(value: Any, default: Any) -> bool:
     """Compare as JSON, where 1 differs from True and from 1.0."""
     try:
         return json.dumps(value, sort_keys=True) == json.dumps(default, sort_keys=True)
-    except (TypeError, ValueError):  # the parameter has no default, or one that no caller can pass
+    except (TypeError, ValueError):  # The parameter has no default, or has one that no caller can pass.
         return False
 
 
@@ -153,7 +159,7 @@ def task(*, backend: str = "default", **options: Any) -> Callable[[Function], An
 def task(
     function: Function | None = None, /, *, backend: str = "default", **options: Any
 ) -> AnyTask | Callable[[Function], AnyTask]:
-    """Declare a function of a module as a task, with or without parentheses."""
+    """Declare a module-level function as a task. The decorator works with or without parentheses."""
     if "run_after" in options:
         raise TypeError("run_after is for one call, as in my_task.using(run_after=...).enqueue()")
 
@@ -173,12 +179,12 @@ def task(
 
 
 class ImmediateBackend(contract.ImmediateBackend):
-    """Runs a task at once, where it is enqueued."""
+    """Runs each task immediately, in the process that enqueues it."""
 
     task_class = DurableTask
 
 
 class DummyBackend(contract.DummyBackend):
-    """Runs nothing, and keeps in `results` what was enqueued."""
+    """Stores enqueued tasks in `results` without running them."""
 
     task_class = DurableTask

@@ -1,4 +1,4 @@
-"""Enqueues a task in one statement, and sends the signal `task_enqueued`."""
+"""Enqueues a task in one statement, and sends the `task_enqueued` signal."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ JsonCall = tuple[list[Any], dict[str, Any]]
 def begin(
     backend: BaseTaskBackend, task: AnyTask, call: JsonCall, options: Options, *, is_unique_call: bool
 ) -> Operation:
-    """Enqueue a task: as a recorded step in a workflow body, and directly elsewhere, even in a task.
+    """Enqueue a task, as a recorded step in a workflow body and directly anywhere else, even in a task.
 
-    `is_unique_call` says that the task's deduplication id is made of its arguments.
+    `is_unique_call` is true if the task's deduplication id is built from its arguments.
     """
     name, (args, kwargs) = task.module_path, call
     headers = header(task)

@@ -41,7 +41,7 @@ from django_durable.tasks.declaration import ScheduledTask, retry_policy
 from django_durable.tasks.results import TaskNotFound, header, import_task, result_of, result_of_first_attempt
 from django_durable.workflows.runtime.context import enclosing_workflow, running_workflow
 
-DELAY = "_django_durable_delay"  # an attribute set on an error: the seconds until the next attempt
+DELAY = "_django_durable_delay"  # the attribute of an error that holds the seconds until the next attempt
 
 logger = logging.getLogger("django_durable.tasks")
 
@@ -56,12 +56,12 @@ class TaskDeclaration(BaseTaskDeclaration):
         return ScheduledTask(self.task, args, kwargs)
 
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
-        # Each entry begins with the receiver's lookup key, which is made of its id() and its sender's.
+        # Each entry begins with a lookup key, which holds the id() of the receiver and of its sender.
         receivers = [entry[0][0] for entry in task_finished.receivers]
         return isinstance(outcome, Completed) and receivers == [id(log_task_finished)]
 
     def log_finished(self, run: Run) -> None:
-        result = result_of_first_attempt(run, [], {})  # the log line has only the id, path and status
+        result = result_of_first_attempt(run, [], {})  # The log line uses only the id, path and status.
         object.__setattr__(result, "status", TaskResultStatus.SUCCESSFUL)
         task_finished.send_robust(None, task_result=result)
 
@@ -75,13 +75,16 @@ class TaskDeclaration(BaseTaskDeclaration):
             traceback = error.__traceback__
             try:
                 raise error
-            except BaseException:  # receivers, such as Django's logger, read the error from sys.exc_info()
+            except BaseException:  # Receivers, such as Django's logger, read the error from sys.exc_info().
                 error.__traceback__ = traceback
                 _send(task_finished, result)
 
 
 class TaskRetries(RetryPolicy):
-    """Reports what `TaskAttempt._delay` decided when it caught the error and had the TaskResult."""
+    """A retry policy that returns the decision that `TaskAttempt._delay()` has already made.
+
+    The decision is made when the error is caught, because the TaskResult is available at that point.
+    """
 
     def allows(self, error: BaseException) -> bool:
         return DELAY in vars(error)
@@ -91,7 +94,7 @@ class TaskRetries(RetryPolicy):
 
 
 def find_task(name: str) -> TaskDeclaration | None:
-    """Import the task at this dotted path and return its declaration; None if there is no such task."""
+    """Import the task at this dotted path and return its declaration, or None if there is no such task."""
     if "." not in name or name.partition(".")[0] in sys.stdlib_module_names:
         return None
     try:
@@ -153,7 +156,7 @@ def _async_body(task: AnyTask) -> Callable[..., Any]:
 
 
 class TaskAttempt:
-    """One attempt of a task; it sends `task_started`, and decides on a retry."""
+    """One attempt of a task. It sends `task_started`, and decides whether to retry after an error."""
 
     def __init__(self, task: AnyTask, run: Run, result: TaskResult[..., Any]) -> None:
         self.task = task
@@ -166,7 +169,7 @@ class TaskAttempt:
         within = enclosing_workflow()
         assert within is not None, "a task's body is called by a worker"
         run = within.run
-        if run.attempt:  # earlier attempts are stored in the row
+        if run.attempt:  # Earlier attempts are stored in the run's row.
             result = result_of(WorkflowStatus.objects.using(routing.current()).get(pk=run.id))
         else:
             result = result_of_first_attempt(run, list(args), kwargs)
@@ -179,7 +182,10 @@ class TaskAttempt:
         return (TaskContext(task_result=self.result),) if self.task.takes_context else ()
 
     def returned(self, value: Any) -> Any:
-        """Return the value as it is stored. If that fails, the work is done, so the task is not retried."""
+        """Return the value in its stored form.
+
+        If the value cannot be serialized, the task fails without a retry, because its work is already done.
+        """
         try:
             return normalize_json(value)
         except (TypeError, ValueError) as refused:
@@ -214,7 +220,7 @@ class TaskAttempt:
         return RetryPolicy(backoff=lambda *_: custom, max_interval=LONGEST_INTERVAL).delay(failures, error)
 
     def _option(self, name: str) -> Any:
-        option = getattr(self.backend, "option", None)  # other backends have none
+        option = getattr(self.backend, "option", None)  # Other backends have no option() method.
         return option(self.task, name) if option is not None else None
 
 

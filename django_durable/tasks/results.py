@@ -35,7 +35,7 @@ STATUSES: Mapping[str, TaskResultStatus] = {
 
 
 class TaskNotFound(ImportError):
-    """A module exists, but has no task of that name."""
+    """The module exists, but has no task with that name."""
 
 
 def header(task: AnyTask) -> dict[str, Any]:
@@ -45,7 +45,7 @@ def header(task: AnyTask) -> dict[str, Any]:
 
 
 def result_of(run: WorkflowStatus) -> TaskResult[..., Any]:
-    """Build the TaskResult of a run; raises ImportError if this release lacks the task."""
+    """Build the TaskResult of a run. Raise ImportError if the task does not exist in this release."""
     task = _task_of(run.name, run.queue, run.priority, run.headers)
     args, kwargs = serializer.decode_call(run.input, run.serialization)
     failed = run.failed_attempts or []
@@ -101,14 +101,14 @@ def _last_error(run: WorkflowStatus) -> list[TaskError]:
 
 
 def _workers(run: WorkflowStatus, failed: list[dict[str, Any]]) -> Iterator[str]:
-    """Yield the worker id of each attempt; ids may repeat."""
+    """Yield the worker id of each attempt. The same id may appear more than once."""
     yield from (attempt["executor"] or UNKNOWN_WORKER for attempt in failed)
     if run.started_at is not None:
         yield str(run.executor_id or run.last_executor or UNKNOWN_WORKER)
 
 
 def import_task(name: str) -> AnyTask:
-    """Return the task at a stored dotted path; raises ImportError if there is none."""
+    """Return the task at a stored dotted path. Raise ImportError if there is none."""
     module_name, _, attribute = name.rpartition(".")
     found = find_stored(module_name, attribute)
     if not isinstance(found, Task):
@@ -117,7 +117,7 @@ def import_task(name: str) -> AnyTask:
 
 
 def _task_of(name: str, queue: str, priority: int, headers: str | dict[str, Any]) -> AnyTask:
-    """Rebuild the task as it was enqueued, without validation: its queue may be gone from the settings."""
+    """Rebuild the task as it was enqueued. Skip validation, because its queue may no longer be configured."""
     declared = import_task(name)
     given = json.loads(headers) if isinstance(headers, str) else headers
     kept = given.get(HEADER) or {}
