@@ -1,4 +1,4 @@
-"""Tags for the project's own pages: `{% load durable %}`."""
+"""Template tags for a project's own pages. Load them with `{% load durable %}`."""
 
 from __future__ import annotations
 
@@ -15,11 +15,14 @@ register = template.Library()
 
 @register.inclusion_tag("django_durable/run_state.html")
 def run_state(run: str | Handle | WorkflowStatus) -> dict[str, Any]:
-    """A badge with the state of a run."""
+    """Render a badge that shows the state of a run."""
     return {"run": progress_of(run)}
 
 
 @register.inclusion_tag("django_durable/run_progress.html")
 def run_progress(run: str | Handle | WorkflowStatus, url: str = "") -> dict[str, Any]:
-    """The state and a bar, kept up to date by run_progress.js if the URL of a RunView is given."""
+    """Render the state of a run and a progress bar.
+
+    If `url` is the URL of a RunView, run_progress.js keeps both up to date.
+    """
     return {"run": progress_of(run), "url": url}

@@ -1,4 +1,4 @@
-"""Return the data of the app's admin index page, because Django's view has no hook for it."""
+"""A template tag that provides the data for the app's admin index page. Django's view has no hook for it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ register = template.Library()
 
 @register.simple_tag(takes_context=True)
 def durable_overview(context: dict[str, Any]) -> dict[str, Any]:
-    """The parts of the page that this user may see."""
+    """Return the parts of the overview page that the user has permission to view."""
     request = context["request"]
     if not routing.has_several():
         return overview(request) | {"database": None}
@@ -24,5 +24,6 @@ def durable_overview(context: dict[str, Any]) -> dict[str, Any]:
     with routing.DatabaseScope(alias, pinned=True):
         shown = overview(request) | {"database": alias, "databases": switch(request.path)}
     if DATABASE not in request.GET:
-        shown["refresh"] = 0  # it could bring in the buttons of a database that another tab chose
+        # The URL names no database, so a refresh could load the buttons of one that another tab chose.
+        shown["refresh"] = 0
     return shown
