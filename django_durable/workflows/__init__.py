@@ -1,1 +1,1 @@
-"""The code of one run, from its start to its outcome: steps, replay, waiting."""
+"""Executes one run from its start to its outcome, including its steps, replays and waits."""

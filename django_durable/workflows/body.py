@@ -1,7 +1,7 @@
-"""Decodes the arguments of a run, and calls its body.
+"""Decodes the arguments of a run and calls its body.
 
-A worker has one event loop for all its async bodies. Where there is none (tests, replays, `start()`), the
-coroutine gets a loop of its own, and its database work comes back to the calling thread.
+A worker runs all its async bodies on one event loop. Without that loop (in tests, dry runs and `start()`),
+the coroutine gets a loop of its own, and its database work runs on the calling thread.
 """
 
 from __future__ import annotations
@@ -28,9 +28,11 @@ from django_durable.workflows.runtime.threads import in_thread
 
 
 class Arguments:
-    """Decoded only once the run's context is restored, because they may refer to the rows of a tenant.
+    """The arguments of a run, decoded on demand.
 
-    A failure is also kept in `error`, so that the caller can tell it from an error of the body.
+    They may refer to the rows of a tenant, so they are decoded only after the run's context is restored. If
+    that fails, the exception is also kept in `error`, so that the caller can tell it from an error of the
+    body.
     """
 
     def __init__(self, run: Run, check: Callable[..., object] | None = None) -> None:
@@ -42,7 +44,7 @@ class Arguments:
         return self._attempt(self._decode)
 
     async def adecode(self) -> Call:
-        """Also fetch the model instances, which code on an event loop cannot do at first use."""
+        """Decode the arguments and fetch their model instances, which can't load lazily on an event loop."""
         if serializer.is_plain_text(self._run.input, self._run.serialization):
             return self.decode()
         return await in_thread(lambda: self._attempt(self._decode_and_fetch))
@@ -73,9 +75,12 @@ def due_of(run: Run) -> float | None:
 
 
 def call_body(context: WorkflowContext, declaration: WorkflowDeclaration, arguments: Arguments) -> Any:
-    """Call the body and return its result. If the run was lost, raise that even if the body caught it.
+    """Call the body and return its result.
 
-    The last checkpoint may not be committed yet when the body returns or falls asleep; after an error it is.
+    If the execution was ended by an error (`context.broken_by`), raise that error even if the body caught it.
+
+    When the body returns or is suspended for a sleep, its last checkpoint may not be committed yet. After any
+    other exception, this function waits for the commit.
     """
     if declaration.is_async:
         return async_to_sync(acall_body)(context, declaration, arguments)
@@ -120,7 +125,7 @@ def _call_blocking(
     try:
         return declaration.function(*args, **kwargs)
     except BaseException as error:
-        # close the body's generators now: outside the run, their last calls would not be recorded
+        # Close the body's generators now. Outside the run, their final calls would not be recorded.
         traceback.clear_frames(error.__traceback__)
         raise
     finally:
@@ -128,7 +133,11 @@ def _call_blocking(
 
 
 def _meant(context: WorkflowContext, error: BaseException) -> BaseException:
-    """Choose the error to raise: why the run was lost, a ControlFlow alone in a group, or `error`."""
+    """Return the error to raise for a body that ended with `error`.
+
+    The error that ended the execution takes precedence. A ControlFlow exception that is alone in an exception
+    group is unwrapped.
+    """
     if context.broken_by is not None:
         return context.broken_by
     inner = error
@@ -174,7 +183,7 @@ async def _call_and_end_generators(
     except BaseException as error:
         before = set(context.branches.tasks)
         traceback.clear_frames(error.__traceback__)
-        await asyncio.sleep(0)  # let the loop start the tasks that close the generators, in order
+        await asyncio.sleep(0)  # Let the loop start the tasks that close the generators, in order.
         ends = {task for task in context.branches.tasks.keys() - before if _ends_a_generator(task)}
         if ends:
             await asyncio.wait(ends)
@@ -186,7 +195,10 @@ def _ends_a_generator(task: asyncio.Task[Any]) -> bool:
 
 
 async def _end(tasks: set[asyncio.Task[Any]]) -> None:
-    """Cancel the branches that the body left behind. Tasks without durable calls go on, as on any loop."""
+    """Cancel the branches that outlived the body, and wait for them to finish.
+
+    Tasks that made no durable call aren't passed here. They keep running, as they would on any event loop.
+    """
     for task in tasks:
         task.cancel()
     if tasks:

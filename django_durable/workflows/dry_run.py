@@ -1,4 +1,4 @@
-"""Runs a recorded workflow again without writing anything, to see whether the code still fits its records."""
+"""Replays a run without writing anything, to check that the code still matches its history."""
 
 from __future__ import annotations
 
@@ -47,9 +47,12 @@ class End(NamedTuple):
 
 
 def against(row: WorkflowStatus, end: End) -> str:
-    """Describe how the dry run's end differs from the recorded one; empty if equal or not recorded."""
+    """Describe how the dry run's outcome differs from the recorded one.
+
+    Return an empty string if they match, or if the body has no recorded outcome.
+    """
     if row.status not in (Status.SUCCESS, Status.ERROR):
-        return ""  # the run is still active, or was ended from outside
+        return ""  # The run is still active, or it was ended from outside.
     settled = EndedRun(row.id, row.status, row.output, row.error, row.serialization)
     recorded = settled.failure(WorkflowCancelled)
     if recorded is not None and end.error is not None:
@@ -71,7 +74,11 @@ def _types(error: BaseException) -> set[str]:
 
 
 def _same_value(output: str | None, row: WorkflowStatus) -> bool:
-    """Compare results as text (a value may not equal itself), then as values (a set has no order)."""
+    """Return whether the dry run's result equals the recorded one.
+
+    The encoded strings are compared first, because a value may not equal itself. The decoded values are
+    compared next, because equal sets may be encoded in different orders.
+    """
     if output is None or row.output is None or output == row.output:
         return output == row.output
     return bool(
@@ -87,7 +94,7 @@ def _shown(error: BaseException | None, row: WorkflowStatus) -> str:
 
 
 class Refusals:
-    """Collects the first words of each refused write, even if the caller catches the error."""
+    """Collects the first words of each write that the database rejects, even if the error is caught."""
 
     def __init__(self) -> None:
         self.statements: list[str] = []
@@ -103,7 +110,7 @@ class Refusals:
 
 @contextmanager
 def writing_nothing(using: str) -> Iterator[Refusals]:
-    """Make this one database read-only for the block. `on_commit` callbacks do not run."""
+    """Make the database `using` read-only within the block. `on_commit` callbacks are not run."""
     refusals = Refusals()
     with transaction.atomic(using=using):
         statements.fetch("set_read_only", {}, using)
@@ -116,7 +123,7 @@ def writing_nothing(using: str) -> Iterator[Refusals]:
 
 @dataclass(frozen=True, slots=True)
 class Replay:
-    """The result of a dry run. `divergence` describes where the body left its history, or is empty."""
+    """The result of a dry run. `divergence` says how the body departed from its history, if it did."""
 
     workflow_id: str
     name: str
@@ -131,9 +138,9 @@ class Replay:
 
 
 class ReplayContext(WorkflowContext):
-    """Replays recorded calls only, and stops the body at the first unrecorded call.
+    """A context that only replays recorded calls, and stops the body at the first unrecorded one.
 
-    An async body ends once each of its branches has come to such a call.
+    An async body ends once each of its branches has reached an unrecorded call.
     """
 
     is_dry_run = True
@@ -154,7 +161,7 @@ class ReplayContext(WorkflowContext):
 
 
 class NoRecorder:
-    """A recorder that refuses all writes."""
+    """A recorder that raises instead of writing."""
 
     blocks = True
 
@@ -166,7 +173,11 @@ class NoRecorder:
 
 
 def replay(workflow_id: str, using: str) -> Replay:
-    """Replay a run without writing; raises WorkflowNotFound, UnknownWorkflow, or a decoding error."""
+    """Replay a run without writing anything.
+
+    Raise WorkflowNotFound or UnknownWorkflow if the run or its workflow doesn't exist. An error from decoding
+    the arguments is raised too.
+    """
     runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id)
     row = runs.first() if statements.is_storable(workflow_id) else None
     if row is None:

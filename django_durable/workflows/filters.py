@@ -39,7 +39,10 @@ ChosenIds = str | Handle | Collection[str | Handle] | None
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Filters:
-    """Filters for runs. None matches all, a collection matches any of its values. Datetimes are aware."""
+    """Criteria for selecting runs.
+
+    None matches every run, and a collection matches any of its values. Datetimes must be aware.
+    """
 
     ids: ChosenIds = None
     id_prefix: Texts = None
@@ -179,7 +182,8 @@ def fitting(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
             runs = runs.filter(kind) if value else runs.exclude(kind)
     if filters.attributes is not None:
         runs = runs.filter(attributes__contains=filters.attributes)
-        runs = runs.exclude(attributes={}) if filters.attributes else runs  # to use the partial index
+        # This redundant condition lets PostgreSQL use the partial index.
+        runs = runs.exclude(attributes={}) if filters.attributes else runs
     return runs
 
 

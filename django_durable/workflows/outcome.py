@@ -1,9 +1,9 @@
-"""Decides whether an error fails its run, cancels it or defers it.
+"""Decides whether an error fails, cancels or defers its run.
 
-A run is left to other workers if this one lacks its workflow, its patch or its serializer. Such runs keep
-their positions, which may be at the front of the queue. Their delays are spread out, or a worker with
-thousands of them would do nothing but claim and defer them. A worker that meets many runs of one unknown
-workflow stops claiming that name for a while, so that they do not delay the runs behind them.
+A worker that lacks a run's workflow, patch or serializer defers the run for other workers. Such runs keep
+their positions, which may be at the front of the queue, so their delays are spread out. Otherwise a worker
+with thousands of them would do nothing but claim and defer them. A worker that sees many runs of one unknown
+workflow stops claiming that workflow for a while, so that they don't delay the runs behind them.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ SNOOZED_AFTER_REPLAY = (
 A_SECOND = 50
 SHORTEST_DEFERRAL = 5.0
 LONGEST_DEFERRAL = 600.0
-MANY = 100  # different runs of one unknown workflow, after which its name is skipped
+MANY = 100  # distinct runs of one unknown workflow after which claims skip that workflow
 SKIPPING = "Many runs of the unknown workflow %r are queued, so this worker stops claiming them for now."
 
 logger = logging.getLogger("django_durable.worker")
@@ -64,7 +64,7 @@ def outcome_of(error: BaseException, context: WorkflowContext, declaration: Work
     origin = context.origin_of(error)
     try:
         outcome = _judged(error, context.run, declaration, origin)
-    except BaseException as fault:  # inspecting the user's exception raised
+    except BaseException as fault:  # Inspecting the user's exception raised another one.
         unreadable = _unreadable(error, fault)
         return Failed(serializer.encode_error(unreadable), unreadable)
     if isinstance(error, Snooze) and _only_replayed(context):
@@ -75,7 +75,7 @@ def outcome_of(error: BaseException, context: WorkflowContext, declaration: Work
 
 
 def _only_replayed(context: WorkflowContext) -> bool:
-    """Whether the execution made durable calls, and all of them were recorded already."""
+    """Return whether the execution made durable calls and all of them were already recorded."""
     return context.calls > 0 and context.numbering.last in context.history
 
 
@@ -125,7 +125,10 @@ def _unreadable(error: BaseException, fault: BaseException) -> InvalidOption:
 
 
 def _retried(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -> Outcome:
-    """Drop the failed steps before deferring. A crash in between repeats them, as the retry would."""
+    """Drop the failed steps before the run is deferred.
+
+    If the worker crashes in between, the steps are repeated, just as they would be by the retry.
+    """
     delay = timedelta(seconds=retry.seconds)
     try:
         through_outages(lambda: _drop(context, origin, delay), context.using)
@@ -142,17 +145,17 @@ def _drop(context: WorkflowContext, origin: FailureOrigin, delay: timedelta) -> 
 
 
 class Deferrals:
-    """Spreads out the runs that one process defers. Times are monotonic seconds."""
+    """Spreads out the runs that one process defers. Times are in seconds on the monotonic clock."""
 
     def __init__(self) -> None:
-        self._last = 0.0  # when the last deferred run is due at that rate
+        self._last = 0.0  # when the last deferred run is due, at a rate of A_SECOND runs per second
         self._lock = threading.Lock()
-        self._unknown: defaultdict[str, set[str]] = defaultdict(set)  # the ids of the runs, by name
+        self._unknown: defaultdict[str, set[str]] = defaultdict(set)  # run ids by workflow name
         self._skipped: tuple[str, ...] = ()
         self._forget_at = 0.0
 
     def skipped_names(self, now: float) -> tuple[str, ...]:
-        """Return the workflows that claims should leave out. Each gets another try from time to time."""
+        """Return the names of the workflows that claims should skip. The list is cleared periodically."""
         if now >= self._forget_at:
             with self._lock:
                 self._unknown.clear()
@@ -160,7 +163,7 @@ class Deferrals:
         return self._skipped
 
     def after(self, least: float, now: float) -> float:
-        """Return the delay of the next run: at least `least`, and after the runs deferred before it."""
+        """Return a delay of at least `least` seconds that puts the next run after those already deferred."""
         with self._lock:
             self._last = max(self._last, now) + 1 / A_SECOND
             return max(least, self._last - now)

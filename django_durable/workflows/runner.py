@@ -1,6 +1,7 @@
-"""Executes a claimed run, and follows it until its outcome is written.
+"""Executes a claimed run and tracks it until its outcome is written.
 
-Receivers of `task_finished` run where the task ran, never on the thread that writes the results of all runs.
+Receivers of `task_finished` are called where the task ran, never on the thread that writes the results of all
+runs.
 """
 
 from __future__ import annotations
@@ -63,7 +64,7 @@ from django_durable.workflows.runtime.threads import in_thread
 from django_durable.workflows.steps.call import call_step
 
 DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed without an outcome
-DELAY_AFTER_REFUSAL = 5.0  # and one whose change of status a signal receiver refused
+DELAY_AFTER_REFUSAL = 5.0  # seconds to defer a run whose transition a signal receiver rejected
 NOT_NOW = (UnknownPatch, UnknownWorkflow, UnknownSerialization, Refused)
 
 logger = logging.getLogger("django_durable.outcomes")
@@ -71,7 +72,10 @@ worker_logger = logging.getLogger("django_durable.worker")
 
 
 class Execution:
-    """One claim of a run. `on_written` learns whether the claim still held when the outcome was written."""
+    """One claim of a run.
+
+    After the outcome's write, `on_written` is called with the execution and whether it still owned the run.
+    """
 
     outcome: Outcome  # set when the body has ended
 
@@ -83,8 +87,9 @@ class Execution:
     ) -> None:
         self.run = run
         self.fence = run.fence
-        self.witnesses = track(self.fence)  # kept for the outcome, which is written after the body has ended
-        self.history = history if run.has_history else {}  # None: it has yet to be read
+        # Keep the witnesses alive for the outcome, which is written after the body has ended.
+        self.witnesses = track(self.fence)
+        self.history = history if run.has_history else {}  # None if it hasn't been read yet
         self.due = due_of(run)
         self.is_stopped = False
         self.span = Span("workflow", {"workflow": run.name, "id": run.id, "queue": run.queue})
@@ -95,7 +100,7 @@ class Execution:
         self._sentry_scope: Any = None
 
     def enter_body(self, context: WorkflowContext) -> None:
-        """Let `stop` reach the body that is called next, until `leave_body`."""
+        """Register the body that is called next, so that `stop()` can reach it until `leave_body()`."""
         self._sentry_scope = telemetry.get_sentry_scope()
         self._context = context
         self._task = asyncio.current_task() if context.is_async else None
@@ -115,11 +120,14 @@ class Execution:
         if context is not None:
             context.broken_by = context.broken_by or Superseded(self.fence)
         if task is not None:
-            with suppress(RuntimeError):  # the loop is closed, and the body over
+            with suppress(RuntimeError):  # The loop is closed, so the body has already ended.
                 task.get_loop().call_soon_threadsafe(self._cancel)
 
     def written(self, held: bool) -> None:
-        """Report the outcome. Logs get it only now, so that they never show one that was not written."""
+        """Report the outcome after its write. `held` says whether the execution still owned the run.
+
+        The outcome isn't logged any earlier, so that the logs never show one that was not written.
+        """
         self.span.facts["outcome"] = self.outcome if held else NoLongerOwned()
         try:
             self._on_written(self, held)
@@ -160,7 +168,10 @@ class Executions(set[Execution]):
 def execute_once(
     context: WorkflowContext, declaration: WorkflowDeclaration, execution: Execution
 ) -> Outcome | None:
-    """Call the body once. Returns None to call it again, after an outage or a wait that is already over."""
+    """Call the body once and return the outcome.
+
+    Return None if the body must be called again, because of an outage or because its wait is already over.
+    """
     arguments = Arguments(context.run, declaration.check_call)
     execution.enter_body(context)
     try:
@@ -192,11 +203,14 @@ async def aexecute_once(
             return await in_thread(partial(_reject_arguments, context, error))
         return await in_thread(partial(_conclude, context, declaration, value, error))
     finally:
-        del error  # its traceback holds this frame
+        del error  # Break the reference cycle between this frame and the traceback.
 
 
 def _reject_arguments(context: WorkflowContext, error: BaseException) -> Outcome | None:
-    """Fail the run without a retry. Returns None if an outage kept a model instance from being loaded."""
+    """Fail a run whose arguments are unusable, without a retry.
+
+    Return None instead if an outage prevented a model instance from loading.
+    """
     if isinstance(error, UnknownSerialization):
         raise error
     if not is_outage(error, context.using):
@@ -211,7 +225,7 @@ def _conclude(
     value: Any = None,
     error: BaseException | None = None,
 ) -> Outcome | None:
-    """Turn the body's value or error into an outcome. Returns None to call the body again."""
+    """Turn the body's value or error into an outcome. Return None if the body must be called again."""
     run = context.run
     if error is None:
         try:
@@ -245,13 +259,13 @@ def _leave(run: Run, wait: Wait, using: str) -> Outcome | None:
 
 
 def finishes_task(execution: Execution, outcome: Outcome) -> bool:
-    """Whether the run is a task, and this outcome is its final one."""
+    """Return whether the run is a task and this outcome is its final one."""
     is_final = isinstance(outcome, Completed | Failed | Cancelled | Parked)
     return is_final and find_task(execution.run.name) is not None
 
 
 def finish_task(execution: Execution, outcome: Outcome, recorder: Recorder, using: str) -> Outcome:
-    """Write the final outcome of a task, and send the signal."""
+    """Write the final outcome of a task and send `task_finished`."""
     if (written := _write(execution, outcome, recorder)) is not None:
         _notify(execution, written.result(), using)
     return outcome
@@ -266,7 +280,7 @@ async def afinish_task(execution: Execution, outcome: Outcome, recorder: Recorde
 
 
 def _write(execution: Execution, outcome: Outcome, recorder: Recorder) -> Future[bool] | None:
-    """Hand the outcome to the recorder. Returns None if the caller need not wait for the write."""
+    """Hand the outcome to the recorder. Return a future for the write, or None if no wait is needed."""
     execution.outcome = outcome
     ending, task = Ending(execution.fence, outcome), find_task(execution.run.name)
     assert task is not None
@@ -282,13 +296,14 @@ def _write(execution: Execution, outcome: Outcome, recorder: Recorder) -> Future
         recorder.end(ending, log_and_report)
         return None
     written: Future[bool] = Future()
-    written.set_running_or_notify_cancel()  # a cancelled waiter must not cancel it under the recorder
+    # Mark the future as running, so that a cancelled waiter can't cancel it before the recorder sets it.
+    written.set_running_or_notify_cancel()
     recorder.end(ending, written.set_result)
     return written
 
 
 def _notify(execution: Execution, held: bool, using: str) -> None:
-    """Send the signal before reporting the run as done, so that a worker that exits waits for receivers."""
+    """Send `task_finished`, then report the run as done, so that an exiting worker waits for receivers."""
     stored = WorkflowStatus.objects.using(using).filter(pk=execution.run.id)
     try:
         if held and (row := through_outages(stored.first, using)) is not None:
@@ -310,7 +325,7 @@ class Runner:
         self.executions = Executions()
 
     def run(self, run: Run) -> Outcome:
-        """Execute a run that the caller need not follow."""
+        """Execute a run without a completion callback."""
         with routing.DatabaseScope(self.using):
             return self.execute(Execution(run))
 
@@ -363,16 +378,18 @@ class Runner:
         self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_position=True))
 
     def _call(self, execution: Execution, declaration: WorkflowDeclaration) -> Outcome:
-        """Call the body until it has an outcome. Only a wait for a message, event or run is written here.
+        """Call the body until it has an outcome.
 
-        Raises UnknownSerialization, or Refused if a signal receiver rejects a suspend or a retry.
+        The only outcome written here is a wait for a message, an event or another run. This may raise
+        UnknownSerialization, or Refused if a signal receiver rejects a suspension or a retry.
         """
         run = execution.run
         note_connection(self.using)
         if declaration.is_async:
             return async_to_sync(self._acall)(execution, declaration)
         history = self._history(run) if execution.history is None else execution.history
-        open_blocks = depth(self.using) if self.recorder.blocks else 0  # a worker's thread begins with none
+        # A worker's thread starts with no open atomic block, so it needn't be checked.
+        open_blocks = depth(self.using) if self.recorder.blocks else 0
         context = None
         while not execution.is_stopped:
             context = self._context(
@@ -405,7 +422,8 @@ class Runner:
         self, run: Run, known: dict[int, StoredCheckpoint] | None = None
     ) -> tuple[dict[int, StoredCheckpoint], frozenset[str]]:
         history = known or self._history(run)
-        # read the topics last: a later message wakes the run, and an earlier one is in this result
+        # Read the topics last. A message that arrived earlier shows up in this result, and one that arrives
+        # later wakes the run.
         return history, through_outages(lambda: read_topics(run.id, self.using), self.using)
 
     def _context(
@@ -431,7 +449,7 @@ class Runner:
         return outcome
 
     def _put_off(self, run: Run, reason: BaseException) -> Outcome:
-        if isinstance(reason, Refused):  # a signal receiver rejected a suspend or a retry
+        if isinstance(reason, Refused):  # A signal receiver rejected a suspension or a retry.
             return _tried_later(run, reason)
         return self.deferrals.leave_to_others(run, reason)
 

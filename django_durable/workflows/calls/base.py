@@ -1,4 +1,7 @@
-"""Commits the effect of a durable call together with its record, in the run's database."""
+"""Shared parts of durable calls: finding a run's database, recording effects, and running commands.
+
+The effect of a call is committed in the same transaction as its checkpoint, in the run's database.
+"""
 
 from __future__ import annotations
 
@@ -47,14 +50,17 @@ class RunAddress(NamedTuple):
 
 
 def find(ids: Sequence[str]) -> dict[str, str]:
-    """Map existing runs to their databases; empty if only the current database counts, as in a body."""
+    """Map the ids of existing runs to their databases.
+
+    Return an empty dict if only the current database is relevant, as it is in a body.
+    """
     if not routing.has_several() or routing.pinned() or current() is not None:
         return {}
     return routing.find_rows(WorkflowStatus, filter(statements.is_storable, ids), routing.visible())
 
 
 def databases_of(runs: Sequence[RunAddress]) -> list[str]:
-    """The database of each run; the current one for a run that does not exist."""
+    """Return the database of each run, or the current database for a run that does not exist."""
     found, here = find([run.id for run in runs if run.using is None]), routing.current()
     return [run.using or found.get(run.id, here) for run in runs]
 
@@ -65,7 +71,7 @@ def database_of(workflow_id: str, known: str | None = None) -> str:
 
 
 def by_database(runs: Sequence[RunAddress]) -> dict[str, list[str]]:
-    """The ids, grouped by database; there is always at least one group."""
+    """Group the ids by database. There is always at least one group."""
     groups: dict[str, list[str]] = {}
     for run, using in zip(runs, databases_of(runs), strict=True):
         groups.setdefault(using, []).append(run.id)
@@ -73,7 +79,7 @@ def by_database(runs: Sequence[RunAddress]) -> dict[str, list[str]]:
 
 
 def explained(error: E, using: str) -> E | WorkflowNotFound:
-    """Add a hint to a WorkflowNotFound that a body reaches only runs in its own database."""
+    """If the error is a WorkflowNotFound, add a hint that a body can only reach runs in its own database."""
     if not isinstance(error, WorkflowNotFound) or not routing.has_several():
         return error
     return WorkflowNotFound(
@@ -95,14 +101,14 @@ Write = Callable[[Checkpoint, str], bool]  # stores a checkpoint, like `write_ch
 
 
 def effect(context: WorkflowContext, name: str, do: Effect, *, own_row_first: bool = True) -> Operation:
-    """Call `do` in the transaction that records its value. Takes one step number."""
+    """Call `do` in the transaction that records its value. This takes one step number."""
     return _recorded(
         context, name, lambda number: commit_effect(context, number, name, do, own_row_first=own_row_first)
     )
 
 
 def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Operation:
-    """Read a value that may change, and record it. Takes one step number."""
+    """Read a value that may change, and record it. This takes one step number."""
     return _recorded(context, name, lambda number: _read_and_keep(context, number, name, read))
 
 
@@ -121,14 +127,17 @@ def commit_effect(
     own_row_first: bool = True,
     write: Write = write_checkpoint,
 ) -> Any:
-    """Call `do` and record its value or error. Rolls back if an earlier attempt has committed."""
+    """Call `do` and record its value or error.
+
+    If an earlier attempt has already committed, roll this one back and return the earlier result.
+    """
     conflicts = Conflicts()
     while True:
         try:
             with read_committed(context.using), transaction.atomic(using=context.using):
                 if own_row_first:
                     lock_own_run(context.fence, context.using)
-                # signal receivers are not part of the body
+                # Signal receivers are not part of the body.
                 with running_workflow(None), routing.DatabaseScope(context.using, pinned=True):
                     done = do(number)
                 _record(context, number, name, done, write)
@@ -165,7 +174,7 @@ def _read_and_keep(context: WorkflowContext, number: int, name: str, read: Calla
 
 
 def record_value(context: WorkflowContext, number: int, name: str, value: Any) -> Any:
-    """Record a value that was only read."""
+    """Record and return a value that has no effect to commit with it."""
     run = context.run
     output = serializer.encode(value, f"the result of {name}", run.serialization)
     context.record(Checkpoint.of(run, number, name, output))
@@ -189,7 +198,7 @@ def _found(context: WorkflowContext, number: int) -> Any:
 
 
 def depth(using: str) -> int:
-    """How many atomic blocks are open on this thread's connection."""
+    """Return the number of open atomic blocks on this thread's connection."""
     return len(connections[using].atomic_blocks)
 
 
@@ -210,7 +219,8 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
 def change_each(runs: Sequence[RunAddress], change: Callable[..., list[str]]) -> list[str]:
     """Call `change(ids, using=…)` once for each database, and return all ids that it changed."""
     groups = by_database(runs)
-    # a command raises for a single id, but a run that is alone in its database is still one of many
+    # A command raises an error when it can't change the only id that it is given. A run that is alone in its
+    # database is still one of several here, so it is skipped instead.
     skipped = (TransitionRefused, WorkflowNotFound) if len(groups) > 1 else ()
     changed: list[str] = []
     for using, ids in groups.items():

@@ -1,4 +1,7 @@
-"""Enqueues and debounces runs. In a body they are children, which commit with its record."""
+"""Enqueues and debounces runs.
+
+A run that a body enqueues is its child, and is committed together with the checkpoint of the call.
+"""
 
 from __future__ import annotations
 
@@ -141,7 +144,7 @@ def _inherited(context: WorkflowContext, options: Options) -> Options:
 
 
 class Debounce:
-    """Merges calls with the same `key` until none comes for `period`, or `max_wait` has passed."""
+    """Merges calls with the same `key` until none arrives for `period`, or `max_wait` has passed."""
 
     def __init__(self, key: str, period: timedelta | float, max_wait: timedelta | float | None) -> None:
         self.key = check_identifier("debounce key", key)
@@ -176,7 +179,8 @@ def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Hand
     using, held = routing.for_enqueue(options.queue), debounce.deduplication_id(name)
     params: dict[str, Any] = {
         **enqueue_runs.run_params(name, options, enqueue_runs.NO_PARENT),
-        "deduplication_ids": [held, debounce.key],  # older runs have the key alone as their id
+        # Runs of older releases have just the key as their deduplication id.
+        "deduplication_ids": [held, debounce.key],
         "period": debounce.period,
         "input": enqueue_runs.encoded(name, call),
     }
@@ -187,11 +191,12 @@ def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Hand
         if moved:
             return Handle(moved[0][0], using)
         try:
-            with transaction.atomic(using=using):  # other calls must not find the run before it is marked
+            # Other calls must not find the run before it is marked as debounced.
+            with transaction.atomic(using=using):
                 run = enqueue_runs.enqueue_one(name, own, params["input"]).id
                 statements.change("update_debounce_begun", {"id": run, "max_wait": debounce.max_wait}, using)
         except Deduplicated:
-            if attempt == TRIES:  # an ordinary run of the queue holds this deduplication id
+            if attempt == TRIES:  # An ordinary run in the queue holds this deduplication id.
                 raise
             continue
         return Handle(run, using)

@@ -1,12 +1,12 @@
-"""Records the enqueues of a body, and compares them with the record in a replay.
+"""Records the enqueues of a body, and compares them with their checkpoints in a replay.
 
-A workflow's enqueue is identified by its step number. Other arguments in a replay only cause a warning,
-because they may differ in nothing but a timestamp.
+A workflow's enqueue is identified by its step number. Different arguments in a replay only cause a warning,
+because the difference may be no more than a timestamp.
 
-A task reads tables freely, so a retry may well enqueue other jobs. Its enqueues are identified by their
-arguments. The checkpoint at each step number is updated to what the latest attempt enqueued there, and
-remembers the runs that it replaces. A task that resumes after a wait is not being retried, so it replays its
-enqueues as a workflow does.
+A Django task reads tables freely, so a retry may well enqueue different jobs. Its enqueues are therefore
+identified by their arguments. The checkpoint at each step number is updated to what the latest attempt
+enqueued there, and remembers the runs that it replaces. A task that resumes after a wait is not being
+retried, so it replays its enqueues as a workflow does.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ OTHER_ARGUMENTS = (
 
 @dataclass(slots=True)
 class Fingerprints:
-    """The column `fingerprints` of an enqueue's checkpoint.
+    """The contents of the `fingerprints` column of an enqueue's checkpoint.
 
     A workflow records one key for the whole call. A task records one for each run, in the order of the ids
     in the checkpoint's output. Checkpoints of earlier releases have no keys.
@@ -85,7 +85,7 @@ class Fingerprints:
 
 
 def fingerprint_call(name: str, workflow_id: str | None, call: Call) -> str:
-    """Hash a call of a workflow, with the id that the caller chose. Raises NotSerializable."""
+    """Hash a call of a workflow, with the id that the caller chose. This may raise NotSerializable."""
     args, kwargs = call
     text = serializer.json_serializer.dumps({"args": list(args), "kwargs": kwargs})
     return fingerprint_input(name, workflow_id, text)
@@ -93,7 +93,7 @@ def fingerprint_call(name: str, workflow_id: str | None, call: Call) -> str:
 
 def fingerprint_input(name: str, workflow_id: str | None, text: str) -> str:
     """Hash encoded arguments. The order of dicts and sets is ignored, as it can differ between processes."""
-    if name in workflows:  # a renamed workflow keeps its fingerprints
+    if name in workflows:  # A renamed workflow keeps its fingerprints.
         name = next(iter(workflows.get(name).aliases), name)
     arguments = json.loads(text, object_hook=_sort_set)
     data = json.dumps([name, workflow_id, arguments], sort_keys=True)
@@ -111,7 +111,7 @@ def combine(fingerprints: list[str]) -> str:
 
 
 def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
-    """Make keys that tell equal calls apart: the second one with the same arguments is a second job."""
+    """Number repeated fingerprints, because a second call with the same arguments is a separate job."""
     keys = []
     for fingerprint in fingerprints:
         seen[fingerprint] += 1
@@ -120,7 +120,7 @@ def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]
 
 
 def are_same_calls(keys: list[str], others: list[str]) -> bool:
-    """Whether two lists of keys stand for the same arguments, however their repeats are numbered."""
+    """Return whether two lists of keys stand for the same arguments, ignoring how repeats are numbered."""
     return [key[:LENGTH] for key in keys] == [key[:LENGTH] for key in others]
 
 
@@ -138,10 +138,10 @@ class Enqueue(NamedTuple):
     calls: Sequence[Call]
     insert: Callable[[int, Sequence[Call]], list[str]]  # enqueues calls at a step number; returns their ids
     id: str | None = None  # the id that the caller chose
-    is_awaited: bool = False  # the call also waits for the result
+    is_awaited: bool = False  # whether the call also waits for the result
 
     def fingerprint(self) -> list[str] | None:
-        """Return the fingerprint of each call; None if only the project's serializer can encode them."""
+        """Return the fingerprint of each call, or None if only the project's serializer can encode them."""
         try:
             return [fingerprint_call(self.name, self.id, call) for call in self.calls]
         except NotSerializable:
@@ -152,22 +152,22 @@ class Enqueue(NamedTuple):
 
 
 def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
-    """Enqueue once, and return the id of the run, or the ids for `enqueue_many`. Takes one step number."""
+    """Enqueue once, taking one step number. Return the run's id, or a list of ids for `enqueue_many`."""
     number, recorded = context.begin_call(enqueue.step_name, title=enqueue.step_name)
     act = _enqueue_in_workflow if find_task(context.run.name) is None else _enqueue_in_task
     return at_once(partial(act, context, enqueue, number, recorded))
 
 
 def replays_without_blocking(context: WorkflowContext, call: Call) -> bool:
-    """Whether comparing this call with its record runs no query and no code of the project."""
+    """Return whether this call can be compared with its checkpoint without a query or project code."""
     arguments = [*call[0], call[1]]
     return find_task(context.run.name) is None and serializer.is_plain(arguments, serializer.NATIVE)
 
 
 def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
-    """Make an enqueue in the block a plain one, if a task calls it inside its own `atomic()`.
+    """Leave enqueues in the block unrecorded if a task makes them inside its own `atomic()`.
 
-    A retry repeats the transaction, so the enqueue belongs to it, as in a view.
+    A retry repeats the whole transaction, so the enqueue is simply part of it, as it would be in a view.
     """
     context = current()
     if context is None or wants_coroutine.get() or find_task(context.run.name) is None:
@@ -181,7 +181,7 @@ def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
 
 
 def mark_suspended(context: WorkflowContext) -> None:
-    """Record that a task is about to wait, so that it does not take its next execution for a retry."""
+    """Record that a task is about to wait, so that its next execution isn't mistaken for a retry."""
     state = _task_states.get(context)
     if state is None or state.last_step <= state.suspended_after:
         return
@@ -193,7 +193,7 @@ def mark_suspended(context: WorkflowContext) -> None:
         lock_own_run(context.fence, context.using)
         row.update(fingerprints=fingerprints.dumps())
 
-    with suppress(Superseded):  # the suspension will find that out too
+    with suppress(Superseded):  # The suspension will detect this too.
         through_outages(lambda: in_transaction(write, context.using), context.using)
 
 
@@ -215,7 +215,7 @@ def _enqueue_in_task(
     context: WorkflowContext, enqueue: Enqueue, number: int, recorded: StoredCheckpoint | None
 ) -> Any:
     state = _task_states.get(context)
-    if state is None:  # concurrent enqueues of an async task must all get the same one
+    if state is None:  # Use setdefault(), because concurrent enqueues of an async task must share one state.
         state = _task_states.setdefault(context, TaskState(context.run, context.history, context.using))
     fingerprints = enqueue.fingerprint()
     if fingerprints is None:
@@ -265,13 +265,16 @@ def _commit(
         number,
         enqueue.step_name,
         lambda number: enqueue.result(insert(number)),
-        own_row_first=enqueue.step_name != DEBOUNCE,  # it locks the debounced run
+        own_row_first=enqueue.step_name != DEBOUNCE,  # A debounce locks the debounced run first.
         write=lambda checkpoint, using: write(checkpoint._replace(fingerprints=fingerprints.dumps()), using),
     )
 
 
 def _replace_checkpoint(checkpoint: Checkpoint, using: str) -> bool:
-    """Overwrite a checkpoint. Returns False if an unconfirmed commit already did; raises Superseded."""
+    """Overwrite a checkpoint, or raise Superseded if the run is no longer owned.
+
+    Return False if it was already overwritten by a commit whose confirmation was lost.
+    """
     row = StepOutput.objects.using(using).filter(workflow_id=checkpoint.workflow_id, step=checkpoint.step)
     columns = ("output", "error", "serialization", "child", "fingerprints")
 
@@ -287,7 +290,7 @@ class TaskState:
     """What one execution of a task knows about its own enqueues and those of earlier executions."""
 
     def __init__(self, run: Run, history: dict[int, StoredCheckpoint], using: str) -> None:
-        self.last_step = 0  # of this execution's enqueues
+        self.last_step = 0  # the highest step number among this execution's enqueues
         self._seen: Counter[str] = Counter()
         self._lock = threading.Lock()
         self._run = run
@@ -308,7 +311,7 @@ class TaskState:
             return number_repeats(fingerprints, self._seen)
 
     def is_fixed(self, row: StoredCheckpoint) -> bool:
-        """Whether the task has built on this enqueue: it waited after it, or has the result of its run."""
+        """Return whether the task depends on this enqueue: it waited after it, or has its run's result."""
         if row.fingerprints is None and self._seems_woken:
             return True
         return row.step <= self.suspended_after or not self._awaited.isdisjoint(self._ids[row.step])
@@ -325,10 +328,11 @@ class TaskState:
 
     @cached_property
     def _seems_woken(self) -> bool:
-        """Whether the task resumes after a wait that an earlier release began, and so did not mark.
+        """Whether the task seems to be resuming from a wait that an earlier release began without marking it.
 
-        The counters show errors and crashes. A deploy, a Snooze and a manual retry leave none, so there must
-        also be a trace of a wait: its record, a message, or a child that was awaited.
+        The run's counters reveal retries after errors and crashes, but not after a deploy, a Snooze or a
+        manual retry. There must therefore also be a trace of a wait: its checkpoint, a message, or an awaited
+        child.
         """
         if self._run.attempt or self._run.claims > 1:
             return False
@@ -341,19 +345,20 @@ class TaskState:
 
     @cached_property
     def _ids(self) -> dict[int, list[str]]:
-        """The ids that each step returned; none if it raised."""
+        """The run ids that each step returned. The list is empty for a step that raised."""
         return {
             step: [] if row.error is not None else [row.child] if row.child else replayed(row)
             for step, row in self._rows.items()
         }
 
     def _add_missing_keys(self) -> None:
-        """Take the keys of checkpoints that an earlier release wrote from the runs that they list."""
+        """Compute the keys that checkpoints of earlier releases lack, from the runs that they list."""
         steps = [step for step, each in self.fingerprints.items() if each.keys is None and self._ids[step]]
         if not steps:
             return
         runs = WorkflowStatus.objects.using(self._using).filter(serialization=serializer.NATIVE)
-        runs = runs.exclude(headers__has_key="restarts")  # continue_as_new() has replaced their arguments
+        # continue_as_new() has replaced the arguments of restarted runs.
+        runs = runs.exclude(headers__has_key="restarts")
         ids = [run for step in steps for run in self._ids[step]]
         children = runs.only("name", "input", "parent", "parent_step").in_bulk(ids)
         seen: Counter[str] = Counter()

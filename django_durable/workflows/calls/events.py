@@ -50,7 +50,7 @@ def set_event(key: str, value: Any) -> DurableCall:
 
 
 def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> DurableCall:
-    """Wait for an event's value; None on timeout. Outside a body it waits only if given a timeout."""
+    """Wait for an event's value, and return None on timeout. Outside a body, wait only if given a timeout."""
     check_identifier("workflow id", run.id)
     check_identifier("event key", key)
     seconds = None if timeout is None else seconds_of("the timeout of get_event()", timeout)
@@ -112,10 +112,10 @@ def _read(workflow_id: str, key: str, using: str) -> Any:
 
 
 def _read_or_give_up(workflow_id: str, key: str, using: str) -> Any:
-    """Read an event; return None if its run has ended without it. Raises WorkflowNotFound."""
+    """Read an event, and return None if its run ended without it. This may raise WorkflowNotFound."""
     found = _read(workflow_id, key, using)
     if found is NOTHING and settled([workflow_id], using):
-        last = _read(workflow_id, key, using)  # it may have been set since the first read
+        last = _read(workflow_id, key, using)  # The event may have been set since the first read.
         return None if last is NOTHING else last
     return found
 
@@ -140,13 +140,13 @@ def _set(row: dict[str, Any], number: int, using: str) -> WriteResult:
 
 
 def events_of(run_id: str, using: str) -> dict[str, Any]:
-    """All events that a run has set, by key."""
+    """Return all events that a run has set, by key."""
     found = Event.objects.using(using).filter(workflow_id=run_id).order_by("key")
     return {event.key: serializer.decode(event.value, event.serialization) for event in found}
 
 
 def progress(done: float | str) -> Operation:
-    """Publish the progress as an event. Does nothing outside a run, or in a dry run."""
+    """Publish the progress as an event. Do nothing outside a run or in a dry run."""
     return at_once(lambda: _report(done))
 
 
@@ -161,7 +161,11 @@ def _report(done: float | str) -> None:
 
 
 def is_cancelled() -> bool:
-    """Whether the run should stop. A worker polls for its runs; elsewhere, sync code polls here."""
+    """Return whether the run should stop.
+
+    A worker polls on behalf of its runs. Without a worker, this function polls the database itself, unless it
+    is called on an event loop.
+    """
     context = enclosing_workflow()
     if context is None or context.is_dry_run:
         return False

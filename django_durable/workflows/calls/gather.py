@@ -1,4 +1,4 @@
-"""Waits for several runs: for all of them, or for the first."""
+"""gather() and wait_first(), which wait for all of several runs or for the first to end."""
 
 from __future__ import annotations
 
@@ -84,7 +84,8 @@ def _gather(
             pairs = zip(numbers, ids, strict=True)
             ended = [result_checkpoint(context, number, found[run], run) for number, run in pairs]
             return _all(write_results(context, ended), return_exceptions, context)
-        yield Wait(runs=(left[-1],))  # probably the last to end, which saves wake-ups
+        # Wait only for the last unfinished run. It will probably end last, which saves wake-ups.
+        yield Wait(runs=(left[-1],))
     return _all([replayed(row) for row in recorded if row is not None], return_exceptions, context)
 
 

@@ -1,4 +1,4 @@
-"""The handle that enqueue() returns: the status, result, steps and commands of a run."""
+"""The handle that enqueue() returns, which gives access to a run's status, result, steps and commands."""
 
 from __future__ import annotations
 
@@ -45,9 +45,11 @@ STATUS = "durable.status"
 
 @dataclass(frozen=True, slots=True)
 class RecordedStep:
-    """One durable call of a run. `number` is what `fork` and `rewind` take; `child` is a run that it started.
+    """One recorded durable call of a run.
 
-    `key` says which task made the call, or under which key, where the number alone does not tell.
+    `number` is the step number that `fork()` and `rewind()` take, and `child` is the id of a run that the
+    call started. Where the number alone doesn't identify the call, `key` says which asyncio task or `keyed()`
+    block made it.
     """
 
     using: str = field(repr=False)
@@ -62,7 +64,7 @@ class RecordedStep:
     completed_at: datetime
 
     def value(self) -> Any:
-        """Load the call's result: return its value, or raise its error."""
+        """Load the call's result, and return its value or raise its error."""
         return perform("value()", lambda: at_once(self._read))
 
     def _read(self) -> Any:
@@ -85,7 +87,7 @@ def read_steps(workflow_id: str, using: str) -> list[RecordedStep]:
 
 
 def id_of(run: str | Handle) -> str:
-    """Return the id of a run given as a string or a handle; raises InvalidIdentifier otherwise."""
+    """Return the id of a run given as a string or a handle. Raise InvalidIdentifier for anything else."""
     if isinstance(run, Handle):
         return run.id
     if not isinstance(run, str):
@@ -94,12 +96,12 @@ def id_of(run: str | Handle) -> str:
 
 
 def ids_of(runs: str | Handle | Iterable[str | Handle]) -> list[str]:
-    """Return the ids of one or several runs; raises InvalidIdentifier."""
+    """Return the ids of one or several runs, or raise InvalidIdentifier."""
     return [id_of(run) for run in each_of("workflow id", runs)]
 
 
 def address_of(run: str | Handle) -> RunAddress:
-    """Return a run's id, with its database if the handle knows it; raises InvalidIdentifier."""
+    """Return a run's id, with its database if the handle knows it, or raise InvalidIdentifier."""
     return RunAddress(id_of(run), run._using if isinstance(run, Handle) else None)
 
 
@@ -109,7 +111,7 @@ def addresses_of(runs: str | Handle | Iterable[str | Handle]) -> list[RunAddress
 
 
 def each_of(kind: str, given: Any) -> list[Any]:
-    """Turn one item or an iterable into a list; a string is one item. Raises InvalidIdentifier."""
+    """Turn one item or an iterable into a list, or raise InvalidIdentifier. A string is one item."""
     if isinstance(given, str | Handle):
         return [given]
     if not isinstance(given, Iterable) or isinstance(given, bytes | bytearray):
@@ -140,7 +142,7 @@ class Handle:
 
     @property
     def record(self) -> WorkflowStatus:
-        """The row as it is now; raises WorkflowNotFound."""
+        """The run's current row. Reading it raises WorkflowNotFound if the run doesn't exist."""
         found = self._rows.first()
         if found is None:
             raise WorkflowNotFound(self.id)
@@ -158,11 +160,12 @@ class Handle:
         return Status(await twin(self._observe)())
 
     def result(self, timeout: float | timedelta | None = None) -> Any:
-        """Wait for the outcome: the body's return value, or its error raised.
+        """Wait for the run to end, and return its body's value or raise its error.
 
-        Raises ResultTimeout after `timeout` seconds (the run goes on), WorkflowCancelled, WorkflowParked,
-        WorkflowFailed if the error's own type cannot be rebuilt here, and InsideTransaction where waiting
-        could not end: a run that is not finished inside atomic().
+        Raise ResultTimeout after `timeout` seconds, which doesn't stop the run. Raise WorkflowCancelled or
+        WorkflowParked if the run was cancelled or parked, and WorkflowFailed if the type of its error can't
+        be rebuilt in this process. Inside atomic(), a wait might never end, so raise InsideTransaction if the
+        run hasn't ended yet.
         """
         return perform("result()", lambda: self._outcome(timeout))
 
@@ -174,7 +177,10 @@ class Handle:
 
     @property
     def result_now(self) -> Any:
-        """The body's return value if it has succeeded by now, else None: for templates, which cannot wait."""
+        """The body's return value if the run has succeeded, otherwise None.
+
+        This is meant for templates, which can't wait for a result.
+        """
         refuse_inside("result_now")
         ended = self._ended()
         return ended.outcome() if ended is not None and ended.status == Status.SUCCESS else None
@@ -189,22 +195,22 @@ class Handle:
         return results.settled([self.id], self.using).get(self.id)
 
     def cancel(self, reason: str = "", *, cascade: bool = False) -> None:
-        """Stop the run at its next durable call; raises TransitionRefused if it has ended.
+        """Stop the run at its next durable call. Raise TransitionRefused if it has already ended.
 
-        `cascade` also cancels the runs that it started. A body that cancels its own run ends there.
+        `cascade` also cancels the runs that it started. A body that cancels its own run ends at this call.
         """
         return calls.cancel([address_of(self)], reason=reason, cascade=cascade)
 
     def resume(self, *, queue: str | None = None) -> None:
-        """Put a cancelled or parked run back in its queue; its recorded steps stay recorded."""
+        """Put a cancelled or parked run back in its queue, keeping its recorded steps."""
         return self._do("resume", lambda ids: restart.resume(ids, queue=queue, using=self.using))
 
     def retry(self) -> None:
-        """Put a failed run back in its queue, to go on from the step that failed."""
+        """Put a failed run back in its queue, to continue from the step that failed."""
         return self._do("retry", lambda ids: restart.retry(ids, using=self.using))
 
     def steps(self) -> list[RecordedStep]:
-        """The durable calls that the run has recorded, in the order in which it made them."""
+        """Return the durable calls that the run has recorded, in the order in which it made them."""
         refuse_inside("steps()")
         return perform("steps()", lambda: at_once(lambda: read_steps(self.record.id, self.using)))
 

@@ -48,7 +48,7 @@ TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one
 def send(
     runs: Sequence[RunAddress], message: Any, topic: str | None, idempotency_key: str | None
 ) -> DurableCall:
-    """Send the message to all runs, or to none if one is missing (WorkflowNotFound)."""
+    """Send the message to all the runs. If one is missing, send nothing and raise WorkflowNotFound."""
     check_identifier("topic", topic, optional=True)
     check_identifier("idempotency key", idempotency_key, optional=True)
     ids = sorted({check_identifier("workflow id", run.id) for run in runs})
@@ -84,7 +84,7 @@ def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | No
 
 
 def _is_empty(context: WorkflowContext, topic: str) -> bool:
-    """Whether the topic had no message at the last read. A message sent since then wakes the run."""
+    """Return whether the topic had no message at the last read. Any message sent since wakes the run."""
     return context.topics is not None and topic not in context.topics
 
 
@@ -113,7 +113,7 @@ def _poll(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
 
 
 def _take(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
-    """Consume and record the oldest message in one statement. Returns NOTHING if there is none."""
+    """Consume and record the oldest message in one statement. Return NOTHING if there is none."""
     is_there, payload, serialization = fetch_own_run(
         context, "update_message_received", topic=topic, step=number, name=RECV, key=number.key
     )
@@ -124,7 +124,10 @@ def _take(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
 
 
 def _deliver_alone(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
-    """Deliver from outside a body. Commits once all receivers are found; sorting prevents deadlocks."""
+    """Deliver a message from outside a body.
+
+    Nothing is committed until all receivers are found. Databases and ids are sorted to prevent deadlocks.
+    """
     with ExitStack() as transactions:
         for using, ids in sorted(by_database(runs).items()):
             transactions.enter_context(read_committed(using))

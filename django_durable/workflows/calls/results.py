@@ -1,4 +1,4 @@
-"""Waits for the result of a run, from outside or from another run."""
+"""Waits for the result of a run, either in another run or outside of workflows."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ class EndedRun(NamedTuple):
 
 
 def settled(ids: Sequence[str], using: str) -> dict[str, EndedRun]:
-    """Return the ended runs among `ids`, in order of completion; raises WorkflowNotFound."""
+    """Return the ended runs among `ids` in order of completion. Raise WorkflowNotFound if one is missing."""
     ended, missing = settled_and_missing(ids, using)
     for workflow_id in missing:
         raise WorkflowNotFound(workflow_id)
@@ -96,7 +96,7 @@ def settled_and_missing(ids: Sequence[str], using: str) -> tuple[dict[str, Ended
 
 
 def refuse_own(context: WorkflowContext, ids: Sequence[str], call: str) -> None:
-    """Raise InvalidOption if a body waits for its own run, which would never end."""
+    """Raise InvalidOption if a body waits for its own run, because that wait would never end."""
     if context.run.id in ids:
         raise InvalidOption(
             f"workflow {context.run.id!r} waits for its own result by {call}, which could never come; "
@@ -121,9 +121,10 @@ def poll_from_outside(
     ended: Callable[[], EndedRun | None],
     seconds: float | None,
 ) -> Operation:
-    """Wait outside of workflows until `ended` returns the run. Refused inside a transaction.
+    """Poll `ended` until it returns the run, for a caller outside of workflows.
 
-    `using` returns the run's database. It may query, so it is not called before the wait is driven.
+    Raise WaitInTransaction instead of waiting inside a transaction. `using` returns the run's database. It
+    may run a query, so it isn't called until the operation is driven.
     """
     began, pause, has_warned = time.monotonic(), SHORTEST_POLL, False
     while (run := ended()) is None:
@@ -140,7 +141,7 @@ def poll_from_outside(
 
 
 def _say_why_waiting(workflow_id: str, using: str) -> None:
-    """Log a warning if the wait needs an operator: no worker runs, or the queue is paused."""
+    """Log a warning if the wait needs an operator, such as when no worker runs or the queue is paused."""
     for reason in why_waiting(workflow_id, using):
         if reason.todo:
             logger.warning("result() of workflow %s still waits: %s", workflow_id, reason)
@@ -148,7 +149,7 @@ def _say_why_waiting(workflow_id: str, using: str) -> None:
 
 
 def limit_of(timeout: timedelta | float | None) -> float | None:
-    """Convert the timeout of result() to seconds; raises InvalidOption if it is invalid."""
+    """Convert the timeout of result() to seconds. Raise InvalidOption if it is invalid."""
     return None if timeout is None else seconds_of("the timeout of result()", timeout)
 
 
@@ -198,7 +199,7 @@ def result_checkpoint(
 
 
 def write_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> list[Any]:
-    """Record results, in one statement if they are not too large; returns them as a replay would."""
+    """Record results, in one statement unless they are too large. Return them as a replay would."""
     for rows in batch_slices([checkpoint.size for checkpoint in checkpoints]):
         batch = checkpoints[rows]
         held = through_outages(partial(write_checkpoints, batch, context.using), context.using)

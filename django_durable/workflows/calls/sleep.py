@@ -1,4 +1,4 @@
-"""sleep() and timeouts. During a long wait the run leaves its worker."""
+"""sleep(), and the timers and polling that other waits use. A long wait suspends the run."""
 
 from __future__ import annotations
 
@@ -24,14 +24,18 @@ NOTHING = object()
 
 
 def database_time(context: WorkflowContext) -> float:
-    """Return the database's time. Only a worker estimates it: a test shifts time by exact amounts."""
+    """Return the database's current time as a Unix timestamp.
+
+    A worker uses an estimate. Other callers query the database, because tests shift its time by exact
+    amounts.
+    """
     if context.recorder.blocks:
         return through_outages(lambda: clock.read(context.using), context.using)
     return clock.now(context.using)
 
 
 def seconds_left(context: WorkflowContext, until: float) -> float:
-    """Return the seconds left until `until`. Reads no clock if the run was claimed after it."""
+    """Return the seconds left until `until`. Skip reading the clock if the run was claimed after that."""
     if until <= context.run.started_at.timestamp():
         return 0.0
     return until - database_time(context)
@@ -60,7 +64,7 @@ def note_end(context: WorkflowContext, number: int, until: float) -> None:
 
 
 def seconds_of(name: str, delay: timedelta | float) -> float:
-    """Convert a duration to seconds; raises InvalidOption if it is invalid."""
+    """Convert a duration to seconds. Raise InvalidOption if it is invalid."""
     return given_duration(name, delay).total_seconds()
 
 
@@ -74,7 +78,7 @@ def sleep(delay: timedelta | float) -> DurableCall:
 
 
 def _only_replays(context: WorkflowContext, number: int) -> bool:
-    """Whether the sleep ended before this execution began, so that it needs no clock."""
+    """Return whether the sleep ended before this execution began, so that the clock needn't be read."""
     recorded = context.history.get(number)
     if recorded is None or recorded.name != SLEEP:
         return False
@@ -83,12 +87,13 @@ def _only_replays(context: WorkflowContext, number: int) -> bool:
 
 def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
     until = _start_timer(context, number, SLEEP, seconds)
-    if seconds <= settings().suspend_after:  # or the timer is written with the suspension
+    # A longer sleep needn't wait for the commit, because its timer is written with the suspension.
+    if seconds <= settings().suspend_after:
         context.await_checkpoints()
     while (left := seconds_left(context, until)) > 0:
         yield Pause(left) if left <= settings().suspend_after else Wait(until=instant(until))
     if context.numbering.body.tasks and not context.deliveries.has(number):
-        yield Pause(0)  # continues on a thread, as a replay begins on the event loop
+        yield Pause(0)  # A replay begins on the event loop. Yielding moves the write below to a thread.
         note_end(context, number, until)
 
 
@@ -100,7 +105,7 @@ def poll_until(
     *,
     has_polled: bool = False,
 ) -> Operation:
-    """Call `poll` until it finds a value, and return that. Returns NOTHING once `until` has passed."""
+    """Call `poll` until it finds a value, and return that. Return NOTHING once `until` has passed."""
     pauses = growing_pauses()
     while True:
         found = NOTHING if has_polled else poll()

@@ -1,4 +1,4 @@
-"""write_stream() and read_stream(): logs of a run that others read while it writes them."""
+"""write_stream() and read_stream(): sequences of values that others can read while a run appends to them."""
 
 from __future__ import annotations
 

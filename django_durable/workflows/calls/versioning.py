@@ -1,4 +1,4 @@
-"""patch() and continue_as_new(), with which long-lived runs move to new code."""
+"""patch() and continue_as_new(), which let long-lived runs move to new code."""
 
 from __future__ import annotations
 
@@ -17,13 +17,17 @@ from django_durable.workflows.runtime.context import WorkflowContext, required
 
 
 def patch(name: str) -> Operation:
-    """Record a marker and return True; return False, taking no number, if old code passed this point."""
+    """Record the patch's marker and return True.
+
+    If the run already passed this point under the old code, return False without taking a step number.
+    """
     context, marker = _marker(name, "patch()")
     recorded = context.history.get(context.numbering.next)
     if recorded is not None and recorded.name != marker:
         return at_once(False)
     if recorded is None and context.numbering.next <= context.numbering.highest_recorded:
-        return at_once(False)  # old code began a call here, and recorded its timer or its failed attempts
+        # The old code began a call here, and recorded its timer or its failed attempts.
+        return at_once(False)
     number = context.take_number()
     if recorded is not None:
         return at_once(True)
@@ -46,7 +50,7 @@ def _marker(name: str, call: str) -> tuple[WorkflowContext, str]:
 
 
 def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
-    """Restart the run with these arguments; raises TypeError or NotSerializable for invalid ones."""
+    """Restart the run with these arguments. Raise TypeError or NotSerializable if they are invalid."""
     context = required("continue_as_new()")
     context.refuse_open_transaction("continue_as_new()")
     declaration = workflows.get(context.run.name)
@@ -58,7 +62,7 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
 
 
 def restart(run: Run, given: ContinuedAsNew, using: str) -> Outcome:
-    """Reset the run and suspend it for no time, so that other runs or a shutdown can come first."""
+    """Reset the run and suspend it with no delay, which gives other runs or a shutdown a turn first."""
     params = {"input": given.input, "serialization": given.serialization}
     rows = through_outages(
         lambda: fetch_as_owner(run.fence, "update_continued_as_new", using, **params), using

@@ -1,7 +1,7 @@
 """Tracks the asyncio tasks that a body starts.
 
-In a sync body, tasks with one durable call each start in order, so they replay alike. A task's second call is
-refused if it could race with a call of another task.
+In a sync body, tasks start in a fixed order, so they replay consistently as long as each makes only one
+durable call. A task's second call raises AsyncBodyNeeded if it could race with a call of another task.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from django_durable.workflows.replay.numbering import TaskScope
 
 WHY = "concurrent tasks make several durable calls each, which a replay would mix up"
 INSTEAD = "make the body async, where each task counts its own"
-CHECK_INTERVAL = 0.1  # seconds between checks whether a sync body that awaits a call has lost its run
+CHECK_INTERVAL = 0.1  # seconds between checks for a lost run while a sync body awaits a call
 
 
 @dataclass(slots=True)
@@ -41,13 +41,13 @@ class Branches:
         task.add_done_callback(self._ended)
 
     def note_call(self) -> None:
-        """Note that the current task awaits a durable call, which another task may have made."""
+        """Mark the current task as awaiting a durable call, which another task may have created."""
         task = asyncio.current_task()
         if task is not None and task in self.tasks:
             self.tasks[task].has_called = True
 
     def that_called(self) -> set[asyncio.Task[Any]]:
-        """The tasks under way that have made or awaited a durable call."""
+        """Return the unfinished tasks that have made or awaited a durable call."""
         return {task for task, scope in self.tasks.items() if scope.has_called and not task.done()}
 
     def _ended(self, task: asyncio.Task[Any]) -> None:
@@ -84,7 +84,7 @@ def cancelled_when(loss: Callable[[], BaseException | None]) -> Iterator[None]:
 
 @dataclass(slots=True)
 class Caller:
-    """One task: when it called first and last, and the tasks whose calls were under way meanwhile."""
+    """The positions of one task's first and last calls, and the tasks whose calls overlapped with its own."""
 
     first: int
     last: int
@@ -93,7 +93,7 @@ class Caller:
 
 
 class SyncBodyTasks:
-    """The tasks of one execution that have made durable calls."""
+    """The asyncio tasks that have made durable calls in one execution of a sync body."""
 
     def __init__(self) -> None:
         self._callers: dict[asyncio.Task[object], Caller] = {}
@@ -101,7 +101,7 @@ class SyncBodyTasks:
 
     @contextmanager
     def calling(self) -> Iterator[None]:
-        """Track a call of the current task; raises AsyncBodyNeeded if it races with another task's."""
+        """Track a call of the current task. Raise AsyncBodyNeeded if it races with another task's call."""
         task = asyncio.current_task()
         if task is None:
             yield

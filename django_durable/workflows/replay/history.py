@@ -1,4 +1,4 @@
-"""Reads what a run has recorded, and which messages wait for it."""
+"""Reads the checkpoints of a run and the topics of its pending messages."""
 
 from __future__ import annotations
 
@@ -13,10 +13,12 @@ from django_durable.database.statements import Rows, text_array
 from django_durable.runs.checkpoints import StoredCheckpoint
 
 LARGE_RESULT = 100_000  # bytes; larger results are loaded on demand
-FEW_STEPS, SMALL = 20, 2_000  # a short history has at most so many checkpoints, of so many bytes each
-START = -(1 << 31)  # before all step numbers; failed attempts have negative ones
-UNSETTLED = 100  # the last checkpoints are not cached, as waits among them may have yet to be recorded
-CACHE_SIZE = 32 * 1024 * 1024  # about so many bytes
+# A short history has at most FEW_STEPS checkpoints, of at most SMALL bytes each.
+FEW_STEPS, SMALL = 20, 2_000
+START = -(1 << 31)  # lower than any step number, including the negative ones of failed attempts
+# This many of the latest checkpoints are never cached, because waits among them may not be recorded yet.
+UNSETTLED = 100
+CACHE_SIZE = 32 * 1024 * 1024  # bytes, approximately
 CACHED_RUNS = 500
 CHECKPOINT_SIZE = 400  # bytes, without its payloads
 
@@ -50,9 +52,10 @@ class CachedHistory(NamedTuple):
 
 
 class HistoryCache:
-    """Keeps the long histories that were read last, so that a run that wakes again reads only what is new.
+    """Caches recently read long histories, so that a run that wakes up again reads only its new checkpoints.
 
-    Other workers, a rewind or a retry may have changed them since, so the server compares a checksum first.
+    Another worker, a rewind or a retry may have changed a history in the meantime, so the cached part is
+    first checked against a checksum that the server computes.
     """
 
     def __init__(self, using: str) -> None:
@@ -74,7 +77,7 @@ class HistoryCache:
         return cached.checkpoints | _checkpoints(rows[-UNSETTLED:], workflow_id, self.using)
 
     def _take(self, workflow_id: str) -> CachedHistory:
-        """Remove and return what is cached of a run; nothing if it is out of date."""
+        """Remove and return the run's cache entry. Return an empty one if it is missing or out of date."""
         with self._lock:
             cached = self._histories.pop(workflow_id, None)
         if cached is not None:

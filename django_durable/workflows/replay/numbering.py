@@ -1,9 +1,10 @@
 """Numbers the calls of a run, and finds their checkpoints in a replay.
 
-Calls are numbered in the order in which they are made, so cutting the history at a number keeps all earlier
-calls. Without tasks, the number identifies a call. Calls in tasks have no fixed order, so their checkpoints
-also have a key: the task's function, its index among its parent's tasks with that function, and the call's
-index in the task. Other tasks do not affect the key. `keyed()` lets the project choose one.
+Calls are numbered in the order in which they are made, so truncating the history at a number keeps all
+earlier calls. Without asyncio tasks, the number identifies a call. Calls in tasks have no fixed order, so
+their checkpoints also have a key. It consists of the task's function, the task's index among its parent's
+tasks with that function, and the call's index within the task. Other tasks don't affect the key. A project
+can choose its own key with `keyed()`.
 
 Runs that began under older releases keep their scheme, which gives each task its own numbers (`OldNumbers`).
 """
@@ -34,8 +35,8 @@ class Branch:
 
     name: str = ""
     calls: int = 0
-    tasks: int = 0  # how many it has started
-    kinds: dict[str, int] = field(default_factory=dict)  # the same, by function
+    tasks: int = 0  # the number of tasks that it has started
+    kinds: dict[str, int] = field(default_factory=dict)  # the number of those tasks for each function
     is_ordered: bool = True
     path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
@@ -77,7 +78,7 @@ class OldNumbers:
 
 
 class NumbersInOrder:
-    """Gives a recorded call its old number, and any other call the next number."""
+    """Gives a recorded call its recorded number, and any other call the next unused number."""
 
     def __init__(self, history: Mapping[int, StoredCheckpoint]) -> None:
         self._history = history
@@ -122,7 +123,7 @@ class NumbersInOrder:
         """Return a checkpoint of a branch that this execution did not start, though its parent ran."""
         for key, number in self._recorded.items():
             name = key.rpartition(":")[0]
-            is_known = name.startswith(("/", "="))  # a hashed name does not show its parent
+            is_known = name.startswith(("/", "="))  # A hashed name doesn't reveal its parent.
             if (
                 is_known
                 and name not in started
@@ -143,10 +144,11 @@ class Numbering:
         self.branches = {"": self.body}
         self.has_tasks = False
         in_order = NumbersInOrder(history or {})
-        # the highest recorded number, apart from those that older releases gave to tasks
+        # The highest recorded number, apart from those that older releases gave to calls in tasks.
         self.highest_recorded = max((abs(step) for step in history or () if abs(step) < FIRST), default=0)
         self._numbers = OldNumbers() if in_order.highest >= FIRST else in_order
-        # maps step numbers to the order in which they were taken, once a branch has made a call
+        # Maps step numbers to the order in which they were taken. It is None while only the body itself has
+        # made calls.
         self._order: dict[int, int] | None = None if in_order.only_the_body_called else {}
         self.noted: list[StepNumber] | None = None  # collects the numbers of the call that is beginning
 
@@ -167,7 +169,7 @@ class Numbering:
         return scope if scope is not None and scope.numbering is self else None
 
     def started(self, starter: Branch, kind: str, *, in_order: bool) -> Branch:
-        """The branch of a task that `starter` starts now."""
+        """Create and return the branch of a task that `starter` is starting."""
         branch = starter.started(kind, in_order=in_order)
         self.branches[branch.name] = branch
         self.has_tasks = True
@@ -233,7 +235,7 @@ class TaskScope:
     has_called: bool = False
 
     def is_of_another_task(self) -> bool:
-        """Whether the caller is an untracked task that inherited this scope from another task."""
+        """Return whether the caller is an untracked task that inherited this scope from another task."""
         task = current_task()
         self.task = self.task or task
         self.has_called = True
@@ -243,7 +245,7 @@ class TaskScope:
 def current_task() -> asyncio.Task[Any] | None:
     try:
         return asyncio.current_task()
-    except RuntimeError:  # a sync body may have no event loop
+    except RuntimeError:  # A sync body may have no event loop.
         return None
 
 

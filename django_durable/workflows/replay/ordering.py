@@ -1,8 +1,9 @@
-"""Delivers the results of an async body in the order in which they were recorded.
+"""Delivers the results of an async body's calls in the order in which they were recorded.
 
-If all recorded calls returned at once, branches could continue in a different order each time. So
-`ResultOrder` holds each result until the earlier ones are delivered, and lets the body react between two
-results, in the first execution as in a replay. Unrecorded calls come after all recorded ones.
+If all recorded calls returned immediately, branches could continue in a different order in each replay.
+`ResultOrder` therefore holds each result back until the earlier ones are delivered, and gives the body time
+to react between two results. It does so in the first execution as well as in replays. Unrecorded calls come
+after all recorded ones.
 """
 
 from __future__ import annotations
@@ -49,7 +50,7 @@ class ResultOrder:
         self._skip_timer: asyncio.TimerHandle | None = None
 
     def has(self, number: int) -> bool:
-        """Whether the call is recorded as one that has ended."""
+        """Return whether the history shows that the call has ended."""
         return number in self._indexes
 
     def index_of(self, numbers: Sequence[int]) -> int:
@@ -79,7 +80,7 @@ class ResultOrder:
 
     async def turn(self, index: int = LAST) -> None:
         """Wait until all earlier results are delivered to the body."""
-        if not self._numbering.body.tasks:  # without tasks, calls are sequential
+        if not self._numbering.body.tasks:  # Without tasks, calls are sequential.
             self.delivered(index)
             return
         if index >= LAST and not self._is_turning and not self._waiters and not self._left:
@@ -111,7 +112,7 @@ class ResultOrder:
             loop.call_soon(self._go_round, turns - 1)
             return
         self._is_turning = False
-        while self._waiters and self._waiters[0].is_next.done():  # it was cancelled
+        while self._waiters and self._waiters[0].is_next.done():  # The waiter was cancelled.
             heappop(self._waiters)
         if not self._waiters:
             return
@@ -139,7 +140,7 @@ class ResultOrder:
 
 
 def _has_ended(row: StoredCheckpoint) -> bool:
-    """Whether the recorded call has ended. A sleep is recorded at its start, and updated at its end."""
+    """Return whether the recorded call has ended. A sleep is recorded at its start and updated at its end."""
     if row.step < 0 or row.name in TIMERS:
         return False
     if row.name != SLEEP:

@@ -1,8 +1,9 @@
-"""Defines a durable call, and answers it from its checkpoint.
+"""Defines the forms that a durable call can take, and replays a call from its checkpoint.
 
-A durable call is a generator (`Operation`) that yields what it waits for: `Pause` (short), `Wait` (the run
-may suspend), `AwaitAttempt` (the body of an async step) or `Commit` (a checkpoint of an async body). It must
-check again after each yield. It returns the call's value, or `Raised`.
+In general, a durable call is a generator (`Operation`) that yields what it is waiting for: `Pause` (a short
+delay), `Wait` (the run may be suspended), `AwaitAttempt` (the body of an async step) or `Commit` (a
+checkpoint of an async body). After each yield, it must check again whether the wait is over. It returns the
+call's value, or `Raised`.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ UNCHANGING = frozenset({type(None), bool, int, float, str})
 
 
 class Pause(NamedTuple):
-    """A short wait that keeps the slot."""
+    """A short wait during which the run keeps its slot."""
 
     seconds: float
 
@@ -65,7 +66,7 @@ DurableCall = Operation | NonBlocking | OnLoop | FromRecord
 
 
 class Raised(NamedTuple):
-    """The call's result is this error; `steps` are the numbers under which it is recorded."""
+    """An error as the result of a call. `steps` are the step numbers under which it is recorded."""
 
     error: BaseException
     steps: tuple[int, ...] = ()
@@ -78,7 +79,7 @@ def converted(operation: Operation, becomes: Callable[[Any], Any]) -> Operation:
 
 
 def at_once(result: Any) -> Operation:
-    """Make an operation that never waits, from a result or from a function that returns one."""
+    """Return an operation that never waits. `result` is its value, or a function that computes it."""
     return result() if callable(result) else result
     yield
 
@@ -119,17 +120,21 @@ def raised(error: BaseException, record: str, number: int) -> Raised:
 
 
 def is_light(recorded: StoredCheckpoint) -> bool:
-    """Whether the checkpoint replays without a query. Large results, models and codecs may need one."""
+    """Return whether the checkpoint can be replayed without a query.
+
+    Large results, model instances and codecs may need one.
+    """
     if recorded.later is not None or may_hold(recorded.error):
         return False
     return recorded.output is None or not serializer.may_query(recorded.output, recorded.serialization)
 
 
 def idempotency_key(run: Run, number: StepNumber, name: str) -> str:
-    """Build a step's idempotency key. It includes the name, as a retry or rewind may reuse the number.
+    """Build a step's idempotency key.
 
-    In a task the number may change after a crash, so the call's key is used instead. Numbers begin again
-    after continue_as_new(), so restarts are counted too.
+    The key includes the step's name, because a retry or a rewind may reuse its number. In an asyncio task,
+    the number may change after a crash, so the call's key is used instead. Numbering starts over after
+    continue_as_new(), so the key also includes the number of restarts.
     """
     call = number if number.key is None else sha256(number.key.encode()).hexdigest()[:16]
     if restarts := run.restarts:

@@ -1,10 +1,11 @@
 """Holds the state of the current run and step.
 
-A run waits for a real outage to end, however long it takes. But without a limit on lost connections, a step
-that kills its own connection or exceeds the server's idle timeout would be retried forever. Losses do not
-count while the worker's own connections are being ended too, as when a pooler restarts.
+A run waits for a real outage to end, however long that takes. Lost connections are limited, though
+(`LostConnections`). Otherwise a step that kills its own connection, or exceeds the server's idle timeout,
+would be retried forever. Losses don't count while the worker's own connections are being dropped too, as they
+are when a pooler restarts.
 
-This module imports no models, so that declarations can be made before Django has loaded them.
+This module imports no models, so that workflows and steps can be declared before Django has loaded them.
 """
 
 from __future__ import annotations
@@ -50,8 +51,8 @@ from django_durable.workflows.replay.numbering import LAST, Numbering, current_t
 from django_durable.workflows.replay.ordering import ResultOrder
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light, mismatch
 
-REFUSALS = 100  # refused calls after which a body is assumed to loop forever
-REFUSED_FOR = 0.1  # seconds that each further call takes
+REFUSALS = 100  # rejected calls after which a body is assumed to be looping forever
+REFUSED_FOR = 0.1  # seconds by which each further call is delayed
 GOES_ON = (
     "the body of workflow %s %s goes on although it was ended (%s): it catches BaseException, "
     "and keeps its slot until it returns or the process ends"
@@ -74,7 +75,7 @@ outage_logger = logging.getLogger("django_durable.outages")
 
 
 class StepContext(NamedTuple):
-    """The step whose body runs now; `attempt` counts from 1."""
+    """The step that is currently running. `attempt` starts at 1."""
 
     workflow_id: str | None
     number: int | None
@@ -84,7 +85,7 @@ class StepContext(NamedTuple):
     limit: asyncio.Timeout | None = None  # the timeout of an async step
 
     def remaining(self) -> float | None:
-        """Seconds left of this attempt's timeout, below 0 once it is over; None: it has none."""
+        """Return the seconds until this attempt times out (negative afterward), or None without a timeout."""
         return None if self.due is None else self.due - time.monotonic()
 
 
@@ -107,10 +108,10 @@ def untimed() -> Iterator[None]:
         step.limit.reschedule(due + time.monotonic() - began)
 
 
-# hooks for tests to inject faults: called before and after a step's body, and may raise
+# Hooks through which tests inject faults. They are called before and after a step's body, and may raise.
 interruptions: list[Callable[[StepContext, str], None]] = []
 
-# context managers that wrap each step's body, such as tracing spans
+# Factories of context managers that wrap each step's body, such as tracing spans.
 around_steps: list[Callable[[StepContext], AbstractContextManager[None]]] = []
 
 
@@ -144,7 +145,7 @@ class running_step:
 
 
 def step_context() -> StepContext:
-    """The step that runs here; raises OutsideWorkflow if none does."""
+    """Return the current step. Raise OutsideWorkflow if no step is running."""
     step = step_here.get()
     if step is None:
         raise OutsideWorkflow("step_context()", "a step that runs")
@@ -152,13 +153,16 @@ def step_context() -> StepContext:
 
 
 def step_number() -> int | None:
-    """The number of the step that runs here, if one does."""
+    """Return the number of the current step, or None."""
     step = step_here.get()
     return None if step is None else step.number
 
 
 def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
-    """Log the body once, and delay each call after so many refusals."""
+    """Throttle a body that keeps making calls after its execution has ended.
+
+    At REFUSALS rejected calls, log an error. From then on, delay each call.
+    """
     if refusals == REFUSALS:
         logger.error(GOES_ON, run.name, run.id, reason)
     if refusals >= REFUSALS:
@@ -176,8 +180,8 @@ class LostConnections:
         self._lost_at = math.inf
 
     def pause(self, error: BaseException) -> float | None:
-        """Wait until the database is up. Returns the back-off in seconds, or None to stop retrying."""
-        # imported late: workflows can be declared without the driver
+        """Wait until the database is up. Return the back-off in seconds, or None to stop retrying."""
+        # These imports need the database driver, and workflows can be declared without it.
         from django_durable.database.errors import ErrorKind, kind_of
         from django_durable.database.retry import await_database, was_disrupted_since
 
@@ -193,7 +197,7 @@ class LostConnections:
         return pause
 
     def allow_again(self, error: BaseException) -> bool:
-        """Wait for the database and sleep through the back-off. Returns whether to retry."""
+        """Wait for the database, sleep for the back-off, and return whether to retry."""
         pause = self.pause(error)
         time.sleep(pause or 0)
         return pause is not None
@@ -203,38 +207,42 @@ class LostConnections:
 class WorkflowContext:
     """The state of one execution of a run. Parts that only durable calls need are created lazily.
 
-    A call takes its number when it is made, so concurrent calls are numbered in source order; each async task
-    counts separately. Once the run is lost or has diverged, every durable call raises that error, even if the
-    body caught it before. Only the body's own `threads` may take numbers. `in_flight` is the receipt of the
-    last checkpoint until its commit is confirmed: a sync body continues up to its next durable call.
+    A call takes its step number when it is made, so concurrent calls are numbered in source order. Each async
+    task counts its calls separately. Only the body's own `threads` may take numbers.
+
+    Once the run is lost or has diverged from its history, `broken_by` holds the error. Every later durable
+    call raises it, even if the body has caught it before.
+
+    A sync body doesn't wait for a checkpoint's commit until its next durable call. In the meantime,
+    `in_flight` holds the receipt of that checkpoint.
     """
 
-    is_dry_run: ClassVar[bool] = False  # a dry run writes nothing
+    is_dry_run: ClassVar[bool] = False  # A dry run writes nothing.
 
     run: Run
     history: dict[int, StoredCheckpoint]
     recorder: Recorder
     using: str
     call_step: StepCaller
-    due: float | None = None  # the deadline, by the monotonic clock
+    due: float | None = None  # the deadline on the monotonic clock
     atomic_depth: int = 0
     is_async: bool = False
-    # the topics that had messages when they were last read; None: not read yet
+    # The topics that had messages at the last read, or None if they haven't been read yet.
     topics: frozenset[str] | None = None
-    topics_until: float = 0.0  # by the monotonic clock; then they are read again
+    topics_until: float = 0.0  # monotonic time at which `topics` must be read again
     await_on_loop: AwaitOnLoop | None = None  # runs the async and isolated steps of a sync body
     calls: int = 0  # how many step numbers were taken
     broken_by: BaseException | None = None
     in_flight: Receipt | None = None
     refusals: int = 0
-    was_told_to_stop: bool = False  # cancelled() has returned True
+    was_told_to_stop: bool = False  # whether cancelled() has returned True
     given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
     began: float = field(default_factory=time.monotonic)
-    is_over: bool = False  # an async body has returned, or raised
+    is_over: bool = False  # whether an async body has returned or raised
     reported_at: float = -math.inf  # monotonic time of the last progress report
     cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
     threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
-    _connection: BaseDatabaseWrapper | None = None  # of a sync body's thread
+    _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
     witnesses: Witnesses = field(init=False)
 
     def __post_init__(self) -> None:
@@ -273,10 +281,14 @@ class WorkflowContext:
         return self.due is not None and time.monotonic() >= self.due
 
     def refuse_open_transaction(self, call: str) -> None:
-        """Raise InsideTransaction in the body's own transaction: a checkpoint would outlive its rollback."""
+        """Raise InsideTransaction if the body has opened a transaction.
+
+        The call is not allowed there, because its checkpoint would outlive a rollback.
+        """
         if self.is_async or threading.get_ident() not in self.threads:
             return
-        if self._connection is None and current_task() is None:  # Django gives a task another connection
+        # Don't look the connection up from an asyncio task, because Django gives it a different one.
+        if self._connection is None and current_task() is None:
             self._connection = connections[self.using]
         if self._connection is not None and len(self._connection.atomic_blocks) > self.atomic_depth:
             raise InsideTransaction(
@@ -284,7 +296,7 @@ class WorkflowContext:
             )
 
     def begin_call(self, name: str, title: str) -> tuple[StepNumber, StoredCheckpoint | None]:
-        """Number a durable call, and find its checkpoint. Error messages refer to it by `title`."""
+        """Number a durable call and look up its checkpoint. `title` names the call in error messages."""
         self.refuse_open_transaction(title)
         number = self.take_number()
         return number, self.find(number, name)
@@ -304,17 +316,20 @@ class WorkflowContext:
         return self.numbering.take()
 
     def find(self, number: int, name: str) -> StoredCheckpoint | None:
-        """The checkpoint of this number; raises UnexpectedStep if another call was recorded there."""
+        """Return this number's checkpoint, or None. Raise UnexpectedStep if it records a different call."""
         recorded = self.history.get(number)
         if recorded is not None and recorded.name == GIVEN_UP and self.is_async:
-            return None  # `give_up_again` waits for the cancellation first
+            return None  # `give_up_again()` waits for the cancellation first.
         if recorded is not None and (error := mismatch(self.run.id, recorded, name)) is not None:
             self.broken_by = error
             raise error
         return recorded
 
     def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:
-        """Keep a call on the event loop if its step numbers, by default the last one, are recorded."""
+        """Let a call stay on the event loop if all its step numbers can be replayed without a query.
+
+        `numbers` defaults to the last number that was taken.
+        """
         rows = [self.history.get(number) for number in numbers or [self.numbering.last]]
         is_replay = all(row is not None and row.error is None and is_light(row) for row in rows)
         return NonBlocking(operation) if is_replay else operation
@@ -326,7 +341,11 @@ class WorkflowContext:
             self.await_commit(receipt)
 
     def hand_over(self, checkpoint: Checkpoint) -> Receipt | None:
-        """Submit a checkpoint. Async bodies get the receipt, as `in_flight` would block other tasks."""
+        """Submit a checkpoint without waiting for its commit.
+
+        For a sync body, keep the receipt in `in_flight`. For an async body, return it instead, because
+        waiting for `in_flight` would block the body's other tasks.
+        """
         try:
             receipt = self.recorder.hand_over(checkpoint)
         except BaseException as error:
@@ -374,24 +393,24 @@ class WorkflowContext:
         return FailureOrigin(tuple(sorted(dropped)), LAST)
 
     def refuse_unwanted_result(self, number: int) -> None:
-        """Raise if the body was cancelled in this call, or if cancelled() may have cut the step short."""
+        """Raise if the body cancelled this call, or if the step may have quit early due to cancelled()."""
         if self.was_told_to_stop and self.broken_by is not None:
             raise self.broken_by
         if number in self.given_up:
             raise GivenUp(f"call {number} of workflow {self.run.id!r} was given up")
 
     def was_given_up(self, number: int) -> bool:
-        """Whether an earlier execution recorded this call as cancelled."""
+        """Return whether an earlier execution recorded this call as cancelled."""
         recorded = self.history.get(number)
         return recorded is not None and recorded.name == GIVEN_UP
 
     @property
     def is_ending(self) -> bool:
-        """Whether what the body does from here on makes no difference to the run."""
+        """Whether the execution is ending, so that nothing the body still does can affect the run."""
         return self.is_over or self.is_due or self.broken_by is not None
 
     def refuse_live(self, number: int, name: str) -> None:
-        """Do nothing here. A dry run overrides this to refuse calls that are not recorded."""
+        """Do nothing. A dry run overrides this method to reject calls that are not recorded."""
 
 
 _workflow: ContextVar[WorkflowContext | None] = ContextVar("durable_workflow", default=None)
@@ -438,6 +457,6 @@ def refuse_inside(call: str) -> None:
 
 
 def workflow_id() -> str | None:
-    """The id of the run that is executing here, in its body or in a step of it."""
+    """Return the id of the current run if called from its body or one of its steps, otherwise None."""
     context = _workflow.get()
     return None if context is None else context.run.id

@@ -1,4 +1,4 @@
-"""Runs each durable call for both sync and async code, so that it is written once."""
+"""Drives durable calls from sync and async code, so that each call needs only one implementation."""
 
 from __future__ import annotations
 
@@ -68,8 +68,8 @@ def _unwrap(context: WorkflowContext | None, result: Any) -> Any:
 def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
     """Run a durable call and return its value, or a coroutine if it is async or made through `twin`.
 
-    `begin` takes the step numbers, so calls are numbered in the order in which they are made. `instead` names
-    the async variant for error messages, if that is not the call's name with the prefix `a`.
+    `begin` takes the step numbers, so calls are numbered in the order in which they are made. `instead` is
+    the name of the async variant for error messages. It defaults to the call's name with the prefix `a`.
     """
     context = current()
     if context is None:
@@ -85,7 +85,8 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
         return drive(context, begin())
     except SynchronousOnlyOperation:
         is_plain_step = not (instead or call.endswith("()"))
-        if context is not None or is_plain_step or not is_on_loop():  # the error is that of other code
+        # In these cases the error comes from other code, such as a step's function, and not from this call.
+        if context is not None or is_plain_step or not is_on_loop():
             raise
         raise AwaitNeeded(call, instead or f"a{call}") from None
 
@@ -103,7 +104,7 @@ def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], Durabl
 
 
 def is_plain_call() -> bool:
-    """Whether the caller is sync code outside any run, so that the call can be made directly."""
+    """Return whether the caller is sync code outside any run, where the call can be made directly."""
     warn_if_thread_of_body()
     return enclosing_workflow() is None and not wants_coroutine.get() and not is_on_loop()
 
@@ -116,7 +117,7 @@ def is_on_loop() -> bool:
 
 
 def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any, Any, R]]:
-    """Make the async variant of a durable call: numbered when it is called, run when it is awaited."""
+    """Return the async variant of a durable call. It is numbered when called, and runs when awaited."""
 
     @wraps(function)
     def call(*args: P.args, **kwargs: P.kwargs) -> Any:
@@ -164,7 +165,10 @@ async def _awaited(body: Awaitable[Any]) -> Any:
 
 
 def _advance(operation: Operation, answer: Any) -> Any:
-    """Advance the operation to its next yield. Wraps its result, as StopIteration cannot cross threads."""
+    """Advance the operation to its next yield.
+
+    StopIteration can't be passed between threads, so the final value is returned in a `_Finished`.
+    """
     try:
         return operation.send(answer)
     except StopIteration as end:
@@ -177,7 +181,7 @@ def _raising(error: BaseException) -> Operation:
 
 
 async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall | None) -> Any:
-    """Run a call of an async body."""
+    """Run a durable call of an async body."""
     if isinstance(begun, FromRecord) and call is not None and not context.numbering.has_tasks:
         context.deliveries.delivered(call.order)
         return context.unwrap(replayed(begun.recorded))
@@ -191,7 +195,7 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
         else:
             result = await _adrive_or_give_up(context, begun, call)
     except EndOfHistory:
-        while True:  # until the other branches reach the end of their history
+        while True:  # Wait for the other branches to reach the end of their history.
             await suspend_or_linger(context, Wait())
     except LOST as loss:
         note_loss(loss, context)
@@ -212,7 +216,8 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
                 await give_up_again(context, call)
             index = LAST
         result = await adrive(context, begun, partial(refuse_to_record, context, call))
-        if context.history or context.numbering.has_tasks:  # or there is no order to keep
+        # Ordering matters only during a replay or with concurrent tasks.
+        if context.history or context.numbering.has_tasks:
             await context.deliveries.turn(index)
         return result
     except asyncio.CancelledError as cancel:
@@ -221,7 +226,7 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
 
 
 async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel: Callable[[], None]) -> Any:
-    """Run a call from async code, its blocking parts on a thread. Returns its value, or `Raised`."""
+    """Run a call from async code, with its blocking parts on a thread. Return its value, or `Raised`."""
     if isinstance(begun, OnLoop):
         return await begun(on_cancel)
     if isinstance(begun, FromRecord):
@@ -234,7 +239,7 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
         turn = await on_thread(partial(_advance, operation, None), on_cancel)
     while not isinstance(turn, _Finished):
         answer = await _await(context, turn, on_cancel)
-        if isinstance(turn, Commit):  # the call only has to return
+        if isinstance(turn, Commit):  # All that's left is to return, which doesn't block.
             turn = _advance(operation, answer)
         else:
             turn = await on_thread(partial(_advance, operation, answer), on_cancel)
@@ -242,7 +247,7 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
 
 
 async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowContext | None) -> Any:
-    """Run an awaited call outside any body, or in async code of a sync body."""
+    """Run an awaited call that was made outside any body, or by async code within a sync body."""
     with ExitStack() as stack:
         if context is not None:
             stack.enter_context(context.sync_body_tasks.calling())
@@ -257,11 +262,11 @@ async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable
     if isinstance(turn, Commit):
         await committed(turn.receipt, on_cancel)
         if context is not None:
-            context.await_commit(turn.receipt)  # raises if the write was refused
+            context.await_commit(turn.receipt)  # This raises if the write was rejected.
     elif isinstance(turn, Pause):
-        if turn.seconds:  # sleep(0) would let later branches reach the thread first
+        if turn.seconds:  # Skip sleep(0), which would let later branches reach the thread first.
             await asyncio.sleep(turn.seconds)
-    elif context is None:  # only bodies yield Wait, so this is a sync body
+    elif context is None:  # Only bodies yield Wait, so this must be a sync body.
         raise AsyncBodyNeeded
     else:
         await suspend_or_linger(context, turn)
@@ -269,6 +274,6 @@ async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable
 
 
 def note_loss(loss: BaseException, context: WorkflowContext | None) -> None:
-    """Remember that the run is lost, so that every later durable call raises the same error."""
+    """Remember the error that ended the execution, so that every later durable call raises it too."""
     if context is not None and context.broken_by is None:
         context.broken_by = loss

@@ -1,7 +1,8 @@
-"""Makes sure that only the worker which owns a run writes to it.
+"""Ensures that only the worker that owns a run writes to it.
 
-The run's own row is normally locked first, so that a superseded execution does nothing. Other rows come first
-if their holder may be waiting for this run's row, as a receiver that is about to suspend does.
+The run's own row is normally locked first, so that a superseded execution does nothing. Other rows are locked
+first if a transaction that holds them may be waiting for this run's row. The receiver of a message can be in
+that position when it is about to suspend.
 """
 
 from __future__ import annotations
@@ -20,7 +21,10 @@ R = TypeVar("R")
 
 
 def fetch_own_run(context: WorkflowContext, statement: str, **values: object) -> tuple[Any, ...]:
-    """Run a statement that the run's claim guards, through outages. Return its row, or raise Superseded."""
+    """Run a statement that is guarded by the run's claim, retrying after outages.
+
+    Return its row, or raise Superseded if the run is no longer owned.
+    """
     using = context.using
     rows = through_outages(lambda: fetch_as_owner(context.fence, statement, using, **values), using)
     if not rows:
@@ -29,13 +33,16 @@ def fetch_own_run(context: WorkflowContext, statement: str, **values: object) ->
 
 
 def write_own_run(context: WorkflowContext, statement: str, **values: object) -> None:
-    """Change the run's records with a statement that returns the server's start time as its witness."""
+    """Run a statement that changes the run's records.
+
+    The statement must return the server's start time, which is kept as the witness of the write.
+    """
     (server,) = fetch_own_run(context, statement, **values)
     context.witnesses.confirm_write(server)
 
 
 def fenced(do: Callable[[int], Any]) -> Any:
-    """Call `do` with the current step number, in a transaction that checks ownership. Records nothing."""
+    """Call `do` with the current step number in a transaction that checks ownership. Record nothing."""
     context = enclosing_workflow()
     assert context is not None
     number = step_number() or context.numbering.last

@@ -1,8 +1,10 @@
-"""Detects what a body does that would not survive a replay.
+"""Detects things that a body does that would not survive a replay.
 
-A thread that was given the body's context variables is refused when it takes a step number. Any other thread
-looks like code outside a run, and Python does not record who started it. The remaining evidence is that a
-body is waiting for a thread at the moment of the call. That is not proof, so it only causes a warning.
+These are durable calls from other threads, database writes outside steps, and skipping recorded calls.
+
+A thread that was given the body's context variables gets an error when it takes a step number. Any other
+thread looks like code outside a run, because Python doesn't record who started it. The only evidence is that
+a body is waiting for a thread at the moment of the call. That is not proof, so it only causes a warning.
 """
 
 from __future__ import annotations
@@ -85,7 +87,7 @@ def _body_waits_for_thread(frame: FrameType | None) -> bool:
 
 
 def watch_connections() -> None:
-    """Watch for writes of bodies on this thread's connections, and on all that are opened later."""
+    """Watch for writes by bodies on this thread's connections, and on all connections opened later."""
     if getattr(_here, "is_watched", False):
         return
     _here.is_watched = True
@@ -96,7 +98,7 @@ def watch_connections() -> None:
 
 def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
     if _check_query not in connection.execute_wrappers:
-        # insert it at the front, as `execute_wrapper` pops the last one
+        # Insert the wrapper at the front, because `execute_wrapper()` pops the last one on exit.
         connection.execute_wrappers.insert(0, _check_query)
 
 
@@ -129,9 +131,9 @@ def _line() -> str:
 
 
 def refuse_left_behind(context: WorkflowContext) -> None:
-    """Mark the run as diverged if the body skipped a recorded call of a task or key.
+    """Mark the run as diverged if the body skipped a recorded call of an asyncio task or a `keyed()` block.
 
-    After a task was cancelled this is not checked: it may have got further the first time.
+    Nothing is checked once a task has been cancelled, because that task may have got further the first time.
     """
     if context.broken_by is not None or context.branches.was_one_cancelled:
         return
@@ -141,7 +143,7 @@ def refuse_left_behind(context: WorkflowContext) -> None:
 
 
 def refuse_to_end(context: WorkflowContext) -> None:
-    """Check at the end of the body for recorded calls that it skipped, which means the code changed."""
+    """Check whether the finished body skipped any recorded calls, which means that its code has changed."""
     if not context.history:
         return
     refuse_left_behind(context)
@@ -150,7 +152,7 @@ def refuse_to_end(context: WorkflowContext) -> None:
     left = [
         row for row in context.history.values() if row.step > 0 and not context.numbering.has_taken(row.step)
     ]
-    if workflows.get(context.run.name).may_do_without_steps:  # a retried task may have fewer jobs to enqueue
+    if workflows.get(context.run.name).may_do_without_steps:  # A retried task may have fewer jobs to enqueue.
         left = [row for row in left if row.name not in ENQUEUES]
     marks = [row for row in left if row.name.startswith(PATCH)]
     if marks:

@@ -1,13 +1,15 @@
-"""Identifies the tasks of an async body, and suspends the run once all of them wait.
+"""Manages the asyncio tasks of an async body: their identity, their cancelled calls and their waits.
 
 A task is identified when it starts, because the order in which tasks reach their calls is not deterministic.
+The run is suspended once all its active calls are waiting.
 
-`asyncio.timeout`, a failing TaskGroup or the body itself may cancel a durable call. A replay must not see
-that call's result, or it would take another path. So it waits for the same cancellation, and makes the call
-only if none comes.
+`asyncio.timeout`, a failing TaskGroup or the body itself may cancel a durable call. If a replay saw that
+call's result, it would take a different path. A replay therefore waits for the same cancellation, and makes
+the call only if none arrives.
 
-asyncio logs a task's unretrieved exception when it collects the task, often after the execution. So the
-handler that silences the package's control-flow exceptions stays on the loop permanently.
+asyncio logs a task's unretrieved exception when the task is garbage collected, which is often after the
+execution has ended. For that reason, the handler that silences this package's control-flow exceptions stays
+on the loop permanently.
 """
 
 from __future__ import annotations
@@ -78,7 +80,8 @@ class CountingTaskFactory:
         if options.get("context") is None and tenants.is_installed():
             options["context"] = tenants.create_task_context()
         scope, run = scope_here.get(), current()
-        if scope is None or run is None:  # tasks of a step do not count: a replay does not start them
+        # Tasks that a step starts aren't branches, because a replay doesn't start them.
+        if scope is None or run is None:
             return self._make(loop, work, **options)
         in_order = not _is_started_as_completed()
         own = TaskScope(
@@ -116,7 +119,7 @@ def _kind_of(work: Any) -> str:
 
 
 def _is_started_as_completed() -> bool:
-    """Whether asyncio.as_completed starts this task. It uses a set, so its order is arbitrary."""
+    """Return whether `asyncio.as_completed()` is starting this task. It uses a set, so order is arbitrary."""
     frame: FrameType | None = sys._getframe(1)
     for _ in range(DEEPEST):
         if frame is None:
@@ -127,11 +130,11 @@ def _is_started_as_completed() -> bool:
     return False
 
 
-MARGIN = 5.0  # seconds that a replay waits longer than the first time
+MARGIN = 5.0  # extra seconds that a replay waits for a cancellation, beyond the recorded time
 
 
 class AsyncCall(NamedTuple):
-    """A durable call of an async body, under the first number that it took."""
+    """A durable call of an async body, identified by the first step number that it took."""
 
     title: str
     number: int
@@ -150,12 +153,12 @@ async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseExcepti
 
 
 def refuse_to_record(context: WorkflowContext, call: AsyncCall) -> None:
-    """Keep the result of a cancelled step that is still running from being recorded."""
+    """Prevent the result of a cancelled step that is still running from being recorded."""
     context.given_up.setdefault(call.number, context.calls)
 
 
 def _record(context: WorkflowContext, call: AsyncCall) -> None:
-    # needs the models, which may not be loaded when this module is
+    # This import needs the models, which may not be loaded when this module is imported.
     from django_durable.payloads import serializer
 
     seconds = time.monotonic() - context.began
@@ -182,7 +185,7 @@ def _forget(context: WorkflowContext, number: int) -> None:
 
 
 def _write(statement: str, context: WorkflowContext, number: int, **values: object) -> None:
-    from django_durable.workflows.runtime.fencing import write_own_run  # needs the driver
+    from django_durable.workflows.runtime.fencing import write_own_run  # This needs the database driver.
 
     write_own_run(context, statement, step=number, name=GIVEN_UP, **values)
 
@@ -191,7 +194,7 @@ ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended)
 
 
 class IgnoreControlFlow:
-    """An exception handler for the loop: it ignores control flow, and passes the rest to the previous one."""
+    """A loop exception handler that ignores control flow and passes the rest to the previous handler."""
 
     def __init__(self, before: Any) -> None:
         self.before = before
@@ -212,7 +215,7 @@ def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
 
 
 def _is_an_end(error: BaseException | None) -> bool:
-    """Whether the error is one of ENDS_THE_EXECUTION, or an exception group that holds only those."""
+    """Return whether the error is one of ENDS_THE_EXECUTION, or a group that holds only those."""
     if isinstance(error, BaseExceptionGroup):
         return error.split(ENDS_THE_EXECUTION)[1] is None
     return isinstance(error, ENDS_THE_EXECUTION)
@@ -242,11 +245,13 @@ def suspend_soon(context: WorkflowContext, turns: int = TURNS_AFTER) -> None:
 
 
 async def _linger(branches: Branches) -> None:
-    """Sleep until the next poll; raises Suspended as soon as the run suspends."""
-    # long enough for every waiting branch to poll once, or they would never all wait at the same time
+    """Sleep until the next poll. Raise Suspended as soon as the run is suspended."""
+    # Sleep long enough for every waiting branch to poll once. Otherwise the branches would never all be
+    # waiting at the same time.
     seconds = LINGER + POLL_TAKES * len(branches.waits)
     with suppress(TimeoutError):
-        async with asyncio.timeout(seconds):  # makes no task, which would count as a branch
+        # Unlike wait_for() in Python 3.11, timeout() creates no task, which would count as a branch.
+        async with asyncio.timeout(seconds):
             await branches.leaves.wait()
     if branches.left_for is not None:
         raise Suspended(branches.left_for)

@@ -1,6 +1,6 @@
-"""Makes the blocking calls of an async body, on a thread.
+"""Runs the blocking calls of an async body on a thread.
 
-Nothing stops a thread, so a cancel waits for the end of work that has begun.
+A thread can't be interrupted, so a cancellation waits until work that has already started is finished.
 """
 
 from __future__ import annotations
@@ -31,9 +31,10 @@ async def in_thread(work: Callable[[], R]) -> R:
 
 
 async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> Any:
-    """Run `work` on a thread. If it has started, a cancellation is raised only after it has ended.
+    """Run `work` on a thread and return its result.
 
-    `on_cancel` is called at once in that case. An error that ends the execution wins over the cancellation.
+    If the caller is cancelled after the work has started, call `on_cancel` immediately, but raise the
+    cancellation only when the work has finished. An error that ends the execution takes precedence over it.
     """
     future: Future[Any] = Future()
     try:
@@ -50,7 +51,7 @@ async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> A
 
 
 async def on_thread_uncancellable(work: Callable[[], None]) -> None:
-    """Run `work` on a thread to its end, ignoring cancellations."""
+    """Run `work` to completion on a thread, ignoring cancellations."""
     done: list[bool] = []
 
     def noting() -> None:
@@ -65,7 +66,7 @@ async def on_thread_uncancellable(work: Callable[[], None]) -> None:
 
 
 async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
-    """Wait for the receipt's write. A cancellation calls `on_cancel`, and is raised after the write."""
+    """Wait for the receipt's write. If cancelled, call `on_cancel` at once and raise after the write."""
     loop = asyncio.get_running_loop()
     resolver = _resolvers.get(loop) or _resolvers.setdefault(loop, FutureResolver(loop))
     cancel: asyncio.CancelledError | None = None
@@ -79,15 +80,15 @@ async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
             cancel = error
             on_cancel()
     if cancel is not None:
-        receipt.wait()  # an error that ended the run wins over the cancellation
+        receipt.wait()  # An error that ended the execution takes precedence over the cancellation.
         raise cancel
 
 
 class FutureResolver:
-    """Resolves a loop's futures from other threads, many in one callback."""
+    """Resolves an event loop's futures from other threads, batching many into one callback."""
 
     def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
-        self._loop = ref(loop)  # weak, as the loop keeps this object alive
+        self._loop = ref(loop)  # The reference is weak because the loop keeps this object alive.
         self._answered: deque[asyncio.Future[None]] = deque()
         self._is_called = False
 
@@ -96,7 +97,7 @@ class FutureResolver:
         loop = None if self._is_called else self._loop()
         if loop is not None:
             self._is_called = True
-            with suppress(RuntimeError):  # the loop is closed: nobody waits
+            with suppress(RuntimeError):  # The loop is closed, so nothing is waiting.
                 loop.call_soon_threadsafe(self._pass_on)
 
     def _pass_on(self) -> None:
@@ -115,7 +116,8 @@ def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
         return
     try:
         with looked_up_at_once():
-            # use a copy: asgiref passes context changes to the body, even partial ones after a cancel
+            # Run in a copy of the context. asgiref propagates context changes back to the body, even those of
+            # work that is only half done when the body is cancelled.
             result = copy_context().run(work)
     except BaseException as error:
         _note_outage(error)
@@ -125,7 +127,7 @@ def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
 
 
 def _note_outage(error: BaseException) -> None:
-    # needs the models, which may not be loaded when this module is
+    # This import needs the models, which may not be loaded when this module is imported.
     from django_durable.database.retry import note_outage
 
     context = enclosing_workflow()
@@ -143,4 +145,4 @@ async def _end_of(future: Future[Any]) -> None:
             await asyncio.wait([waiter])
         except asyncio.CancelledError:
             continue
-    waiter.exception()  # retrieve it, or the loop would log it
+    waiter.exception()  # Retrieve the exception, so that the loop doesn't log it.

@@ -1,4 +1,4 @@
-"""Calls a step until it succeeds or its retry policy ends."""
+"""Calls a step until it succeeds or its retry policy gives up."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class StepOutcome(NamedTuple):
 
 
 class Attempts:
-    """Counts the failed tries of one step, keeps the last few errors, and says when to stop."""
+    """Counts the failed attempts of one step, keeps the last few errors, and decides when to stop."""
 
     def __init__(
         self, step: StepDeclaration, workflow_id: str | None = None, number: int | None = None
@@ -52,7 +52,7 @@ class Attempts:
         self.started = time.monotonic()
 
     def start(self) -> None:
-        """Count the step's time from now: an async call may be awaited long after it was made."""
+        """Restart the step's clock, because an async call may be awaited long after it was made."""
         self.started = time.monotonic()
 
     @property
@@ -60,7 +60,7 @@ class Attempts:
         return time.monotonic() - self.started
 
     def count(self, error: BaseException | None) -> int:
-        """Return the number of attempts of a step that ended with this error, or succeeded."""
+        """Return the number of attempts of a step that ended with `error`, which is None on success."""
         return self.failures + (error is None)
 
     def context(self, limit: asyncio.Timeout | None = None) -> StepContext:
@@ -70,7 +70,7 @@ class Attempts:
         return StepContext(self.workflow_id, number, self.step.name, self.failures + 1, due, limit)
 
     def record_last_error(self) -> list[str]:
-        """Serialize the latest error, and return all kept ones."""
+        """Serialize the latest error, and return all the serialized errors that are kept."""
         self._records = [*self._records, describe(self.errors[-1])][-KEPT_ERRORS:]
         return self._records
 
@@ -81,7 +81,7 @@ class Attempts:
         self.errors = [restore(record) for record in self._records]
 
     def failed(self, error: BaseException, *, again: bool = True) -> StepOutcome | float:
-        """Count a failure. Returns the step's outcome, or the seconds until the next attempt."""
+        """Count a failure. Return the step's outcome, or the seconds until the next attempt."""
         self.errors = [*self.errors, error][-KEPT_ERRORS:]
         self.failures += 1
         tries = self.failures
@@ -94,7 +94,10 @@ class Attempts:
         return self._end(None, StepRetriesExhausted(self.step.name, self.errors, tries) if spent else error)
 
     def _report(self, error: BaseException, pause: float | None) -> None:
-        """Report a failed attempt, except the last (`pause` is None) outside a run: the caller sees it."""
+        """Report a failed attempt. `pause` is None if it was the last one.
+
+        Outside a run, the last attempt isn't reported, because its error is raised to the caller.
+        """
         run = enclosing_workflow()
         if pause is not None or run is not None:
             facts = {"step": self.step.name, "attempt": self.failures, "next_in": pause}
@@ -134,7 +137,7 @@ def call_once(attempts: Attempts, body: Body) -> Result:
             return body(), None
     except ControlFlow:
         raise
-    except BaseException as error:  # SystemExit fails the step and does not end the worker
+    except BaseException as error:  # Even SystemExit fails the step instead of ending the worker.
         return None, error
 
 
@@ -163,9 +166,9 @@ def _is_being_cancelled() -> bool:
 
 
 def call_plainly(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    """Call a step outside a workflow, or inside another step: retries are honoured, nothing is recorded.
+    """Call a step outside a workflow or inside another step, with retries but without recording it.
 
-    Each call gets an idempotency key of its own, unless the function has a default for that.
+    Each call gets a new idempotency key, unless the function has a default for that parameter.
     """
     if step.needs_idempotency_key and step.lacks_idempotency_key(args, kwargs):
         kwargs = {**kwargs, "idempotency_key": str(uuid4())}

@@ -1,9 +1,9 @@
-"""Returns the record of a step, or calls the step and records its result.
+"""Replays a step from its checkpoint, or calls the step and records its result.
 
-An error is a result too: it is recorded, raised here now, and raised again at every replay.
+An error is a result too. It is recorded and raised, and every replay raises it again.
 
-Most steps succeed at their first attempt, so `_call` and `_acall` make it directly. Whatever may have to wait
-or change threads is an `Operation`, which is written once for sync and async bodies.
+Most steps succeed on their first attempt, so `_call` and `_acall` make that attempt directly. Anything that
+may have to wait or switch threads is an `Operation`, which serves both sync and async bodies.
 """
 
 from __future__ import annotations
@@ -64,19 +64,19 @@ from django_durable.workflows.steps.attempts import (
 
 
 class AtomicStep:
-    """One call of an atomic step; `run` ends once value and checkpoint are committed."""
+    """One call of an atomic step, whose writes are committed in the same transaction as its checkpoint."""
 
     def __init__(self, context: WorkflowContext, attempts: Attempts, body: Body) -> None:
         self.context = context
         self.attempts = attempts
         self.step = attempts.step
         self.body = body
-        # the error from serializing the result; a retry would raise it again
+        # The error from serializing the result. It isn't retried, because a retry would raise it again.
         self.unstorable: BaseException | None = None
         self.reached_commit = False
 
     def run(self) -> Operation:
-        """Run the step. Returns its outcome, and whether its checkpoint is committed (only on success)."""
+        """Run the step. Return its outcome and whether its checkpoint is committed (only on success)."""
         conflicts = Conflicts()
         lost = LostConnections(self.step.title, self.context.run.id, self.context.using)
         while True:
@@ -115,7 +115,10 @@ class AtomicStep:
         return ended._replace(value=as_replayed(value, output, self.context.run.serialization))
 
     def _is_recorded(self) -> bool:
-        """Whether a commit without an answer took effect; the lock waits for one that is still under way."""
+        """Return whether a commit whose response was lost took effect.
+
+        If that commit is still in progress, locking the run's row waits for it.
+        """
         using = self.context.using
         with read_committed(using), transaction.atomic(using=using):
             lock_own_run(self.context.fence, using)
@@ -187,7 +190,7 @@ def _call(
 async def _acall(
     context: WorkflowContext, attempts: Attempts, body: Body, on_cancel: Callable[[], None]
 ) -> Any:
-    """Run an async step of an async body. It leaves the loop only for queries and code of the project."""
+    """Run an async step of an async body, leaving the event loop only for queries and project code."""
     attempts.start()
     value, error = await acall_once(attempts, body)
     if (
@@ -253,7 +256,7 @@ def _commit(context: WorkflowContext, attempts: Attempts, ended: StepOutcome) ->
 
 
 def _retry(context: WorkflowContext, attempts: Attempts, body: Body, error: BaseException) -> Operation:
-    """Try a failed step again until it has an outcome. An outage costs no attempt."""
+    """Retry a failed step until it has an outcome. An outage doesn't count as an attempt."""
     lost = LostConnections(attempts.step.title, context.run.id, context.using)
     while True:
         if not (is_outage(error, context.using) and (yield from wait_out_outage(context, lost, error))):
@@ -270,7 +273,7 @@ def _retry(context: WorkflowContext, attempts: Attempts, body: Body, error: Base
 def _record(
     context: WorkflowContext, attempts: Attempts, value: Any, failure: BaseException | None
 ) -> tuple[Any, Receipt | None]:
-    """Record the step's outcome. Returns it as a replay would, and the receipt that an async body awaits."""
+    """Record the step's outcome. Return it as a replay would, with the receipt that an async body awaits."""
     run, step, number = context.run, attempts.step, attempts.number or 0
     context.refuse_unwanted_result(number)
     count, seconds = attempts.count(failure), attempts.seconds
@@ -291,7 +294,7 @@ def _record(
 
 
 def back_off(context: WorkflowContext, attempts: Attempts, seconds: float) -> Operation:
-    """Wait before a step's next attempt; raises Superseded or DeadlinePassed if the run must stop."""
+    """Wait before a step's next attempt. Raise Superseded or DeadlinePassed if the run must stop."""
     is_short = seconds <= settings().suspend_after
     until = 0.0 if is_short else database_time(context) + seconds
     _record_attempts(context, attempts, until)
@@ -303,7 +306,7 @@ def back_off(context: WorkflowContext, attempts: Attempts, seconds: float) -> Op
 
 
 def wait_out_outage(context: WorkflowContext, lost: LostConnections, error: BaseException) -> Operation:
-    """Wait for the database after an outage, and return whether to retry. Raises as `back_off` does."""
+    """Wait for the database after an outage, and return whether to retry. Raise as `back_off` does."""
     pause = lost.pause(error)
     if pause:
         yield Pause(pause)
@@ -312,7 +315,10 @@ def wait_out_outage(context: WorkflowContext, lost: LostConnections, error: Base
 
 
 def _refuse_if_lost(context: WorkflowContext) -> None:
-    """Raise if the run is overdue or lost. Retries may go on for hours with no write that detects it."""
+    """Raise if the run is past its deadline or no longer owned.
+
+    Retries can continue for hours without making a write that would detect this.
+    """
     if context.is_due:
         raise DeadlinePassed(context.run.id)
     if not through_outages(lambda: still_owned({context.fence}, context.using), context.using):

@@ -1,4 +1,4 @@
-"""Runs a step that is declared `isolated=True` in a process of its own, which can be ended at any moment.
+"""Runs a step that is declared `isolated=True` in a process of its own, which can be killed at any moment.
 
 This is the worker's side. `fork_server` creates the processes, and `process` runs in them.
 """
@@ -38,7 +38,8 @@ from django_durable.workflows.steps.process import (
     handle_logs,
 )
 
-ASYNC_PROCESSES = 8  # isolated steps at a time for all async runs of a worker; sync runs have one per slot
+# The maximum number of concurrent isolated steps across a worker's async runs. Sync runs have one per slot.
+ASYNC_PROCESSES = 8
 EXIT_TIMEOUT = 5.0  # seconds for a process to flush its telemetry, or to disappear after a kill
 CHUNK_SIZE = 1 << 18
 NO_CONNECTION = "%s got no connection to the database, or lost it; it is called again in %.1f s"
@@ -51,7 +52,8 @@ _turns: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKe
 
 async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """Call the step in a child process, and return its value or raise its error."""
-    from django_durable.payloads import serializer  # needs the driver; steps can be declared without it
+    # This import needs the database driver, and steps can be declared without it.
+    from django_durable.payloads import serializer
 
     if not fork_server.is_supported():
         raise InvalidOption(
@@ -69,9 +71,10 @@ async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: di
 
 
 async def _call_through_outages(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
-    """Call the step again after an outage, which costs no attempt.
+    """Call the step, and call it again after an outage without counting an attempt.
 
-    If the database answers meanwhile, the step may be the cause, so it gets at most MOST_LOSSES such calls.
+    If the database is reachable right after the failure, the step itself may be the cause. It gets at most
+    MOST_LOSSES such calls.
     """
     from django_durable.database.retry import wanting_connection
 
@@ -88,7 +91,7 @@ async def _call_through_outages(step: StepDeclaration, pickled: bytes) -> Isolat
 
 
 def _turn() -> AbstractAsyncContextManager[None]:
-    """Bound the processes of async runs, so that more runs need neither more connections nor more memory."""
+    """Limit the processes of async runs, so that more runs don't need more connections or memory."""
     context = enclosing_workflow()
     if context is None or not context.is_async:
         return nullcontext()
@@ -98,7 +101,7 @@ def _turn() -> AbstractAsyncContextManager[None]:
 async def _call_in_process(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
     """Start a process and return its result. It is killed when this coroutine ends or is cancelled.
 
-    Nothing here waits for the database threads, which other steps may hold for long.
+    Nothing here waits for the database threads, because other steps may occupy them for a long time.
     """
     with ExitStack() as sockets:
         process, is_late = StepProcess(sockets), False
@@ -109,7 +112,9 @@ async def _call_in_process(step: StepDeclaration, pickled: bytes) -> IsolatedRes
             await process.wait_for(process.has_result)
             await process.wait_for_exit()
         except TimeoutError:
-            is_late = True  # The worker may be the late one, with the result waiting behind log records.
+            # The step may still have finished in time, with its result waiting behind log records that the
+            # worker was slow to handle.
+            is_late = True
         finally:
             await process.kill()
     if process.has_result():
@@ -130,10 +135,11 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
         kwargs,
         step.timeout,
         step.max_memory,
-        step_context()._replace(limit=None),  # the timeout belongs to this process's event loop
+        step_context()._replace(limit=None),  # The timeout belongs to this process's event loop.
         None if context is None else context.run,
         "default" if context is None else context.using,
-        {alias: connections[alias].settings_dict["NAME"] for alias in connections},  # tests change NAME
+        # Pass the database names, because tests change them.
+        {alias: connections[alias].settings_dict["NAME"] for alias in connections},
         tenants.get_active(),
         get_levels(),
         telemetry.capture_trace(),

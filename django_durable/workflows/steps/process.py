@@ -128,10 +128,11 @@ class IsolatedResult(NamedTuple):
     error: str | None = None
     is_out_of_memory: bool = False
     is_outage: bool = False
-    is_database_away: bool = False  # after the outage, the process could not connect either
+    is_database_away: bool = False  # whether the process also failed to reconnect after the outage
 
 
-OUT_OF_MEMORY = pickle.dumps(IsolatedResult(is_out_of_memory=True))  # made while there still is memory
+# This is pickled in advance, while memory is still available.
+OUT_OF_MEMORY = pickle.dumps(IsolatedResult(is_out_of_memory=True))
 
 
 def main(channel: socket.socket, logs: socket.socket) -> None:
@@ -159,7 +160,8 @@ def _prepare(work: IsolatedCall) -> Callable[..., Any]:
     for alias, name in work.databases.items():
         database = connections[alias].settings_dict
         database["NAME"] = name
-        database.get("OPTIONS", {}).pop("pool", None)  # it would open several connections for this one step
+        # A pool would open several connections for this one step.
+        database.get("OPTIONS", {}).pop("pool", None)
     step: Any = import_module(work.module)
     for name in work.function.split("."):
         step = getattr(step, name)
@@ -172,7 +174,7 @@ def _prepare(work: IsolatedCall) -> Callable[..., Any]:
 
 
 def _result(work: IsolatedCall, function: Callable[..., Any]) -> bytes:
-    """Call the step, and pickle its value or its error. A value may fail to pickle."""
+    """Call the step, and pickle its value or its error. A value that can't be pickled counts as an error."""
     try:
         return pickle.dumps(IsolatedResult(_call(work, function)))
     except MemoryError:
@@ -201,7 +203,8 @@ def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
     from django_durable.runs.results import DirectRecorder
 
     run, using = work.run, work.using
-    due = None if work.timeout is None else time.monotonic() + work.timeout  # it may have waited for its turn
+    # Start the timeout now, because the step may have had to wait for a process.
+    due = None if work.timeout is None else time.monotonic() + work.timeout
     step_here.set(work.step._replace(due=due))
     with ExitStack() as stack:
         if run is not None:
@@ -216,5 +219,5 @@ def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
 
 
 def _call_no_step(*call: Any) -> NoReturn:
-    """Fail if reached: a step that is called inside a step is a plain call."""
+    """Raise AssertionError. This is unreachable, because a step called inside a step is a plain call."""
     raise AssertionError(call)
