@@ -1,12 +1,13 @@
 """Requeues the runs of workers that have crashed or are stopping.
 
-An executor is lost when its lease has expired. One worker at a time recovers it: the worker locks the
-executor's row while it requeues a batch of runs, and deletes the row when no run is left. An owner of runs
-that has no executor row (an *orphan*) is lost too, after one lease period in which it may prove alive.
-A frozen worker may still hold locks on its runs; recovery ends the sessions that hold them.
+An executor is lost when its lease has expired. Only one worker at a time recovers it: that worker locks the
+executor's row while it requeues a batch of runs, and deletes the row when no runs are left. An executor that
+owns runs but has no row is an *orphan*. It gets one lease period to prove that it is alive, and then counts
+as lost too. A frozen worker may still hold locks on its runs, so recovery terminates the sessions that hold
+them.
 
-No worker can renew its lease during a database outage. So a worker that was cut off gives the others a grace
-period to renew theirs before it treats any as lost.
+No worker can renew its lease during a database outage. A worker that was disconnected therefore gives the
+others a grace period to renew their leases before it treats any of them as lost.
 """
 
 from __future__ import annotations
@@ -37,7 +38,8 @@ from django_durable.signals import executor_lost
 
 BATCH = 200
 LONGEST_PASS = 1.0  # seconds that one pass may take
-LONGEST_GAP = 0.5  # fraction of a lease; a longer gap between passes may be an outage that hit others too
+# A gap between passes that exceeds this fraction of a lease may be an outage that affected other workers too.
+LONGEST_GAP = 0.5
 ENDED = "Ended database session %d, in which a worker that lost its lease kept runs locked"
 NOT_ENDED = "A worker that lost its lease keeps runs locked, and its database session cannot be ended: %s"
 
@@ -46,7 +48,7 @@ logger = logging.getLogger("django_durable.worker")
 
 @dataclass(slots=True)
 class Recovered:
-    """The result of one recovery pass; executors whose runs are locked are `left` to the next pass."""
+    """The result of one recovery pass. Executors whose runs are locked are `left` for the next pass."""
 
     executors: list[UUID] = field(default_factory=list)
     left: set[UUID] = field(default_factory=set)
@@ -60,7 +62,7 @@ class Recovered:
 
 
 class Recovery:
-    """Recovers the runs of lost workers; needs no slot or leader, so any number of workers can run it."""
+    """Recovers the runs of lost workers. It needs no slot or leader, so any number of workers can run it."""
 
     def __init__(
         self,
@@ -71,7 +73,10 @@ class Recovery:
         grace: float = 0.0,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        """Times are seconds; the database must be reachable for `grace` before a worker counts as lost."""
+        """Set up recovery. Durations are in seconds.
+
+        The database must have been reachable for `grace` seconds before any worker counts as lost.
+        """
         self.using = using
         self.lease = lease
         self.batch = batch
@@ -91,7 +96,10 @@ class Recovery:
             raise
 
     def _could_all_renew(self) -> bool:
-        """Return whether the database was reachable for `grace`; a stall of this process restarts it."""
+        """Return whether the database has been reachable for `grace` seconds.
+
+        The count starts again if this process stalls.
+        """
         now = self.clock()
         if now - self._reached_last > self.lease * LONGEST_GAP:
             self._reached_since = now
@@ -118,7 +126,7 @@ class Recovery:
         return done
 
     def _end_frozen_sessions(self, executors: set[UUID]) -> None:
-        """Roll back transactions that these executors have left idle, so the next pass gets their runs."""
+        """Terminate the sessions that these executors left idle in a transaction, to unlock their runs."""
         params = {"executors": uuid_array(executors), "seconds": self.lease}
         try:
             sessions = statements.fetch("delete_frozen_sessions", params, self.using)
@@ -189,7 +197,7 @@ def requeue_runs_of(
 
 
 def forget(executor: UUID, using: str) -> bool:
-    """Remove the row of an executor that owns nothing; False if it still owns a run."""
+    """Delete an executor's row. Return False, and keep the row, if it still owns a run."""
     return bool(statements.fetch("delete_worker", {"executor": executor}, using))
 
 

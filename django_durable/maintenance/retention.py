@@ -1,4 +1,4 @@
-"""Deletes ended runs after the retention period of their status."""
+"""Deletes finished runs once the retention period for their status has passed."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Pruned:
 class Pruner:
     """Deletes old runs and rate-limit starts in batches.
 
-    `retention` maps final statuses to the seconds for which runs are kept; other runs are kept forever.
+    `retention` maps final statuses to retention periods in seconds. Other runs are kept forever.
     """
 
     def __init__(self, using: str, retention: Mapping[str, float | None], batch: int = BATCH) -> None:
@@ -46,7 +46,10 @@ class Pruner:
         self._bucket = ""  # cursor: the last rate bucket that was pruned
 
     def run_once(self) -> Pruned:
-        """Delete one batch per status and one of starts; set `is_cut_short` if more may be left."""
+        """Delete one batch of runs per status and one batch of starts.
+
+        The result has `is_cut_short` set if more may be left.
+        """
         done = Pruned()
         for status, age in self.ages.items():
             count, last = self._prune(status, age, self._reached.get(status))
@@ -75,7 +78,10 @@ class Pruner:
         return len(held), max((ended for _, ended in held), default=None)
 
     def _prune_starts(self) -> int:
-        """Delete a batch of old starts and return their number; advance the cursor unless it was full."""
+        """Delete a batch of old starts and return their number.
+
+        The bucket cursor advances only if the batch was not full.
+        """
         params = {"after": self._bucket, "buckets": BUCKETS, "batch": self.batch}
         with bounded(self.using):
             ((count, buckets, last),) = statements.fetch("delete_old_starts", params, self.using)

@@ -18,7 +18,7 @@ BATCH = 500
 
 @dataclass(frozen=True, slots=True)
 class OverdueRuns:
-    """The ids of the runs that one pass cancelled; after a full batch, more may be left."""
+    """The ids of the runs that one pass cancelled. If a batch was full, more may be overdue."""
 
     timed_out: tuple[str, ...]
     expired: tuple[str, ...]
@@ -29,10 +29,10 @@ class OverdueRuns:
 
 
 def cancel_overdue(using: str, batch: int = BATCH) -> OverdueRuns:
-    """Cancel one batch of timed-out runs and one of expired runs, the longest overdue first."""
+    """Cancel one batch of timed-out runs and one batch of expired runs, most overdue first."""
     timed_out = _cancel("time_out", "update_past_deadline", "deadline", using, batch)
     if timed_out:
-        give_notice(using)  # A waiting run may have held a slot of a limit.
+        give_notice(using)  # A waiting run may have counted toward a concurrency limit.
     return OverdueRuns(timed_out, _cancel("expire", "update_expired", "expired", using, batch))
 
 
@@ -52,17 +52,23 @@ def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> t
 
 
 def enqueue_delayed(using: str, batch: int = BATCH) -> Counter[str]:
-    """Queue the delayed runs that are due, at most `batch` in all; returns how many joined each queue."""
+    """Queue up to `batch` delayed runs that are due, and return the count for each queue."""
     return _enqueue("promote", "update_delayed_now_due", using, batch)
 
 
 def enqueue_woken(using: str, batch: int = BATCH) -> Counter[str]:
-    """Queue the woken runs that gave up their place, at most `batch` for each queue; returns how many."""
+    """Requeue up to `batch` woken runs per queue, and return the count for each queue.
+
+    This applies only to queues in which waiting runs don't count toward concurrency limits.
+    """
     return _enqueue("wake", "update_woken_now_due", using, batch)
 
 
 def _enqueue(verb: str, statement: str, using: str, batch: int) -> Counter[str]:
-    """Move one batch, the earliest first. All workers can do so at once, as only one gets each row."""
+    """Move one batch of runs into their queues, earliest first.
+
+    All workers can do this concurrently, because each row goes to only one of them.
+    """
 
     def move(refused: list[str]) -> list[tuple[str, str]]:
         rows = statements.fetch(statement, {"batch": batch, "refused": refused}, using)
