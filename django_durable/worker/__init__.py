@@ -1,1 +1,1 @@
-"""The process of `run_queues`: it claims runs, executes them, and writes their results."""
+"""The `run_queues` process, which claims runs, executes them, and writes their results."""

@@ -1,4 +1,4 @@
-"""A worker on a thread of the web server, for a small host that has no room for a process of its own."""
+"""Runs a worker on a thread of the web server, for hosts that are too small for a separate process."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class BackgroundWorker:
-    """Runs `run_queues` on a thread, with keyword options such as `slots=2`. Does not survive a fork."""
+    """Runs `run_queues` on a thread, with keyword options such as `slots=2`. It doesn't survive a fork."""
 
     def __init__(self, *, database: str | None = None, **options: Any) -> None:
         if database and database not in connections:
@@ -42,8 +42,8 @@ class BackgroundWorker:
         self._thread: threading.Thread | None = None
 
     def start(self) -> None:
-        """Begin to work on the queues, unless the worker is running already. Returns at once."""
-        from django_durable.worker.worker import Worker, refuse_gevent  # needs the models
+        """Start the worker, unless it is already running, and return immediately."""
+        from django_durable.worker.worker import Worker, refuse_gevent  # This imports the models.
 
         if self._thread is not None and self._thread.is_alive():
             return
@@ -102,7 +102,10 @@ async def _follow_lifespan(worker: BackgroundWorker, receive: Any, send: Any) ->
 
 
 def _stop_with_server(worker: BackgroundWorker) -> None:
-    """Drain when Daphne's reactor stops. In `atexit`, runs could no longer start threads."""
+    """Drain the worker when Daphne's reactor stops.
+
+    An `atexit` handler would be too late, because runs can no longer start threads by then.
+    """
     reactor = sys.modules.get("twisted.internet.reactor")
     if reactor is not None and reactor.running:
         reactor.addSystemEventTrigger("after", "shutdown", worker.stop)

@@ -1,7 +1,7 @@
-"""start(): executes a run at once in the calling process, as durably as a worker would.
+"""Implements start(), which executes a run immediately in the calling process, as durably as a worker would.
 
-The run is enqueued as usual. After the commit this process claims it by id, unless a worker is faster. A
-thread renews the lease while runs are active; if the process dies, a worker recovers them. A run that
+The run is enqueued as usual. After the commit, this process claims it by id, unless a worker claims it first.
+A thread renews the lease while runs are active. If the process dies, a worker recovers them. A run that
 suspends continues in a worker.
 """
 
@@ -50,7 +50,10 @@ logger = logging.getLogger("django_durable.start")
 
 
 def start(name: str, options: Options, call: Call) -> Handle:
-    """Enqueue, and run here once the caller's transaction is committed; raises InvalidOption for limits."""
+    """Enqueue a run, and execute it in this process once the caller's transaction commits.
+
+    Raise InvalidOption if that would bypass a delay, a limit or a pause.
+    """
     if current() is not None:
         raise InsideWorkflow(f"{name}.start()")
     if options.delay is not None or options.run_at is not None:
@@ -107,7 +110,7 @@ class LocalExecutor:
                         _execute(run, using)
             finally:
                 self._leave(workflow_id)
-        except BaseException as error:  # nothing reads the future's exception
+        except BaseException as error:  # Nothing reads the future's exception, so log it here.
             extra = {"event": "start_error", "workflow_id": workflow_id}
             logger.critical(
                 "workflow %r is left to a worker: %r", workflow_id, error, exc_info=error, extra=extra
@@ -146,7 +149,7 @@ class LocalExecutor:
         while not idle.wait(settings().heartbeat_interval):
             try:
                 through_outages(self._renew, self.using)
-            except Error as error:  # too many conflicts; the next heartbeat tries again
+            except Error as error:  # There were too many conflicts. The next heartbeat tries again.
                 logger.error(
                     "the lease of start() was not renewed: %s", error, extra={"event": "lease_error"}
                 )
@@ -159,7 +162,7 @@ class LocalExecutor:
                 skipping_refused_runs(partial(self._requeue_strays, executor), self.using)
 
     def _requeue_strays(self, executor: UUID, refused: list[str]) -> None:
-        """Give workers the runs that a failover has left to this executor, and that no thread executes."""
+        """Requeue the runs that this executor owns after a failover but that no thread is executing."""
         requeue_runs_of(executor, BATCH, self.using, refused=[*refused, *self._running])
 
 
@@ -178,14 +181,15 @@ def _process(using: str) -> LocalExecutor:
 
 
 def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:
-    """Claim the run, unless a worker was faster or its queue or key is now paused or limited."""
+    """Claim the run, unless a worker claimed it first or its queue or key is now paused or limited."""
     run = WorkflowStatus.objects.using(using).filter(pk=workflow_id).only("queue", "limit_key").first()
     if run is None or run.queue is None or _holds_back(run.queue, using) or _is_limited(run.limit_key, using):
         return []
     mine = {"ids": [workflow_id], "queue": run.queue, **WorkerIdentity.of(executor, using).new_claim()}
     with transaction.atomic(using=using) if has_claim_receivers() else nullcontext():
         claimed: list[Run] = WorkflowStatus.objects.db_manager(using).mark_claimed(mine)
-        if announce_claims(claimed, using):  # a receiver refused it, so it stays queued for a worker
+        # A signal receiver rejected the claim, so the run stays queued for a worker.
+        if announce_claims(claimed, using):
             transaction.set_rollback(True, using=using)
             return []
     return claimed

@@ -36,7 +36,8 @@ HANDED_ON = {
     "settings": "--settings",
     "pythonpath": "--pythonpath",
 }
-LARGEST_NUMBER = 10**9  # upper bound of every number: ten times as many seconds overflow a thread's timeout
+# The upper bound for numeric options. A timeout of ten times as many seconds overflows in `threading`.
+LARGEST_NUMBER = 10**9
 FLAGS = {
     "burst": "--burst",
     "no_listen": "--no-listen",
@@ -44,12 +45,12 @@ FLAGS = {
     "no_scheduler": "--no-scheduler",
     "reload": "--reload",
 }
-# options that concern the whole process, which a worker on a thread does not own
+# These options affect the whole process, so a worker on a thread can't use them.
 COMMAND_ONLY = {"child", "format", "metrics_port", "processes", "reload"}
 
 
 def cores() -> list[int]:
-    """Return the CPU cores that this process may use; empty if the OS does not report them."""
+    """Return the CPU cores that this process may use, or an empty list if the OS doesn't report them."""
     return sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
 
 
@@ -107,7 +108,7 @@ def _add_operation(add: Callable[..., object]) -> None:
 
 
 def worker_options(given: Mapping[str, Any]) -> WorkerOptions:
-    """Build the options from parsed arguments, with defaults from the settings; invalid settings raise."""
+    """Build the options from parsed arguments, with defaults from the settings. Invalid settings raise."""
     own = settings()
     using = given["database"] or database_of_queues(given["queues"])
     options = WorkerOptions(
@@ -135,7 +136,7 @@ def worker_options(given: Mapping[str, Any]) -> WorkerOptions:
 
 
 def parse_keywords(keywords: Mapping[str, Any]) -> WorkerOptions:
-    """Build the options from keywords named like the command's options, and validate them as it does."""
+    """Build the options from keywords named after the command's options, with the same validation."""
     parser = ArgumentParser(exit_on_error=False)
     add_arguments(parser)
     known = {"queue", *vars(parser.parse_args([]))} - COMMAND_ONLY
@@ -165,7 +166,7 @@ def _as_list(value: object) -> list[object]:
 
 
 def database_of_queues(queues: Iterable[str]) -> str:
-    """The database for a worker of these queues; raises ImproperlyConfigured if they are in several."""
+    """Return the database alias for these queues. Raise ImproperlyConfigured if they span several."""
     databases = {queue: routing.for_enqueue(queue) for queue in queues}
     if len(set(databases.values())) > 1:
         places = ", ".join(f"{queue!r} is in {alias!r}" for queue, alias in databases.items())
@@ -192,7 +193,7 @@ def child_arguments(given: Mapping[str, Any], number: int) -> list[str]:
 
 
 def heartbeat_of(file: Path, number: int) -> Path:
-    """The heartbeat file of the `number`-th of several processes."""
+    """Return the heartbeat file of child process `number`."""
     return file.with_name(f"{file.name}.{number}")
 
 
@@ -250,7 +251,10 @@ def _from(least: float, kind: Callable[[str], float]) -> Any:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WorkerOptions:
-    """The options of a worker. Durations are in seconds, `max_memory` in MB; empty `queues` means all."""
+    """The options of a worker.
+
+    Durations are in seconds and `max_memory` is in megabytes. If `queues` is empty, all queues are served.
+    """
 
     using: str
     queues: tuple[str, ...] = ()

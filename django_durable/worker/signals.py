@@ -24,7 +24,10 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class StopRequests:
-    """Records signals from `install` on, even before the worker starts. Only the main thread gets them."""
+    """Records the signals that arrive after `install()`, even if the worker hasn't started yet.
+
+    Only the main thread can receive signals.
+    """
 
     def __init__(self) -> None:
         self.wakeup = Wakeup()
@@ -77,13 +80,14 @@ class ForkSignals:
     """Gives default signal handlers to the processes that are forked while a worker runs.
 
     The handlers of a worker or a web server only set a flag, so a child that inherited them would survive
-    `Pool.terminate()`. The signals are blocked across the fork, as one may arrive before the child has run.
+    `Pool.terminate()`. Signals are blocked during the fork, since one may arrive before the child is ready.
     """
 
     def __init__(self) -> None:
-        self._workers: list[None] = []  # one item for each running worker; append and pop are atomic
+        # One item per running worker. A list is used because append() and pop() are atomic.
+        self._workers: list[None] = []
         self._is_registered = False
-        self._masks: dict[int, set[int | signal.Signals]] = {}  # of the threads that are forking
+        self._masks: dict[int, set[int | signal.Signals]] = {}  # signal masks of the forking threads
 
     @contextmanager
     def enabled(self) -> Iterator[None]:
@@ -107,7 +111,8 @@ class ForkSignals:
 
     def _reset(self) -> None:
         if threading.get_ident() in self._masks:
-            signal.set_wakeup_fd(-1)  # An asyncio server would take the child's signals for its own.
+            # Otherwise, an asyncio server would mistake the child's signals for its own.
+            signal.set_wakeup_fd(-1)
             for number in SIGNALS:
                 if callable(signal.getsignal(number)):
                     signal.signal(

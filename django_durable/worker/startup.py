@@ -1,7 +1,8 @@
-"""Checks the database before a worker starts: connections and migrations.
+"""Checks the database's connections and migrations before a worker starts.
 
-The heartbeat and poller threads connect before any run begins. Runs share the rest: while one waits for a
-connection, other runs close theirs when they end, and so do the listener and maintenance.
+The heartbeat and poller threads connect before any run starts, and runs share the remaining connections.
+While a run is waiting for a connection, other runs close theirs when they end. The listener and maintenance
+threads close theirs too.
 """
 
 from __future__ import annotations
@@ -26,7 +27,8 @@ from django_durable.worker.pool.event_loop import DATABASE_THREADS
 from django_durable.worker.signals import StopRequests
 from django_durable.workflows.steps.isolated import ASYNC_PROCESSES
 
-# libpq's parameters; the project's own OPTIONS win, and a Unix socket ignores all but the first
+# Default libpq parameters. The project's own OPTIONS take precedence. Connections over a Unix socket ignore
+# all but the first.
 BOUNDS = {
     "connect_timeout": 10,
     "keepalives_idle": 30,
@@ -35,8 +37,8 @@ BOUNDS = {
     "tcp_user_timeout": 30_000,
 }
 
-LEAST = 3  # the lease, claims and results, and one for a run
-WITH_NOTICES = 6  # with fewer connections than this, the worker does not listen
+LEAST = 3  # connections: one for the lease, one for claims and results, and one for a run
+WITH_NOTICES = 6  # With fewer connections than this, the worker doesn't listen for notifications.
 DEFAULT_POOL = 4  # connections of a psycopg pool whose size is not given
 MISSING = (
     "this worker needs up to %d connections to the database %r, and %d are available: %d are missing, "
@@ -61,8 +63,8 @@ def bound_waits(*aliases: str) -> None:
             options.setdefault(name, value)
 
 
-# libpq gives no error code for a failed connect, so permanent errors are matched by text. Any other text,
-# such as a translated message, counts as an outage: it is logged and retried.
+# libpq gives no error code for a failed connection attempt, so permanent errors are recognized by their
+# message. Any other message, such as a translated one, counts as an outage: it is logged and retried.
 LASTING = re.compile(
     r"""database\ ".*"\ does\ not\ exist | role\ ".*"\ does\ not\ exist       # 3D000, 28000
     | is\ not\ permitted\ to\ log\ in | \bpg_hba\.conf\b                   # 28000
@@ -78,9 +80,9 @@ ATTEMPT = re.compile(r"^- host: .+?, port: .+?, hostaddr: .+?: (.*)", re.MULTILI
 
 
 def refused_for_good(alias: str) -> str | None:
-    """Try to connect, bypassing any pool. Returns the first line of the error if it is permanent.
+    """Try to connect, bypassing any pool, and return the first line of the error if it is permanent.
 
-    Returns None if the connection works, or if the database is down and may come back.
+    Return None if the connection works, or if the database is down and may come back.
     """
     wrapper: Any = connections[alias]
     try:
@@ -93,7 +95,7 @@ def refused_for_good(alias: str) -> str | None:
 
 
 def _is_lasting(error: BaseException, driver: Any) -> bool:
-    """Whether every host that was tried gave a permanent error."""
+    """Return whether every host that was tried gave a permanent error."""
     if isinstance(error, driver.errors.ConnectionTimeout):
         return False
     return all(LASTING.search(message) for message in ATTEMPT.findall(str(error)) or [str(error)])
@@ -104,7 +106,7 @@ class TooFewConnections(Exception):
 
 
 def within_budget(options: WorkerOptions) -> WorkerOptions:
-    """Adapt the options to the connections that are available now; raises TooFewConnections."""
+    """Adapt the options to the available connections. Raise TooFewConnections if there aren't enough."""
     limits = connections_left(options.using)
     if not limits:
         return options
@@ -129,7 +131,7 @@ def connections_needed(options: WorkerOptions) -> int:
 def connections_left(using: str) -> list[tuple[int, str]]:
     """Return how many connections each known limit leaves to this process, and the name of that limit.
 
-    The server's limits say nothing behind a pooler, which shares the connections that it already has.
+    The server's limits are ignored behind a pooler, because it shares the connections that it already has.
     """
     limits = []
     if not is_behind_pooler(connections[using]):
@@ -163,10 +165,10 @@ def await_migrations(using: str, requests: StopRequests, longest: float = LONGES
 
 
 def pending(using: str) -> list[str]:
-    """Return the names of unapplied migrations; empty if the database is unreachable."""
+    """Return the names of unapplied migrations, or an empty list if the database is unreachable."""
     try:
         executor = MigrationExecutor(connections[using])
-        # in another database than the default one, other apps may have no tables
+        # Other apps may have no tables in a non-default database, so check only this app there.
         of_app = None if using == DEFAULT_DB_ALIAS else Queue._meta.app_label
         plan = executor.migration_plan(executor.loader.graph.leaf_nodes(of_app))
     except (DatabaseError, InterfaceError):

@@ -28,7 +28,7 @@ GRACE = 10.0  # seconds to wait for workers beyond their shutdown timeout
 HEALTHY = 10.0  # seconds after which a crash no longer counts as a failed start
 LONGEST_PAUSE = 30.0
 BURST_TRIES = 3  # failed starts after which a burst gives up on a child
-FAILED = 1  # exit code of a process that an error ended
+FAILED = 1  # exit code of a process that ended with an error
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -58,9 +58,10 @@ class CodeChanges:
 
 
 def watch_late_imports(requests: StopRequests) -> None:
-    """Stop this child process when a module changes that only it has imported, as in the body of a run.
+    """Stop this child process when a module that only it has imported changes.
 
-    The parent watches the files that both know from the start, and replaces a child that stops.
+    The body of a run may import such a module. The parent watches the files that both processes know from the
+    start, and replaces a child that stops.
     """
     changes = CodeChanges()
     watched_by_parent = changes.snapshot().keys()
@@ -110,7 +111,7 @@ class ChildProcess:
         return self.process is None
 
     def reap(self) -> int:
-        """Reap the ended process and plan its restart. Returns the exit code; negative for a signal."""
+        """Reap the process, schedule its restart, and return its exit code (negative for a signal)."""
         assert self.process is not None
         code = self.process.wait()
         if self.process.stdin is not None:
@@ -124,9 +125,9 @@ class ChildProcess:
 
 
 class ProcessSupervisor:
-    """Replaces each child that ends. Uses no database connection.
+    """Replaces each child process that exits. It uses no database connection.
 
-    A burst has to end, so there only a child that has crashed is replaced, and not for ever.
+    A burst has to end, so in burst mode only a child that crashed is replaced, and not indefinitely.
     """
 
     def __init__(
@@ -139,7 +140,11 @@ class ProcessSupervisor:
         changes: CodeChanges | None = None,
         heartbeat_file: Path | None = None,
     ) -> None:
-        """With `changes`, a code change restarts all children, and a failed child waits for one."""
+        """Set up one child for each command.
+
+        If `changes` is given, a code change restarts all children, and a child that has failed isn't replaced
+        until the next change.
+        """
         self.children = [ChildProcess(command) for command in commands]
         self._numbers = {child: number for number, child in enumerate(self.children, 1)}
         self.requests = requests
@@ -150,7 +155,7 @@ class ProcessSupervisor:
         self._has_failed = False
 
     def run(self) -> int:
-        """Supervise the children until they are done or stopped. Returns the exit code."""
+        """Supervise the children until they are done or stopped, and return the exit code."""
         logger.info(
             "worker processes: %d",
             len(self.children),
@@ -201,7 +206,7 @@ class ProcessSupervisor:
         if self.heartbeat_file is None or not self.children:
             return
         own = [heartbeat_of(self.heartbeat_file, self._numbers[child]) for child in self.children]
-        with suppress(OSError):  # a child has not started yet
+        with suppress(OSError):  # A child may not have started yet.
             oldest = min(file.stat().st_mtime for file in own)
             self.heartbeat_file.touch()
             os.utime(self.heartbeat_file, (oldest, oldest))
@@ -259,7 +264,7 @@ def watch_parent(requests: StopRequests, descriptor: int) -> None:
 
 
 def pull(child: Popen[bytes], word: bytes) -> None:
-    """Send STOP or FORCE to a child. Does nothing if the child has ended."""
+    """Send STOP or FORCE to a child. Do nothing if the child has exited."""
     with suppress(OSError, ValueError):
         os.write(child.stdin.fileno(), word) if child.stdin else None
 

@@ -2,10 +2,10 @@
 
 ::
 
-    heartbeat      registers first and ends last, so that the lease holds until the last run is done
-    poller         writes results and claims, once maintenance has made its first pass
-    maintenance    delays, deadlines, schedules, crashed workers, retention
-    listener       waits for notices
+    heartbeat      starts first and stops last, so that the lease is held until the last run is done
+    poller         writes results, and claims runs once maintenance has made its first pass
+    maintenance    handles delays, deadlines, schedules, crashed workers and retention
+    listener       waits for notifications
     slots          execute the runs; their threads start when they are first needed
 """
 
@@ -54,7 +54,7 @@ from django_durable.worker.services.writer import Releaser, ResultWriter
 from django_durable.worker.signals import ExitStatus, StopRequests, fork_signals, log_stacks
 from django_durable.worker.startup import connections_needed
 
-WAIT_FOR_MAINTENANCE = 5.0  # seconds until claims begin without it
+WAIT_FOR_MAINTENANCE = 5.0  # seconds that claims wait for the first maintenance pass
 PAUSES_PER_LEASE = 6
 
 MEGABYTE = 1024 * 1024
@@ -62,14 +62,14 @@ RECYCLED = {"event": "recycled"}
 
 WATCH = 1.0  # seconds between checks of the threads
 QUICK_CHECK_INTERVAL = 0.02  # seconds between checks in burst mode and while draining
-GRACE = 5.0  # seconds to write and release after the drain
+GRACE = 5.0  # seconds for writing results and releasing runs after the drain
 GRACE_WHEN_FORCED = 2.0  # replaces GRACE after a second signal
 
 logger = logging.getLogger("django_durable.worker")
 
 
 class WorkerThreads:
-    """The parts of one worker. It sets `wakeup` when the last run of a worker that stops has ended."""
+    """The components of one worker. It sets `wakeup` when the last run of a stopping worker has ended."""
 
     def __init__(self, options: WorkerOptions, settings: Settings, wakeup: Wakeup) -> None:
         self.options = options
@@ -129,10 +129,11 @@ class WorkerThreads:
             thread.start()
 
     def stop_claiming(self) -> None:
-        """Claim no more, and release the runs that no slot has begun."""
+        """Stop claiming, and release the runs that no slot has started."""
         self._is_closing = True
         self.poller.close()
-        if "listener" in self.job_threads:  # but maintenance goes on: it keeps the deadlines of what runs
+        # Maintenance keeps running, because it enforces the deadlines of the remaining runs.
+        if "listener" in self.job_threads:
             self.job_threads["listener"].ask_to_stop()
         self.releaser.hand_over(self.slots.close())
 
@@ -142,7 +143,10 @@ class WorkerThreads:
         return self.slots.is_idle and not self.writer.backlog and not self.releaser.backlog
 
     def finish(self, deadline: float) -> bool:
-        """Release what still runs and end all threads by a monotonic instant; False if one did not end."""
+        """Release the remaining runs and stop all threads by the monotonic `deadline`.
+
+        Return False if a thread is still running.
+        """
         left = self.slots.owned
         if left:
             self.releaser.release_started(left)
@@ -252,20 +256,22 @@ class WorkerThreads:
 
     def _heartbeat_interrupted(self) -> None:
         self.heartbeat.touch_file()
-        # Only this thread's losses excuse a step. It queries twice a second while steps run, so unlike the
-        # others it is not hit by an idle timeout, which may be the very thing that a step keeps exceeding.
+        # A step is excused for a lost connection only if this thread lost its connection too. This thread
+        # queries twice a second while steps run, so unlike the others it never hits an idle timeout, which
+        # may be the very limit that a step keeps exceeding.
         note_disruption(self.using)
 
     def _suspects_turned_away(self) -> None:
         self.maintenance_timer.wake()
-        self.stray_runs.search_soon()  # for runs whose rows were locked, or all of them after an error
+        # Some runs may not have been released: those whose rows were locked, or all of them after an error.
+        self.stray_runs.search_soon()
 
     def _claimed(self, runs: list[Run]) -> None:
         self.capacity_notices.note_claimed(runs)
         self._keep_deadlines(runs)
 
     def _keep_deadlines(self, runs: list[Run]) -> None:
-        """Tell maintenance, here or in other workers, of the deadlines that a claim has set."""
+        """Tell maintenance, in this worker or in others, about the deadlines that a claim has set."""
         lengths = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
         if lengths and self.options.maintains:
             self.maintenance_timer.expect(min(lengths) / 1_000_000)
@@ -296,7 +302,7 @@ class WorkerThreads:
 
 
 class ExitCondition:
-    """The worker's main loop asks it between its checks of the threads."""
+    """Decides when the worker should exit. The main loop consults it between checks of the threads."""
 
     def __init__(self, options: WorkerOptions, threads: WorkerThreads) -> None:
         self.options = options
@@ -305,7 +311,7 @@ class ExitCondition:
         self._taken = 0  # the number of claimed runs when that poll was requested
 
     def is_met(self) -> bool:
-        """Whether the worker has reached its run or memory limit, or finished its burst."""
+        """Return whether the worker has reached its run or memory limit, or finished its burst."""
         if self.threads.slots.is_spent and self.threads.slots.is_idle:
             logger.info(
                 "claimed %d runs, which is --max-tasks: exiting", self.options.max_tasks, extra=RECYCLED
@@ -322,10 +328,11 @@ class ExitCondition:
         return self.options.burst and self._burst_is_over()
 
     def _burst_is_over(self) -> bool:
-        """Whether the worker is idle, and a full poll that began after that found no work.
+        """Return whether the worker is idle, and a full poll that began after it became idle found no work.
 
-        A run may start, enqueue others and end between two checks, so the count of claims must not change.
-        Read the poll, then the count, then the owned runs: each covers what the one before it missed.
+        A run may start, enqueue others and end between two checks, so the number of claims must not have
+        changed either. The order of the reads matters: first the poll, then the count, then the owned runs.
+        Each read catches what the previous one missed.
         """
         last, taken = self.threads.poller.last_full_poll, self.threads.slots.counts.done["claimed"]
         if not self.threads.is_drained or taken != self._taken:
@@ -344,14 +351,14 @@ def resident_megabytes() -> int:
         pages = int(Path("/proc/self/statm").read_text().split()[1])
         return pages * os.sysconf("SC_PAGESIZE") // MEGABYTE
     except OSError:
-        import resource  # not on Windows, which has no such call
+        import resource  # This module isn't available on Windows.
 
         peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
         return peak // MEGABYTE if sys.platform == "darwin" else peak // 1024
 
 
 def refuse_gevent() -> None:
-    """Raise if threads are greenlets: Django would see the worker's event loop in all of them."""
+    """Raise if threads are greenlets, because Django would see the worker's event loop in all of them."""
     monkey = sys.modules.get("gevent.monkey")
     if monkey is not None and monkey.is_module_patched("threading"):
         raise ImproperlyConfigured(
@@ -361,7 +368,10 @@ def refuse_gevent() -> None:
 
 
 class Worker:
-    """One worker. At a stop request it drains and releases the rest; a second signal skips the drain."""
+    """A worker. When asked to stop, it drains and then releases the runs that are left.
+
+    A second signal skips the drain.
+    """
 
     def __init__(self, options: WorkerOptions, requests: StopRequests) -> None:
         self.options = options
@@ -384,7 +394,7 @@ class Worker:
         return ExitStatus(self.requests.exit_code, is_hung)
 
     def _stop(self) -> bool:
-        """Drain and stop the worker. Returns whether all threads ended."""
+        """Drain and stop the worker. Return whether all threads ended."""
         running, limit = len(self.threads.slots.owned), self.options.shutdown_timeout
         if running:
             message = "stopping: %d runs have %g s to end; a second signal (Ctrl-C) releases them now"

@@ -26,8 +26,8 @@ from django_durable.database.tenants import has_tenants
 OWN_CHANGES = "'durable.before'"  # marks the package's own session changes, which it undoes itself
 TENANT_SWITCH = re.compile(r"SET search_path = [^;]+")
 IDLE = 30.0
-IDLE_CHECK_INTERVAL = 5.0  # seconds until an idle slot checks whether another one needs its connection
-BRIEF = 1.0  # seconds that a connection without an age (CONN_MAX_AGE = 0) is kept for the slot's next run
+IDLE_CHECK_INTERVAL = 5.0  # seconds between an idle slot's checks for others that need its connection
+BRIEF = 1.0  # seconds that a connection with CONN_MAX_AGE = 0 is kept for the slot's next run
 
 logger = logging.getLogger("django_durable.worker")
 _mine = threading.local()
@@ -39,7 +39,7 @@ def adopt_thread() -> None:
     _mine.used = set()
     _mine.changed = set()
     _mine.brief = set()
-    _mine.cursors = WeakSet()  # those that have sent a statement to PostgreSQL
+    _mine.cursors = WeakSet()  # cursors that have sent a statement to PostgreSQL
     connection_created.connect(_watch_new, dispatch_uid="django_durable.worker.pool.connections")
 
 
@@ -64,11 +64,11 @@ def lend() -> None:
         is_scarce = is_connection_wanted() or getattr(connection, "pool", None)
         if is_scarce and _is_spare(connection):
             connection.close()
-            note_connection(connection.alias)  # its next one is no sign of an outage
+            note_connection(connection.alias)  # The reconnect that follows must not look like an outage.
 
 
 def _is_spare(connection: BaseDatabaseWrapper) -> bool:
-    """Whether the run has nothing open on this connection: no transaction, cursor or session change."""
+    """Return whether the run has no transaction, open cursor or session change on this connection."""
     raw = connection.connection
     if raw is None or connection.vendor != "postgresql" or is_left_changed(connection):
         return False
@@ -107,7 +107,7 @@ def _undo_changes() -> None:
 
 
 def is_left_changed(connection: BaseDatabaseWrapper) -> bool:
-    """Whether a run changed the session or left a transaction open. Sends no query."""
+    """Return whether a run changed the session or left a transaction open, without sending a query."""
     if connection.in_atomic_block or connection.alias in _mine.changed:
         return True
     raw = connection.connection
@@ -120,9 +120,9 @@ def is_left_changed(connection: BaseDatabaseWrapper) -> bool:
 
 
 def abandon(connection: BaseDatabaseWrapper) -> None:
-    """Drop a connection with whatever is open on it: the server rolls back, and the next use gets another."""
+    """Discard a connection. The server rolls back any open transaction, and the next use reconnects."""
     with suppress(Error, AttributeError):
-        connection.connection.close()  # first, or a connection pool would reuse it
+        connection.connection.close()  # Close the driver's connection first, so that a pool can't reuse it.
     connection.in_atomic_block = False
     with suppress(Error):
         connection.close()
@@ -134,18 +134,19 @@ def abandon(connection: BaseDatabaseWrapper) -> None:
 
 def _watch_new(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
     if not hasattr(_mine, "changed") or connections[connection.alias] is not connection:
-        return  # it belongs to another thread, or a run created it separately
+        return  # The connection belongs to another thread, or a run created it separately.
     _mine.opened[connection.alias] = connection
     _mine.used.add(connection.alias)
     if not any(isinstance(wrapper, _Watch) for wrapper in connection.execute_wrappers):
         connection.execute_wrappers.insert(0, _Watch(connection.alias))
     if connection.settings_dict["CONN_MAX_AGE"] == 0 and not getattr(connection, "pool", None):
-        connection.close_at = None  # a server process for each run would cost more than the run
+        # Starting a server process for each run would cost more than the run itself.
+        connection.close_at = None
         _mine.brief.add(connection.alias)
 
 
 class _Watch:
-    """Notes the cursor of each statement, and the alias on which one changed the session."""
+    """An execute wrapper that records each statement's cursor, and whether it changed the session."""
 
     def __init__(self, alias: str) -> None:
         self.alias = alias

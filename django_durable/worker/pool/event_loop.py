@@ -1,6 +1,6 @@
 """Runs a worker's async bodies as tasks on one event loop, along with the async steps of sync bodies.
 
-Clients, pools, semaphores and locks of a module belong to this loop, so that runs can share them.
+Module-level clients, pools, semaphores and locks are all bound to this one loop, so runs can share them.
 """
 
 from __future__ import annotations
@@ -35,21 +35,24 @@ class AsyncRuns:
     ) -> None:
         self._runner = runner
         self._loop = loop
-        self._busy: set[Execution] = set()  # those whose body has not ended
+        self._busy: set[Execution] = set()  # executions whose body hasn't ended
         self._new: deque[Execution] = deque()
         self.load = LoopLoad(self._busy, on_capacity)
         self._is_called = False
 
     def submit(self, *executions: Execution) -> None:
-        """Begin the runs soon."""
+        """Schedule the runs to start on the event loop."""
         self._busy.update(executions)
         self._new.extend(executions)
-        if not self._is_called:  # one callback starts all runs submitted meanwhile
+        if not self._is_called:  # One callback starts all the runs that are submitted before it fires.
             self._is_called = True
             self._loop.call(self._begin)
 
     def join(self, deadline: float) -> bool:
-        """Wait for all bodies until a monotonic time, then close the loop; False if one still runs."""
+        """Wait for all bodies until the monotonic `deadline`, then close the loop.
+
+        Return False if a body is still running.
+        """
         return self._loop.close(deadline, self._stop_all)
 
     def _stop_all(self) -> None:
@@ -65,7 +68,7 @@ class AsyncRuns:
     async def _execute(self, execution: Execution) -> None:
         try:
             await self._runner.aexecute(execution)
-        except BaseException as error:  # the loop outlives whatever a body does
+        except BaseException as error:  # The loop must survive anything that a body raises.
             self._runner.defer_crashed(execution, error)
         finally:
             self._busy.discard(execution)
@@ -73,7 +76,7 @@ class AsyncRuns:
 
 
 class EventLoop:
-    """An event loop on a thread of its own, which starts with the first call, and its database threads."""
+    """An event loop and its database threads. The loop's own thread starts on first use."""
 
     def __init__(self, using: str, database_threads: int = DATABASE_THREADS) -> None:
         self._threads = DatabaseThreads(database_threads, using)
@@ -92,7 +95,7 @@ class EventLoop:
         """Schedule `function` on the loop. Thread-safe."""
         with self._lock:
             loop = self._loop or self._start()
-        with suppress(RuntimeError):  # the loop is closed: nothing runs on it any more
+        with suppress(RuntimeError):  # Nothing can run once the loop is closed.
             loop.call_soon_threadsafe(function)
 
     def submit(self, work: Awaitable[Any]) -> Future[Any]:
@@ -118,11 +121,11 @@ class EventLoop:
     def start_task(self, work: Coroutine[Any, Any, None]) -> None:
         """Start a task in a fresh context. Call this only on the loop."""
         task = asyncio.get_running_loop().create_task(self._served(work), context=self._defaults.copy())
-        self._tasks.add(task)  # the loop itself keeps no task alive
+        self._tasks.add(task)  # The loop keeps only weak references to its tasks.
         task.add_done_callback(self._tasks.discard)
 
     def close(self, deadline: float, give_up: Callable[[], object]) -> bool:
-        """Close the loop once its tasks have ended. Returns False if one still runs.
+        """Close the loop once its tasks have ended. Return False if one is still running.
 
         If tasks remain at the monotonic `deadline`, `give_up` is called and they get GRACE more seconds.
         """
@@ -163,6 +166,7 @@ class EventLoop:
             loop.set_default_executor(ClosingThreads(self._threads.using))
             started.set_result(loop)
             while not closing.done():
-                # asyncio stops the loop if a task raises one; the code that awaits the task gets it too
+                # asyncio stops the loop when a task raises one of these exceptions. The code that awaits the
+                # task receives the exception too, so the loop can continue.
                 with suppress(SystemExit, KeyboardInterrupt):
                     loop.run_until_complete(closing)

@@ -1,7 +1,7 @@
 """Measures a worker's throughput and the load of its event loop.
 
-A busy loop gets no faster with more tasks. They only take memory, slow down the others, and are kept from
-workers that have time for them.
+Adding tasks to a busy loop doesn't make it faster. The extra runs only use memory and slow down the others,
+when another worker might have had time for them.
 """
 
 from __future__ import annotations
@@ -11,20 +11,25 @@ import math
 import time
 from collections.abc import Callable, Sized
 
-THROUGHPUT_SAMPLE = 0.1  # the least seconds of a sample, as runs end in batches
-ENOUGH = 100  # while the rate is unknown, a sample ends early after this many runs
+THROUGHPUT_SAMPLE = 0.1  # minimum seconds per sample, because runs end in batches
+ENOUGH = 100  # While the rate is unknown, a sample ends early after this many runs.
 
-FEWEST_RUNS = 100  # runs that a loop takes however busy it is
-RUNS_PER_IDLE_SAMPLE = 150  # further runs after a sample of an idle loop; the busier it is, the fewer
-BUSY = 0.75  # the part of its time that a busy loop works
-BRIEF = 0.25  # it also takes as many as end in so many seconds, because short runs need large batches
+FEWEST_RUNS = 100  # runs that a loop accepts no matter how busy it is
+# The extra runs that a loop accepts after a sample shows it idle. A busier loop accepts fewer.
+RUNS_PER_IDLE_SAMPLE = 150
+BUSY = 0.75  # A loop is busy if it works for this fraction of the time.
+# In addition to FEWEST_RUNS, a loop accepts as many runs as it finishes in this many seconds, because short
+# runs need large batches.
+BRIEF = 0.25
 LARGEST_BATCH = 300
 LOAD_SAMPLE = 0.02  # seconds
-MEMORY = 5.0  # seconds that a sample counts: runs that began together also wait together, for seconds
+# The seconds over which a sample's weight decays. Runs that start together also wait together, often for
+# seconds, so a short idle period doesn't mean that the loop has spare capacity.
+MEMORY = 5.0
 
 
 class Throughput:
-    """The rate is the lower of the last two samples, because one may be an outlier."""
+    """Measures runs finished per second. It uses the lower of the last two samples, to ignore outliers."""
 
     def __init__(self) -> None:
         self.per_second = 0.0
@@ -53,7 +58,7 @@ class LoopLoad:
         self.ended = 0  # how many bodies have ended on the loop
         self._throughput = Throughput()
         self._allowed = 0
-        self._worked = self._passed = 0.0  # seconds, in which older samples count less
+        self._worked = self._passed = 0.0  # seconds, with older samples weighted less
         self._sampled_at = time.monotonic()
         self._is_sampling = False
 
@@ -64,7 +69,7 @@ class LoopLoad:
         return max(min(least - count, LARGEST_BATCH), min(self._allowed - count, RUNS_PER_IDLE_SAMPLE), 0)
 
     def watch(self) -> None:
-        """Take samples for as long as there is little capacity. Call it on the loop, when runs have begun."""
+        """Sample the load for as long as capacity is low. Call this on the loop after starting runs."""
         self._throughput.note(self.ended, time.monotonic())
         if not self._is_sampling and self.capacity < RUNS_PER_IDLE_SAMPLE // 3:
             self._is_sampling = True
@@ -74,7 +79,7 @@ class LoopLoad:
 
     def _sample(self, began: float, cpu_before: float) -> None:
         now = time.monotonic()
-        lag = now - began - LOAD_SAMPLE  # a loop that waits for a core is busy too
+        lag = now - began - LOAD_SAMPLE  # A loop that is waiting for a CPU core counts as busy too.
         weight = math.exp((self._sampled_at - now) / MEMORY)
         self._worked = self._worked * weight + max(time.thread_time() - cpu_before, lag)
         self._passed = self._passed * weight + now - began

@@ -50,23 +50,27 @@ WORDS: dict[type, str] = {
 
 ASYNC_SLOTS = 1000
 
-BATCH = 0.06  # seconds of work that one claim takes ahead
+BATCH = 0.06  # seconds of work that a single claim takes ahead of the free slots
 LARGEST_BATCH = 400
-BATCHES_AHEAD = 3  # one runs while the next is claimed, and their sizes vary
-STALLED = 0.1  # seconds without a finished run, after which runs claimed ahead are released
-LONGEST_AHEAD = 0.5  # and seconds after the last such claim, in case the runs have only become slow
+BATCHES_AHEAD = 3  # One batch runs while the next is claimed, and batch sizes vary.
+STALLED = 0.1  # Runs that were claimed ahead are released if no run finishes for this many seconds.
+# If runs still finish, but slowly, those claimed ahead are released this many seconds after the last claim.
+LONGEST_AHEAD = 0.5
 
 logger = logging.getLogger("django_durable.worker")
 
 
 class AsyncQueues:
-    """The kinds of runs seen in each queue; True means async. An unknown queue may have both."""
+    """Tracks which kinds of runs each queue has had: True for async, False for sync.
+
+    A queue that hasn't been seen yet may have both.
+    """
 
     def __init__(self) -> None:
         self._seen: dict[str, dict[bool, float]] = {}
 
     def note(self, queue: str, is_async: bool) -> None:
-        """Note that a run of this kind was claimed from the queue."""
+        """Record that a run of this kind was claimed from the queue."""
         self._seen.setdefault(queue, {})[is_async] = time.monotonic()
 
     def of(self, queue: str) -> Collection[bool]:
@@ -84,11 +88,11 @@ def is_async(workflow: str) -> bool:
     try:
         return workflows.get(workflow).is_async
     except UnknownWorkflow:
-        return False  # the run will only be deferred
+        return False  # The run will be deferred without being executed.
 
 
 class RunCounts:
-    """Thread-safe counters. A queue's count may be too high for a moment, but not too low."""
+    """Thread-safe run counters. A queue's count may briefly be too high, but is never too low."""
 
     def __init__(self) -> None:
         self.done: Counter[str] = Counter()
@@ -134,7 +138,7 @@ class Slots:
         self.async_slots = async_slots
         self.most = most
         self.counts = RunCounts()
-        self.ended = 0  # about how many sync bodies have ended
+        self.ended = 0  # approximate number of sync bodies that have ended
         self.releaser = releaser
         self.on_slot_free = on_slot_free
         self.on_end = on_end
@@ -163,7 +167,8 @@ class Slots:
 
     def capacity(self, queue: str) -> int:
         """Return how many runs of this queue can start now, whether a claim returns sync or async ones."""
-        if self.has_only_async_runs(queue):  # a busy event loop must not hold up sync runs
+        # The loop's load limits only queues without sync runs, so that a busy loop doesn't hold those up.
+        if self.has_only_async_runs(queue):
             return min(self.free_async_slots, self._async_runs.load.capacity)
         free = {True: self.free_async_slots, False: self.free_slots}
         return min(free[is_async] for is_async in self._async_queues.of(queue))
@@ -172,7 +177,7 @@ class Slots:
         return all(self._async_queues.of(queue))
 
     def has_few_slots(self, enough: int) -> bool:
-        """Whether less than 1/`enough` of the slots are free, for each kind of slot in use."""
+        """Return whether less than 1/`enough` of the slots are free, for each kind of slot in use."""
         kinds = []
         if self._async_owned:
             kinds.append(self.free_async_slots < self.async_slots // enough)
@@ -181,9 +186,10 @@ class Slots:
         return bool(kinds) and all(kinds)
 
     def start(self, runs: list[Run], ahead: int = 0) -> None:
-        """Execute the runs of a claim, of which `ahead` sync ones may wait for a slot.
+        """Execute the runs of a claim. Up to `ahead` sync runs may wait for a slot.
 
-        A run finds no slot if its queue had only runs of the other kind before: it is released.
+        A run may find no free slot if its queue previously had only runs of the other kind. Such a run is
+        released.
         """
         free = {True: self.free_async_slots, False: max(self.free_slots, ahead)}
         kinds = {name: is_async(name) for name in {run.name for run in runs}}
@@ -199,7 +205,7 @@ class Slots:
     def _histories(self, ids: list[str]) -> dict[str, dict[int, StoredCheckpoint]]:
         try:
             return read_short_histories(ids, self.runner.using) if ids else {}
-        except Error as error:  # the runs are claimed, so they must start anyway
+        except Error as error:  # The runs are already claimed, so they must start anyway.
             logger.warning(
                 "%d runs each read their own history, as one query for all failed: %s", len(ids), error
             )
@@ -215,12 +221,12 @@ class Slots:
 
     @property
     def is_idle(self) -> bool:
-        """Whether every run is over and its outcome written."""
+        """Whether every run has ended and its outcome has been written."""
         return not self._owned
 
     @property
     def owned(self) -> list[Run]:
-        """The runs whose outcome is not written."""
+        """The runs whose outcome hasn't been written yet."""
         return list(self._owned.values())
 
     @property
@@ -231,7 +237,7 @@ class Slots:
     def submit(self, *runs: Run) -> bool:
         """Execute runs that are all sync or all async.
 
-        Returns False if closed or without a thread; the caller must then release them.
+        Return False if the slots are closed or no thread can be started. The caller must then release them.
         """
         histories = self._histories([run.id for run in runs if run.has_history])
         executions = [Execution(run, self._written, histories.get(run.id)) for run in runs]
@@ -251,7 +257,7 @@ class Slots:
         return False
 
     def close(self) -> list[Run]:
-        """Accept no more runs. Removes and returns the runs that no slot has started."""
+        """Stop accepting runs. Remove and return the runs that no slot has started."""
         with self._lock:
             self._is_open = False
             unstarted = self._threads.take_back()
@@ -267,7 +273,7 @@ class Slots:
 
     @property
     def unwritten(self) -> int:
-        """How many blocking runs have ended and wait for their outcome to be written."""
+        """The number of sync runs that have ended and are waiting for their outcome to be written."""
         return len(self._owned) - len(self._async_owned) - len(self._busy)
 
     def _without(self, unstarted: list[Execution]) -> list[Run]:
@@ -277,7 +283,7 @@ class Slots:
         return [execution.run for execution in unstarted]
 
     def disown(self, runs: list[Run]) -> None:
-        """Forget runs that were released although their bodies have not ended; async ones are cancelled."""
+        """Forget runs that were released while their bodies were still running, and cancel the async ones."""
         fences = {run.fence for run in runs}
         for execution in self._owned.copy():
             if execution.fence in fences:
@@ -285,7 +291,7 @@ class Slots:
                 self._end(execution, "released")
 
     def join(self, deadline: float) -> bool:
-        """Wait for all threads until a monotonic instant; False if one is still busy then."""
+        """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""
         is_quiet = self._threads.join(deadline)
         return self._async_runs.join(deadline) and is_quiet
 
@@ -293,7 +299,7 @@ class Slots:
         try:
             refresh()
             self._defaults.copy().run(self.runner.execute, execution)
-        except BaseException as error:  # the slot outlives whatever a body does
+        except BaseException as error:  # The slot must survive anything that a body raises.
             self.runner.defer_crashed(execution, error)
         finally:
             leave_clean()
@@ -314,33 +320,34 @@ class Slots:
         if run is not None:
             self.counts.note_ended(run, what_became)
             self.on_end(run, outcome)
-            self.on_slot_free()  # this outcome may have held back claims
+            self.on_slot_free()  # The unwritten outcome may have been holding back claims.
 
 
 class ClaimAhead:
-    """Follows the worker's throughput. Times are monotonic."""
+    """Decides how many runs to claim ahead of free slots, based on throughput. Times are monotonic."""
 
     def __init__(self, slots: Slots) -> None:
         self.slots = slots
         self.throughput = Throughput()
-        self.claimed_at = math.inf  # when runs were claimed ahead, if any may be left of them
+        self.claimed_at = math.inf  # time of the last claim ahead, or infinity if none of its runs are left
 
     @property
     def count(self) -> int:
-        """How many runs the next claim takes ahead."""
+        """The number of runs that the next claim should take in addition to the free slots."""
         if self.slots.most != math.inf:
             return 0
         batch = min(int(self.throughput.per_second * BATCH), LARGEST_BATCH)
         return batch if self.slots.unstarted <= (BATCHES_AHEAD - 1) * batch else 0
 
     def release_stalled(self, now: float) -> float:
-        """Release runs claimed ahead if the slots have slowed. Returns the seconds to the next check."""
+        """Release runs claimed ahead if the slots have slowed. Return the seconds until the next check."""
         if self.claimed_at == math.inf or not self.slots.unstarted:
             self.claimed_at = math.inf
             return math.inf
         stalled_at = max(self.throughput.last_end, self.claimed_at) + STALLED
         left = min(stalled_at, self.claimed_at + LONGEST_AHEAD) - now
         if left <= 0:
-            self.claimed_at = math.inf  # or the next claim's runs would be released before they can begin
+            # Reset the time, or the next claim's runs would be released before they could start.
+            self.claimed_at = math.inf
             self.slots.release_unstarted()
         return max(left, 0.0)

@@ -1,8 +1,9 @@
-"""Keeps the runs that have lost their worker repeatedly apart, to find the one that crashes it.
+"""Separates runs whose worker has crashed repeatedly, to find the run that causes the crashes.
 
-A crash takes down all runs of a worker, and recovery returns them to their old positions. Left alone, they
-would be claimed together and die together until all of them are parked. So a worker executes only a few
-such *suspects* at a time, fewer after each crash, and one that is on its last attempt without any other.
+A crash takes down all the runs of a worker, and recovery returns them to their old positions. Left alone,
+they would be claimed together and crash together until all of them were parked. A worker therefore executes
+only a few of these *suspects* at a time, and fewer after each crash. A suspect on its last attempt runs
+without any other suspect.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from django_durable.runs.results import suspend_or_defer
 
 SUSPECT_AFTER = 2  # crashes; a single one is more likely a deploy or a failed host
 ALONE_AFTER = 6
-SHRINK = 4  # each crash divides the size of a suspect's group by this
+SHRINK = 4  # Each crash divides the size of a suspect's group by this factor.
 PATIENCE = 30.0  # seconds for which a full group of suspects may hold up other work
 
 
@@ -46,7 +47,7 @@ class Suspects:
         return sum(map(_is_suspect, self.running())) < self._full_at
 
     def admit(self, claimed: list[Run]) -> list[Run]:
-        """Return the runs to start. The others are given back first, so that a crash costs them nothing."""
+        """Return the runs to start. Release the others first, so that a crash doesn't count against them."""
         if not any(map(_is_suspect, claimed)):
             return claimed
         sizes = [_group_size(run) for run in self.running() if _is_suspect(run)]
@@ -68,7 +69,7 @@ class Suspects:
         return admitted
 
     def _turn_away(self, runs: list[Run]) -> None:
-        """Return runs to their queues. If the group is slow, delay them, so the runs behind them can pass."""
+        """Return runs to their queues. If the group is slow, delay them so that other runs can pass."""
         try:
             if time.monotonic() < self._patient_until:
                 release(runs, self.using, runs)
@@ -80,7 +81,7 @@ class Suspects:
 
 
 def _is_suspect(run: Run) -> bool:
-    """Whether the run has lost its worker repeatedly, and will be executed again rather than parked."""
+    """Return whether the run has lost its worker repeatedly and will be executed rather than parked."""
     return _count_crashes(run) >= SUSPECT_AFTER and _count_attempts_left(run) >= 0
 
 
@@ -94,5 +95,5 @@ def _count_attempts_left(run: Run) -> int:
 
 
 def _group_size(run: Run) -> int:
-    """Return how many suspects, this one included, may be running while it is."""
+    """Return how many suspects, including this one, may run at the same time as this run."""
     return int(SHRINK ** max(0, min(ALONE_AFTER - _count_crashes(run), _count_attempts_left(run))))

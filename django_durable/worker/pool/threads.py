@@ -1,10 +1,10 @@
 """The threads that execute sync runs and the blocking calls of async runs.
 
-A thread that takes a run and sees more waiting wakes or starts another thread. So short runs use only a few
-threads, with little contention, while runs that block get a thread each.
+When a thread takes a run and sees that more are waiting, it wakes or starts another thread. As a result,
+short runs use only a few threads, with little contention, while runs that block get a thread each.
 
-A thread for blocking calls has one connection to each database, which the async runs share. So a call that
-leaves a transaction open fails, and what else it changed about its session is undone before the next call.
+Each thread for blocking calls has one connection to each database, which the async runs share. A call that
+leaves a transaction open therefore fails, and any other change to the session is undone before the next call.
 """
 
 from __future__ import annotations
@@ -57,11 +57,11 @@ class SlotThreads:
         self._lock = threading.Lock()  # guards changes to `_threads` and `_sleeping`
 
     def __len__(self) -> int:
-        """How many runs no thread has begun."""
+        """Return the number of runs that no thread has started."""
         return len(self._waiting)
 
     def add(self, runs: list[Execution]) -> bool:
-        """Queue the runs for the threads. Returns False if no thread exists or can be started."""
+        """Queue the runs for the threads. Return False if no thread exists or can be started."""
         self._waiting.extend(runs)
         self._wake_another()
         if self._threads:
@@ -83,7 +83,7 @@ class SlotThreads:
             self._wakes.put(None)
 
     def join(self, deadline: float) -> bool:
-        """Wait for all threads until a monotonic instant; False if one is still busy then."""
+        """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""
         for thread in self._threads:
             thread.join(max(0.0, deadline - time.monotonic()))
         return not any(thread.is_alive() for thread in self._threads)
@@ -95,7 +95,7 @@ class SlotThreads:
             return None
 
     def _wake_another(self) -> None:
-        """Wake or start one thread, unless one is waking already; it wakes the next if needed."""
+        """Wake or start one thread, unless one is already waking up. That one wakes the next if needed."""
         if self._is_one_waking:
             return
         if self._sleeping:
@@ -112,7 +112,7 @@ class SlotThreads:
             thread = threading.Thread(target=self._work, name=f"durable-slot-{len(self._threads) + 1}")
             try:
                 thread.start()
-            except RuntimeError as error:  # the OS is out of threads; the existing ones continue
+            except RuntimeError as error:  # The OS is out of threads. The existing ones keep working.
                 self._is_one_waking = False
                 extra = {"event": "no_thread", "threads": len(self._threads)}
                 logger.error("no thread can be started for another slot: %s", error, extra=extra)
@@ -152,7 +152,7 @@ class SlotThreads:
 
 
 class DatabaseThreads:
-    """At most `count` threads, started when they are needed."""
+    """Up to `count` threads for the blocking calls of async runs, started on demand."""
 
     def __init__(self, count: int, using: str) -> None:
         self.count = count
@@ -163,7 +163,7 @@ class DatabaseThreads:
         self._under_way = 0
 
     def serve_this_task(self) -> None:
-        """Send the thread-sensitive calls of the current task, and of tasks that it starts, here."""
+        """Route the thread-sensitive calls of the current task and its subtasks to these threads."""
         context = ThreadSensitiveContext()
         SyncToAsync.thread_sensitive_context.set(context)
         SyncToAsync.context_to_thread_executor[context] = OneAtATime(self)
@@ -176,12 +176,12 @@ class DatabaseThreads:
         self._calls.put(call)
 
     def close(self) -> None:
-        """End the threads once the calls that wait are done."""
+        """Stop the threads once the pending calls are done."""
         for _ in self._threads:
             self._calls.put(None)
 
     def join(self, deadline: float) -> bool:
-        """Wait for the threads until a monotonic instant; False if one is still busy then."""
+        """Wait for the threads until the monotonic `deadline`. Return False if one is still busy."""
         for thread in self._threads:
             thread.join(max(0.0, deadline - time.monotonic()))
         return not any(thread.is_alive() for thread in self._threads)
@@ -240,7 +240,10 @@ class OneAtATime(Executor):
 
 
 class ClosingThreads(tenants.TenantThreadPool):
-    """The threads of `asyncio.to_thread`. They keep no connection, as the worker's budget counts none."""
+    """The threads behind `asyncio.to_thread()`.
+
+    They close their connections after each call, because the worker's connection budget doesn't include them.
+    """
 
     def __init__(self, using: str) -> None:
         super().__init__(thread_name_prefix="asyncio")
@@ -257,13 +260,14 @@ class ClosingThreads(tenants.TenantThreadPool):
             finally:
                 connections.close_all()
 
-        if current() is not None:  # With the body's context, a durable call on this thread is refused.
+        # Pass on the body's context, so that a durable call on that thread raises an error.
+        if current() is not None:
             return super().submit(copy_context().run, call_and_close)
         return super().submit(call_and_close)
 
 
 class _BlockingCall:
-    """One call, and what to do when it has ended."""
+    """A blocking call, and the callback to run when it has ended."""
 
     __slots__ = ("_function", "_future", "_then")
 
@@ -289,7 +293,7 @@ class _BlockingCall:
             note_outage(error, using)
             leave_clean()
             self._future.set_exception(error)
-            del self  # the error's traceback holds this frame
+            del self  # Break the reference cycle: the error's traceback holds this frame.
         else:
             leave_clean()
             self._future.set_result(result)

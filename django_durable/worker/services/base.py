@@ -28,7 +28,8 @@ CAUSES: dict[ErrorKind | None, str] = {
 
 SHORTEST_PAUSE = 0.05
 LONGEST_PAUSE = 5.0
-SPREAD = 0.5  # the smallest fraction of a back-off; jitter keeps workers from reconnecting all at once
+# Jitter shortens a back-off to as little as this fraction, so that workers don't all reconnect at once.
+SPREAD = 0.5
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -107,7 +108,7 @@ class OutageLog:
 
 
 class Wakeup:
-    """An event that resets itself: any number of `set` calls end one wait, the current or the next."""
+    """An event that resets itself. Any number of `set()` calls end a single wait, the current or next one."""
 
     def __init__(self) -> None:
         self._closed = threading.Lock()
@@ -119,7 +120,7 @@ class Wakeup:
 
     @property
     def is_set(self) -> bool:
-        """Whether the next wait ends at once."""
+        """Whether the next wait will return immediately."""
         return not self._closed.locked()
 
     def wait(self, seconds: float = math.inf) -> bool:
@@ -143,7 +144,7 @@ class Job:
     name = "job"
 
     def tick(self) -> float:
-        """Do one unit of work. Returns the seconds until the next tick; infinity waits for a wake-up."""
+        """Do one unit of work. Return the seconds until the next tick, or infinity to wait for a wake-up."""
         raise NotImplementedError
 
     def finish(self) -> None:
@@ -160,7 +161,7 @@ class JobTimer:
         self.woken = False
 
     def is_due(self, now: float) -> bool:
-        """Whether the job should run now. A wake-up does not shorten the back-off after a failure."""
+        """Return whether the job should run now. A wake-up doesn't shorten the back-off after a failure."""
         return now >= self.due or (self.woken and not self.failure_log.failures)
 
     def due_in(self, now: float) -> float:
@@ -185,7 +186,11 @@ class JobThread:
         gives_way: bool = False,
         on_outage: Callable[[], None] = lambda: None,
     ) -> None:
-        """With `gives_way`, the thread closes its connection between rounds while a run waits for one."""
+        """Set up the thread without starting it.
+
+        If `gives_way` is true, the thread closes its connection between rounds while a run is waiting for
+        one.
+        """
         self.name = name
         self.using = using
         self.longest_pause = longest_pause
@@ -214,7 +219,7 @@ class JobThread:
             thread.join()
 
     def stop(self, timeout: float | None = None) -> bool:
-        """Stop after the current tick. Returns False if that takes longer than `timeout` seconds."""
+        """Stop after the current tick. Return False if that takes longer than `timeout` seconds."""
         self.ask_to_stop()
         thread = self._thread
         if thread is None or thread is threading.current_thread():
@@ -245,7 +250,7 @@ class JobThread:
 
     @property
     def stuck_for(self) -> float:
-        """Seconds since the tick under way began; 0 between ticks."""
+        """The seconds since the current tick began, or 0 between ticks."""
         since = self._ticking_since
         return 0.0 if since is None else time.monotonic() - since
 
@@ -303,7 +308,7 @@ class JobThread:
         self._ticking_since = time.monotonic()
         try:
             due_in = timer.job.tick()
-        except BaseException as error:  # a thread has no caller that could handle it
+        except BaseException as error:  # A thread has no caller that could handle the error.
             due_in = self._failed(timer, error)
         else:
             self._succeeded(timer)
@@ -346,5 +351,5 @@ class JobThread:
         try:
             job.finish()
         except (OperationalError, InterfaceError):
-            hang_up(self.using)  # the connection may have died while idle
+            hang_up(self.using)  # The connection may have died while it was idle.
             job.finish()

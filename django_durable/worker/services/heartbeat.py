@@ -1,8 +1,9 @@
-"""Registers this process as an executor, and keeps its lease.
+"""Registers this process as an executor, and renews its lease.
 
-The lease in the row runs by the database's clock. This process trusts it by its own monotonic clock, counted
-from before the renewal was sent, so it claims nothing on a lease that may have ended. A thread renews it:
-native code that holds the interpreter for longer than a lease loses it.
+The lease in the executor's row expires by the database's clock. This process times the lease on its own
+monotonic clock, starting before the renewal is sent, so it never claims runs on a lease that may have
+expired. The lease is renewed by a thread, so it is lost if native code holds the GIL for longer than a lease
+period.
 """
 
 from __future__ import annotations
@@ -54,7 +55,7 @@ class Lease:
         return time.monotonic() < self.trusted_until
 
     def renew_or_register(self) -> UUID:
-        """Renew the lease. Register a new executor if there is none, or if others took it for lost."""
+        """Renew the lease. Register a new executor if there is none, or if others have declared it lost."""
         began, former = time.monotonic(), self.executor
         if former is not None and self._renew(former):
             executor = former
@@ -72,7 +73,8 @@ class Lease:
         return executor
 
     def _renew(self, executor: UUID) -> bool:
-        # only an attempt in time counts: a process that was stopped may wake to a dead connection too
+        # Blame an outage only if the lease was still valid. A process that was paused may also find its
+        # connection dead.
         is_in_time = self.is_trusted
         try:
             return self.registration.renew(executor)
@@ -81,14 +83,14 @@ class Lease:
             raise
 
     def end(self) -> None:
-        """Remove the executor. If it still owns runs, end its lease so that others recover them at once."""
+        """Delete the executor. If it still owns runs, expire its lease so that others recover them now."""
         executor, self.executor, self.trusted_until = self.executor, None, 0.0
         if executor is not None and not forget(executor, self.registration.using):
             self.registration.withdraw(executor)
 
 
 class Heartbeat(Job):
-    """Keeps the lease of a worker, and touches its heartbeat file."""
+    """Renews the lease of a worker, and touches its heartbeat file."""
 
     name = "heartbeat"
 
@@ -112,7 +114,7 @@ class Heartbeat(Job):
 
     @property
     def executor(self) -> UUID | None:
-        """The id to claim under; None while the lease may have ended."""
+        """The executor id to claim runs under, or None if the lease may have expired."""
         return self._lease.executor if self._lease.is_trusted else None
 
     def tick(self) -> float:
@@ -130,7 +132,8 @@ class Heartbeat(Job):
             Executor.objects.using(self.registration.using).alive().filter(is_worker=True).count()
         )
         interval = self.registration.lease / HEARTBEATS_PER_LEASE
-        if executor != former:  # an early renewal proves that it works while there is time to try again
+        # Renew a new lease early, to find out whether renewal works while there is still time to retry.
+        if executor != former:
             interval /= 2
         return max(0.0, interval - (time.monotonic() - began))
 
@@ -159,7 +162,7 @@ class Heartbeat(Job):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Registration:
-    """Writes and renews the row of an executor; `lease` is in seconds."""
+    """Writes and renews the row of an executor. `lease` is in seconds."""
 
     using: str
     lease: float
@@ -167,7 +170,7 @@ class Registration:
     app_version: str | None = None
     queues: tuple[str, ...] = ()
     excluded_queues: tuple[str, ...] = ()
-    is_worker: bool = True  # only a worker makes its version the newest
+    is_worker: bool = True  # Only a worker makes its app version the newest.
 
     def register(self, executor_id: UUID) -> None:
         """Insert the executor's row. A worker also registers its app version if that is new."""
@@ -191,7 +194,7 @@ class Registration:
             )
 
     def renew(self, executor_id: UUID) -> bool:
-        """Extend the lease from now; False if others took the executor for lost."""
+        """Extend the lease from now. Return False if others have declared the executor lost."""
         executors = Executor.objects.using(self.using)
         return bool(executors.renew(executor_id, timedelta(seconds=self.lease)))
 

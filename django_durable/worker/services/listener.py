@@ -27,10 +27,10 @@ from django_durable.database.retry import is_connection_wanted
 from django_durable.worker.services.base import Job
 
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
-LONGEST_WAIT = 4.0  # seconds per wait; a longer tick would count as stuck
-PROBE_AFTER = 20.0  # seconds without a notice, after which the connection is probed again
+LONGEST_WAIT = 4.0  # seconds per wait, because a longer tick would count as stuck
+PROBE_AFTER = 20.0  # seconds without a notification, after which the connection is probed again
 RETRY_WITHOUT_NOTICES = 600.0
-RETRY_WHEN_FULL = 10.0  # seconds without listening when a run waits for a connection
+RETRY_WHEN_FULL = 10.0  # seconds to stop listening when a run is waiting for a connection
 NO_NOTICES = (
     "notices do not arrive over the database %r: new work is found by polling only. If a transaction pooler "
     "is between, name a direct connection in DURABLE['LISTEN_DATABASE'] or give --no-listen"
@@ -40,9 +40,10 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Listener(Job):
-    """Calls `on_notice` after each notification and each connect. A probe checks that notifications arrive.
+    """Calls `on_notice` after each notification and each time it connects.
 
-    One more call follows a burst of notifications, because their sender may have dropped the last ones.
+    A probe checks that notifications arrive. After a burst of notifications, `on_notice` is called once more,
+    because the sender's throttle may have dropped the last ones.
     """
 
     name = "listener"
@@ -56,12 +57,13 @@ class Listener(Job):
         self._interrupt_writer: socket.socket | None = None
         self._last_received = 0.0
         self._has_warned = False
-        self._throttle = Throttle(PER_SECOND)  # It never has more permits than that of any sender.
+        # This mirrors the senders' throttles. It never has more permits than any of them.
+        self._throttle = Throttle(PER_SECOND)
         self._repeat_at = math.inf
 
     def interrupt(self) -> None:
-        """End the wait for notices."""
-        with suppress(OSError, AttributeError):  # not listening yet, or no more
+        """Interrupt the wait for notifications."""
+        with suppress(OSError, AttributeError):  # The sockets may not be open yet, or may be closed already.
             self._interrupt_writer.send(b".")  # type: ignore[union-attr]
 
     def tick(self) -> float:
@@ -105,9 +107,10 @@ class Listener(Job):
         return RETRY_WITHOUT_NOTICES
 
     def _shares_sessions(self) -> bool:
-        """Whether a pooler in transaction mode is in the way. A LISTEN would stay on one of its sessions.
+        """Return whether the connection goes through a pooler in transaction mode.
 
-        Such a pooler either gives our session to another client, or gives us another session.
+        Such a pooler either gives our session to another client or gives us another session. A LISTEN would
+        stay behind on one of its sessions.
         """
         own = connections[self.using]
         if not is_behind_pooler(own):
@@ -125,7 +128,7 @@ class Listener(Job):
         return connections[self.using].connection
 
     def _disconnect(self) -> None:
-        """Close for good: a pool must not hand a listening connection to others."""
+        """Really close the connection, so that a pool can't hand it to others while it is listening."""
         self.is_listening = False
         hang_up(self.using)
         self._received.clear()
@@ -152,14 +155,17 @@ class Listener(Job):
         statements.fetch("notify_test", {"probe": probe}, self.using)
 
     def _send_from_elsewhere(self, probe: str) -> None:
-        """Send the probe on another connection: a session gets its own even through a pooler."""
+        """Send the probe on another connection.
+
+        A session receives its own notifications even through a pooler, so those would prove nothing.
+        """
         with closing(connections.create_connection(self.using)) as other:
             other.ensure_connection()
             with other.wrap_database_errors:
                 other.connection.execute(sql.load("notify_test"), {"probe": probe})
 
     def _pass_on(self) -> None:
-        """Call `on_notice` if a notice arrived. Notices have an empty payload, unlike probes."""
+        """Call `on_notice` if a notification arrived. Unlike probes, notifications have an empty payload."""
         self._last_received = time.monotonic()
         received, self._received = self._received, []
         if count := received.count(""):
@@ -170,7 +176,7 @@ class Listener(Job):
             self.on_notice()
 
     def _wait(self, seconds: float) -> bool:
-        """Collect notices. Returns False if none arrived before the timeout or an interrupt."""
+        """Collect notifications. Return False if none arrived before the timeout or an interrupt."""
         raw, interrupt = self._raw, self._open_interrupt_pair()
         with connections[self.using].wrap_database_errors, selectors.DefaultSelector() as selector:
             for end in (raw, interrupt):
@@ -205,7 +211,7 @@ def _arrived(pgconn: Any) -> Iterator[str]:
 
 
 class CapacityNotices(Job):
-    """Collects the places that were freed, and sends one notice for all of them."""
+    """Collects the capacity that runs have freed in limits, and sends one notification for all of it."""
 
     name = "capacity notices"
 
@@ -213,22 +219,22 @@ class CapacityNotices(Job):
         self.using = using
         self.wake = wake
         self._keys: set[str] = set()
-        self._unfilled: Counter[str] = Counter()  # places that were freed since the last tick, by queue
+        self._unfilled: Counter[str] = Counter()  # capacity freed since the last tick, by queue
 
     def limit_freed(self, limit_key: str) -> None:
-        """Notify other workers that this limit has capacity: their queues may be waiting for it."""
+        """Notify other workers that this limit has capacity, since their queues may be waiting for it."""
         if settings().notify:
             self._keys.add(limit_key)
             self.wake()
 
     def queue_freed(self, queue: str) -> None:
-        """Notify other workers of a free place in this queue, unless this worker fills it first."""
+        """Notify other workers that this queue has capacity, unless this worker uses it first."""
         if settings().notify:
             self._unfilled[queue] += 1
             self.wake()
 
     def note_claimed(self, runs: Sequence[Run]) -> None:
-        """Note the places that this worker has filled itself."""
+        """Subtract the capacity that this worker has used itself."""
         if self._unfilled:
             self._unfilled.subtract(run.queue for run in runs)
 

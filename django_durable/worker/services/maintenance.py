@@ -24,7 +24,7 @@ HELD_ELSEWHERE = 0.1  # seconds until rows that another worker has locked are ch
 
 
 class DueTimes(NamedTuple):
-    """The seconds until each kind of timed work is due; None if there is none of that kind."""
+    """The seconds until each kind of timed work is due, or None if there is no work of that kind."""
 
     promotion: float | None
     deadline: float | None
@@ -66,7 +66,10 @@ class MaintenanceTimer(Job):
         self._due_backoff.set_worker_count(workers)
 
     def notice(self) -> None:
-        """Poll after a back-off: something may be due earlier, and all workers get the same notice."""
+        """Handle a notification, which may mean that something is due earlier than planned.
+
+        All workers receive the same notification, so the poll happens after a back-off.
+        """
         self._is_noticed = True
         self.wake()
 
@@ -86,7 +89,7 @@ class MaintenanceTimer(Job):
         return due_in
 
     def _put_off(self, now: float) -> float:
-        """Return the seconds of back-off left after a notice; 0 or less means poll now."""
+        """Return the seconds of back-off left after a notification. Zero or less means poll now."""
         if not self._is_noticed:
             return 0.0
         self._is_noticed = False
@@ -107,7 +110,7 @@ class MaintenanceTimer(Job):
         return 0.0 if done else HELD_ELSEWHERE + self._due_backoff.between(0.0, self._due_backoff.length)
 
     def _until_due(self, seconds: float) -> float:
-        """Return the seconds until the next poll, with a back-off if another worker was first before."""
+        """Return the seconds until the next poll, plus a back-off if other workers have been faster."""
         longest = LISTENING_INTERVAL if self.is_listening() else LONGEST_SLEEP
         if seconds >= longest:
             self._due_backoff.ends_at = math.inf
@@ -133,7 +136,7 @@ class MaintenanceTimer(Job):
     def _end_overdue(self) -> int:
         ended = cancel_overdue(self.using)
         if ended.timed_out:
-            self.on_work()  # these runs no longer count toward limits
+            self.on_work()  # These runs no longer count toward limits.
         if ended.total:
             facts = {"timed_out": len(ended.timed_out), "expired": len(ended.expired)}
             report(Span("deadlines", facts))
@@ -185,7 +188,7 @@ class Prune(Job):
 
 
 class SyncSchedules(Job):
-    """Writes the schedules that the code declares to their table."""
+    """Writes the schedules that are declared in code to the database."""
 
     name = "schedules"
 

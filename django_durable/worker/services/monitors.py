@@ -1,6 +1,7 @@
-"""Watches for lost runs, stuck work, frozen servers and incompatible workers.
+"""Watches for lost runs, stuck work, unserved queues, frozen servers and incompatible workers.
 
-The kernel of a frozen server still answers TCP keepalives, so its connections never fail by themselves.
+The kernel of a frozen database server still answers TCP keepalives, so connections to it never fail by
+themselves and have to be cut.
 """
 
 from __future__ import annotations
@@ -53,7 +54,8 @@ UNSERVED = "queue %r has queued runs and no worker serves it: start one, or see 
 
 INTERVAL = 0.5
 
-FEW_CALLS = 100  # a body that makes more between two samples is replaying, not blocked
+# A body that makes more durable calls than this between two samples is replaying, not blocked.
+FEW_CALLS = 100
 PLACES = (*map(sysconfig.get_path, ("stdlib", "purelib", "platlib")), str(Path(__file__).parents[1]))
 LIBRARIES = (*(place + os.sep for place in PLACES), "<")  # not project code; "<" is for "<frozen …>"
 BLOCKED = (
@@ -76,7 +78,10 @@ body_logger = logging.getLogger("django_durable.bodies")
 
 
 class ReportHeldSlots(Job):
-    """Logs slots held by runs that the worker has lost. Queries only for runs older than an interval."""
+    """Logs slots that are held by runs that the worker has lost.
+
+    It queries only for runs that have been executing for at least one interval.
+    """
 
     name = "held slots"
 
@@ -106,7 +111,7 @@ class ReportHeldSlots(Job):
 
 
 class ReportUnservedQueues(Job):
-    """Logs each queue that has work but no worker, once for as long as that lasts."""
+    """Logs each queue that has work but no worker, once each time that happens."""
 
     name = "unserved queues"
 
@@ -116,7 +121,7 @@ class ReportUnservedQueues(Job):
         self._reported: set[str] = set()
 
     def tick(self) -> float:
-        if not self._is_registered():  # or it would report the queues of this worker
+        if not self._is_registered():  # Until this worker is registered, its own queues would look unserved.
             return 1.0
         workers = AbleWorkers(self.using)
         names = Queue.objects.using(self.using).filter(paused_at=None).values_list("name", flat=True)
@@ -133,7 +138,10 @@ class ReportUnservedQueues(Job):
 
 
 class StopLostRuns(Job):
-    """Checks with one query per interval that the worker still owns any runs older than an interval."""
+    """Stops the executions of runs that the worker no longer owns.
+
+    One query per interval checks all runs that have been executing for at least one interval.
+    """
 
     name = "lost runs"
 
@@ -151,15 +159,16 @@ class StopLostRuns(Job):
 
 
 class ReportBlockedLoop(Job):
-    """Samples the stack of the loop's thread, and reports a callback that two samples in a row show."""
+    """Samples the stack of the event loop, and reports a callback that appears in two consecutive samples."""
 
     name = "blocked loop"
 
     def __init__(self, loop: EventLoop) -> None:
         self._loop = loop
-        self._frame: FrameType | None = None  # of the call: the loop reuses the Handle of a socket
+        # A callback is identified by its frame, because the loop reuses the Handle of a socket.
+        self._frame: FrameType | None = None
         self._is_reported = False
-        self._calls = 0  # how many durable calls its body had made at the first sample
+        self._calls = 0  # the number of durable calls that the body had made at the first sample
 
     def tick(self) -> float:
         frames = list(_frames_of(self._loop.thread_id))
@@ -251,8 +260,8 @@ class Watchdog:
 
     def check(self) -> None:
         now = time.monotonic()
-        # A long gap means that this process was stopped, or that native code held the GIL. The threads
-        # stood still as well, so that time says nothing about the database.
+        # A long gap means that this process was paused, or that native code held the GIL. The job threads
+        # were paused as well, so that time says nothing about the database.
         if now - self._checked_at > self.stuck_after / 2:
             self._responsive_since = now
         self._checked_at = now

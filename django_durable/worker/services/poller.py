@@ -1,10 +1,11 @@
 """Polls the queues of a worker, and claims runs for its free slots.
 
-Each queue has its own interval, and notifications and wake-ups add polls (see `timing`).
+Each queue has its own polling interval. Notifications and wake-ups cause additional polls (see `timing`).
 
-One batch of bodies runs while the results of the last are written. With a backlog, a single result causes no
-wake-up: it waits briefly for others, and all are written with one claim. If runs take only milliseconds, the
-worker claims more than it has free slots, so that no slot is idle.
+One batch of bodies runs while the results of the previous batch are written. When there is a backlog, a
+single result doesn't wake the thread. It waits briefly for other results, and they are all written together
+with one claim. If runs take only milliseconds, the worker claims more runs than it has free slots, so that no
+slot is idle.
 
 The poller also adopts runs that this worker owns but is not executing. Such runs appear when the response to
 a claim is lost, when a failover loses the outcome of a run, and when a claim is revoked because a failover
@@ -43,26 +44,26 @@ from django_durable.worker.services.timing import (
 from django_durable.worker.services.writer import ResultWriter
 
 LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
-VERSION_HOLDS = 10.0  # seconds between checks whether this release is the newest
+VERSION_HOLDS = 10.0  # seconds between checks of whether this app version is the newest
 
-GATHER = 0.005  # seconds for more runs to end: to write many costs little more than to write one
-ENOUGH = 5  # stop gathering once one slot in this many is free
+GATHER = 0.005  # seconds to wait for more results, as a batch costs little more to write than one result
+ENOUGH = 5  # Stop gathering results once one slot in this many is free.
 
-RECHECK_DELAY = 1.0  # the fewest seconds between two searches
+RECHECK_DELAY = 1.0  # minimum seconds between two searches for stray runs
 FOUND = "Continuing %d runs whose claim was not answered or whose latest commits were lost"
 
 logger = logging.getLogger("django_durable.worker")
 
 
 class FullPoll(NamedTuple):
-    """The number of a poll of all queues, and whether it found work."""
+    """The sequence number of a poll of all queues, and whether it found work."""
 
     number: int
     found: bool
 
 
 class Poller:
-    """Polls and claims in `tick`. Other threads report what changed, and it calls `wake` to get a tick."""
+    """Polls and claims in `tick()`. When other threads report a change, it calls `wake` to request a tick."""
 
     def __init__(
         self,
@@ -87,7 +88,7 @@ class Poller:
         self.timer = PollTimer()
         self.last_full_poll = FullPoll(0, True)
         self._wanted_full_poll = 0
-        self._queues: dict[str, QueueState] = {}  # in the order of their turns
+        self._queues: dict[str, QueueState] = {}  # in round-robin order
         self._claimer: Claimer | None = None
         self._version_holds_until = 0.0
         self._notices = Wakeup()
@@ -105,7 +106,7 @@ class Poller:
             self.wake()
 
     def run_ended(self, queue: str, limit_key: str | None) -> None:
-        """Claim again from the queues that waited for this run's place in a limit."""
+        """Claim again from the queues that were held back by a limit that this run counted toward."""
         queues = self._queues
         state = queues.get(queue)
         waiting = [] if state is None or not state.is_limited else [state]
@@ -117,39 +118,40 @@ class Poller:
             self.wake()
 
     def shares_places(self, queue: str) -> bool:
-        """Whether the last claim found a concurrency limit over all workers on this queue."""
+        """Return whether the last claim found that this queue has a concurrency limit across all workers."""
         limits = None if self._claimer is None else self._claimer.hints.limits.get(queue)
         return limits is not None and limits.has_fleet_concurrency
 
     def run_waits(self) -> None:
-        """Poll in a moment to learn when a suspended run wakes; one poll serves all of them."""
+        """Poll shortly to learn when a suspended run wakes. One poll covers all suspended runs."""
         if self.timer.expect_wake(time.monotonic() + LEARN_WAKES):
             self.wake()
 
     def poll_all(self) -> int:
-        """Ask for a poll of every queue. Returns the number that `last_full_poll` will have."""
+        """Request a poll of every queue, and return the number that `last_full_poll` will then have."""
         self._wanted_full_poll += 1
         self.wake()
         return self._wanted_full_poll
 
     def close(self) -> None:
-        """Claim no more."""
+        """Stop claiming runs."""
         self._is_closed = True
 
     @property
     def executor(self) -> UUID | None:
-        """The id to claim under, or None if this worker must not claim now."""
+        """The executor id to claim runs under, or None if this worker must not claim now."""
         return None if self._is_closed else self.heartbeat.executor
 
     def tick(self) -> float:
-        """Poll what is due, and claim. Returns the seconds until the next tick."""
+        """Poll the queues that are due and claim runs. Return the seconds until the next tick."""
         executor = self.executor
         if executor is None:
             return math.inf
         if not self.may_begin():
             return SOON
-        self._is_short_of_slots = True  # set before the check, so that no wake-up is lost
-        if not (self._has_capacity or self.slots.unstarted):  # runs claimed ahead must not hide other queues
+        self._is_short_of_slots = True  # Set this before the check, so that no wake-up is lost.
+        # Keep polling while runs claimed ahead fill the slots, so that work in other queues is still found.
+        if not (self._has_capacity or self.slots.unstarted):
             return math.inf
         wanted = self._wanted_full_poll
         is_full_poll = wanted > self.last_full_poll.number and self.served_queues.is_read
@@ -173,26 +175,28 @@ class Poller:
         return self._claimer_of(executor).unlimited_claim(queue, count) if count > 0 else None
 
     def took(self, runs: list[Run], claim: UnlimitedClaim) -> None:
-        """Dispatch what a plain claim took."""
+        """Dispatch the runs that an unlimited claim returned."""
         self.dispatch(runs, claim.slots)
-        count = len(runs) if claim.only_woken else claim.slots  # queued runs may follow the last woken one
+        # A claim of only woken runs says nothing about queued runs, so assume that the backlog remains.
+        count = len(runs) if claim.only_woken else claim.slots
         self._was_claimed(self._queues[claim.queue], ClaimResult(runs), count)
 
     @property
     def until_next_poll(self) -> float:
-        """The seconds for which plain claims are enough."""
+        """The seconds until the next poll is due."""
         if self._notices.is_set or self._wanted_full_poll > self.last_full_poll.number:
             return 0.0
         return self._until_planned_poll()
 
     @property
     def has_backlog(self) -> bool:
-        """Whether a queue has work for a slot that is free."""
+        """Whether any queue has work for a free slot."""
         return any(self.slots.capacity(state.queue.name) > 0 for state in self._backlogged)
 
     @property
     def _has_capacity(self) -> bool:
-        queues = self.served_queues.queues  # without any, a burst still needs its empty poll to end
+        # Even with no queues, a burst needs an empty poll before it can end.
+        queues = self.served_queues.queues
         return not queues or any(self.slots.capacity(name) > 0 for name in queues)
 
     @property
@@ -207,7 +211,7 @@ class Poller:
             state.follow(served[name], is_listening=is_listening)
 
     def _claimer_of(self, executor: UUID) -> Claimer:
-        """Return the claimer, with an identity that follows the lease, the release and unknown workflows."""
+        """Return the claimer, updating its identity for the current lease, version and unknown workflows."""
         now, using = time.monotonic(), self.served_queues.using
         claimer = self._claimer = self._claimer or Claimer(executor, using)
         identity, skipped = claimer.identity, self.slots.runner.deferrals.skipped_names(now)
@@ -217,7 +221,10 @@ class Poller:
         return claimer
 
     def _claim_at_notice(self, claimer: Claimer) -> bool:
-        """Claim without a poll if a notice can only mean one queue. Returns whether there was work."""
+        """Claim without polling if a notification can only refer to one queue.
+
+        Return whether there was work.
+        """
         if len(self._queues) != 1 or self.timer.backoff.length or not self._notices.wait(0):
             return False
         (state,) = self._queues.values()
@@ -225,15 +232,16 @@ class Poller:
         if free > 0 and self._claim(state, free, claimer):
             self.timer.pause(time.monotonic())
             return True
-        self._notices.set()  # it was for something else, which a poll finds
+        self._notices.set()  # The notification was about something else, so leave it for a poll.
         return False
 
     def _poll(self, is_full_poll: bool, claimer: Claimer) -> list[QueueState]:
-        """Poll the queues that are due. Returns all that have work, in the order of their turns."""
+        """Poll the queues that are due. Return all queues that have work, in round-robin order."""
         ready: set[str] = set()
         if names := self._due_queues(is_full_poll):
             ready.update(claimer.queues_with_work(names))
-            now, spread = time.monotonic(), jitter()  # the same for all, so that they stay together
+            # All queues get the same jitter, so that they continue to be polled together.
+            now, spread = time.monotonic(), jitter()
             for name in names:
                 self._queues[name].was_polled(now)
                 if name not in ready:
@@ -249,9 +257,10 @@ class Poller:
             self.timer.noticed(now)
         is_noticed = self.timer.take_notice(now)
         for state in self._queues.values():
-            if is_wake:  # the run that woke may be in any queue
+            if is_wake:  # The run that woke may be in any queue.
                 state.overdue = now
-            elif is_noticed:  # under load notices never end, so a backlog is polled at only some of them
+            elif is_noticed:
+                # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
                 state.overdue = min(state.overdue, state.polled_at + FOLLOW_UP)
         reasons = (now, is_full_poll or is_noticed, is_noticed or self.timer.take_follow_up(now))
         if not any(state.needs_poll(*reasons) for state in self._queues.values()):
@@ -259,7 +268,7 @@ class Poller:
         return [name for name, state in self._queues.items() if state.joins_poll(*reasons)]
 
     def _claim_each(self, with_work: list[QueueState], claimer: Claimer) -> bool:
-        """Divide the free slots among these queues, and claim. Returns whether there was work."""
+        """Divide the free slots among these queues and claim runs. Return whether there was work."""
         found = False
         for index, state in enumerate(with_work):
             free = self._capacity(state, len(with_work) - index)
@@ -285,7 +294,8 @@ class Poller:
             result = claimer.claim(state.queue.name, count)
         except Exception as error:
             if code_of(error) is None or is_connection_lost(error):
-                self.on_lost_answer()  # the server did not say that the claim is undone
+                # The server didn't confirm a rollback, so the claim may have committed.
+                self.on_lost_answer()
             if succeeds_later(error):
                 raise
             return state.failed(error)
@@ -306,14 +316,15 @@ class Poller:
         state.was_claimed(result, count)
         if result.runs:
             self.timer.found(time.monotonic())
-            queues = self._queues.copy()  # other threads read the old one
+            queues = self._queues.copy()  # Work on a copy, because other threads read the dictionary.
             queues[state.queue.name] = queues.pop(state.queue.name)
             self._queues = queues
 
     def dispatch(self, runs: list[Run], ahead: int = 0) -> None:
         """Start claimed runs, of which `ahead` may wait for a slot."""
         if runs := self.admit(runs):
-            self.slots.start(runs, ahead)  # first: if the next line raises, the runs must not be left behind
+            # Start the runs first, so that they aren't stranded if the callback raises.
+            self.slots.start(runs, ahead)
             self.on_claimed(runs)
 
     def _until_next_tick(self) -> float:
@@ -331,7 +342,7 @@ class Poller:
 
 
 class WriteAndClaim(Job):
-    """The job that sends the claims and results of all runs of a worker."""
+    """The job that writes the results of all of a worker's runs and sends its claims."""
 
     name = "claims and results"
 
@@ -343,7 +354,7 @@ class WriteAndClaim(Job):
         self._ahead = ClaimAhead(slots)
         self._is_gathering = False
         self._is_called = False  # whether a tick was requested since the last one began
-        self._goes_apart = False  # after an error, write and claim separately to see which fails
+        self._goes_apart = False  # After an error, write and claim separately to find out which one fails.
 
     def tick(self) -> float:
         self._is_called = False
@@ -359,19 +370,19 @@ class WriteAndClaim(Job):
 
     @property
     def _may_gather(self) -> bool:
-        """Whether results can wait for a larger batch: no body waits for them, and there is more work."""
+        """Whether results can wait for a larger batch: no body is waiting for them, and more work exists."""
         if self.writer.is_waited_for or (self.slots.unstarted and self._ahead.count):
             return False
         return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
     def request_tick(self) -> None:
-        """Wake the thread, unless it is woken already or still gathers results."""
+        """Wake the thread, unless it has already been woken or is still gathering results."""
         if not (self._is_called or (self._is_gathering and self._may_gather)):
             self._is_called = True
             self.wake()
 
     def _write(self) -> bool:
-        """Write the results, with a claim if possible. Returns whether that claim was filled."""
+        """Write the results, with a claim if possible. Return whether that claim was filled."""
         self._ahead.throughput.note(self.slots.ended, time.monotonic())
         ahead = self._ahead.count
         claim = None if self._goes_apart else self.poller.unlimited_claim(ahead)
@@ -394,9 +405,10 @@ class WriteAndClaim(Job):
 
 
 class AdoptStrayRuns(Job):
-    """Searches once per lease, because a pooler can hide a failover, and sooner if there is a reason to.
+    """Finds and executes runs that this worker owns but is not executing.
 
-    It must share a thread with the poller, or it would take the runs of a claim that is in progress.
+    It searches once per lease period, because a pooler can hide a failover, and sooner if there is a reason
+    to. It must share a thread with the poller, or it would adopt the runs of a claim that is in progress.
     """
 
     name = "stray runs"
@@ -427,7 +439,7 @@ class AdoptStrayRuns(Job):
 
 
 def adopt_stray_runs(executor: UUID, known: Sequence[Run], using: str) -> list[Run]:
-    """Claim the executor's runs that are not in `known` again, and return them."""
+    """Reclaim and return the executor's runs that are not in `known`."""
     params = {
         "executor": executor,
         "ids": text_array(run.id for run in known),

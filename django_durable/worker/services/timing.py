@@ -1,8 +1,8 @@
 """Decides which queues a worker polls, and when.
 
-Apart from its intervals, it polls after a notification and when a waiting run wakes. Senders throttle their
-notifications, so one may stand for several enqueues: a few more polls follow one that found work, and one
-more follows an empty one.
+A worker polls at regular intervals, after a notification, and when a waiting run wakes. Senders throttle
+their notifications, so one notification may stand for several enqueues. A poll that finds work is therefore
+followed by a few more, and a poll that finds nothing is followed by one more.
 """
 
 from __future__ import annotations
@@ -20,15 +20,17 @@ from django_durable.models import Queue
 from django_durable.planner.ordering import StoppedBy
 from django_durable.worker.services.base import FailureLog, Job
 
-LISTENING_INTERVAL = 10.0  # seconds between polls while notices arrive
-SOON = 0.02  # seconds in which another worker finishes a claim
-FOLLOW_UP = 0.25  # seconds of further polls after work was found; the pauses between them double
-JITTER = 0.05  # part of an interval, so that workers do not all poll at the same moment
-SMALL_FLEET = 5  # up to so many workers each poll every 20 ms while they find work
-EXTRA_BACKOFFS = 3  # the poll that follows an empty one may wait so many back-offs longer
+LISTENING_INTERVAL = 10.0  # seconds between polls while notifications are being received
+SOON = 0.02  # seconds that another worker needs to finish a claim
+FOLLOW_UP = 0.25  # seconds of follow-up polls after work was found; the pauses between them double
+JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
+SMALL_FLEET = 5  # With up to this many workers, each one polls every 20 ms while it finds work.
+EXTRA_BACKOFFS = 3  # The poll that follows an empty one may be delayed by this many extra back-offs.
 
-LONGEST_BACKOFF = 0.25  # seconds of back-off in a small fleet
-PER_WORKER = 0.02  # seconds of back-off, so that the first of a large fleet answers as soon as in a small one
+LONGEST_BACKOFF = 0.25  # maximum seconds of back-off in a small fleet
+# Seconds of back-off per worker, so that the first worker responds as quickly in a large fleet as in a small
+# one.
+PER_WORKER = 0.02
 LONGEST_IN_ANY_FLEET = 1.0
 
 Between = Callable[[float, float], float]  # returns a random number in a range
@@ -36,19 +38,19 @@ Between = Callable[[float, float], float]  # returns a random number in a range
 INTERVAL = 1.0
 COLUMNS = ("name", "paused_at", "polling_interval", "worker_concurrency")
 
-SHORTEST_INTERVAL = 0.005  # seconds until a queue is polled again
-SLOWEST = 120.0  # seconds between two polls, however many conflicts there are
-SLOWER = 2.0  # factor of the interval after a conflict
-FASTER = 0.9  # and after a claim without one
-EARLY_SHARE = 0.2  # part of its interval by which a queue may be polled early, together with others
+SHORTEST_INTERVAL = 0.005  # minimum seconds until a queue is polled again
+SLOWEST = 120.0  # maximum seconds between two polls, no matter how many conflicts there are
+SLOWER = 2.0  # multiplies the interval after a conflict
+FASTER = 0.9  # multiplies the interval after a claim without a conflict
+EARLY_SHARE = 0.2  # fraction of its interval by which a queue may be polled early, together with others
 WORKER_LIMIT = "the limit of a worker"
-DEADLOCK = "40P01"  # claims lock in one order, so a deadlock is a fault and is logged as one
+DEADLOCK = "40P01"  # Claims take locks in a fixed order, so a deadlock is a bug and is logged as an error.
 
 logger = logging.getLogger("django_durable.worker")
 
 
 class PollTimer:
-    """Keeps the times of the next polls, by the monotonic clock."""
+    """Tracks the times of the next polls on the monotonic clock."""
 
     def __init__(self, between: Between = random.uniform) -> None:
         self.backoff = Backoff(between)
@@ -62,11 +64,11 @@ class PollTimer:
         self._shortest_pause = SOON * max(1.0, workers / SMALL_FLEET)
 
     def noticed(self, now: float) -> None:
-        """Plan a poll for a notice."""
+        """Schedule a poll in response to a notification."""
         self.backoff.begin(now)
 
     def expect_wake(self, instant: float) -> bool:
-        """Plan a poll for a run that wakes then. Returns whether no earlier one was planned."""
+        """Schedule a poll for a run that wakes at `instant`. Return whether it is the earliest such poll."""
         is_first = instant < self._wake_at
         if is_first:
             self._wake_at = instant
@@ -80,7 +82,10 @@ class PollTimer:
         return True
 
     def take_notice(self, now: float) -> bool:
-        """Return True, once, when the poll for a notice is due; plan one more in case it finds nothing."""
+        """Return True, once, when the poll for a notification is due.
+
+        Also schedule one more poll, in case this one finds nothing.
+        """
         latest = FOLLOW_UP + EXTRA_BACKOFFS * self.backoff.length
         if not self.backoff.take(now):
             return False
@@ -89,11 +94,11 @@ class PollTimer:
         return True
 
     def pause(self, now: float) -> None:
-        """Let no poll follow at once: a notice has just been answered."""
+        """Delay the next follow-up poll, because a notification has just been handled."""
         self._next_follow_up = now + self._shortest_pause
 
     def take_follow_up(self, now: float) -> bool:
-        """Return True, once, when a poll is due that follows found work or an empty poll."""
+        """Return True, once, when a follow-up to a successful or an empty poll is due."""
         if now >= self._again_at:
             self._again_at = math.inf
         elif now >= self._follow_until or now < self._next_follow_up:
@@ -102,13 +107,13 @@ class PollTimer:
         return True
 
     def found(self, now: float) -> None:
-        """Note that runs were claimed."""
+        """Record that runs were claimed."""
         self.backoff.reset()
         self._again_at = math.inf
         self._found_at, self._follow_until = now, now + FOLLOW_UP
 
     def next_at(self, now: float) -> float:
-        """Return the time of the next poll that is planned."""
+        """Return the time of the next scheduled poll."""
         next_at = min(self.backoff.ends_at, self._again_at, self._wake_at)
         return min(next_at, self._next_follow_up) if now < self._follow_until else next_at
 
@@ -116,7 +121,7 @@ class PollTimer:
 class Backoff:
     """A random delay before a worker reacts to something that all workers learn at once.
 
-    It doubles each time another worker was first, and is zero again once this one finds work.
+    It doubles each time another worker gets there first, and returns to zero once this worker finds work.
     """
 
     def __init__(self, between: Between = random.uniform) -> None:
@@ -129,12 +134,15 @@ class Backoff:
         self.longest = min(max(LONGEST_BACKOFF, workers * PER_WORKER), LONGEST_IN_ANY_FLEET)
 
     def begin(self, now: float) -> None:
-        """Begin a delay unless one is running: the shortest of many draws would be no delay."""
+        """Start a delay, unless one is already running.
+
+        Drawing a new random delay for each notification would push it toward zero.
+        """
         if self.ends_at == math.inf:
             self.begin_at(now)
 
     def begin_at(self, instant: float) -> None:
-        """Begin a delay at that instant, in place of any earlier one."""
+        """Start a delay at `instant`, replacing any earlier one."""
         self.ends_at = instant + self.between(0.0, self.length)
 
     def take(self, now: float) -> bool:
@@ -154,7 +162,7 @@ def jitter() -> float:
 
 
 class ServedQueue(NamedTuple):
-    """What a poller needs to know of a queue; the interval is seconds."""
+    """What the poller needs to know about a queue. `interval` is in seconds."""
 
     name: str
     interval: float
@@ -162,7 +170,10 @@ class ServedQueue(NamedTuple):
 
 
 class ServedQueues(Job):
-    """The unpaused queues to poll. A failed read keeps the last set, as an empty one would stop all work."""
+    """Keeps track of the unpaused queues that the worker polls.
+
+    If a read fails, the previous set is kept, because an empty one would stop all work.
+    """
 
     name = "reading the queues"
 
@@ -194,7 +205,7 @@ class ServedQueues(Job):
         self._seldom: set[str] = set()
 
     def notice(self) -> None:
-        """Read the queues again, once a second at most: the notice may be of a change to them."""
+        """Reread the queues, at most once a second, because the notification may mean that they changed."""
         if not self._is_noticed:
             self._is_noticed = True
             self.wake()
@@ -241,10 +252,10 @@ class ServedQueues(Job):
 
 
 class QueueState:
-    """The state of one queue; instants are monotonic.
+    """The polling state of one queue. Times are monotonic.
 
-    A queue is polled when it is `due`. One with a backlog is claimed from without a poll, until it is
-    `overdue`: only a poll finds its runs that woke.
+    A queue is polled when it is `due`. If it has a backlog, the worker claims from it without polling until
+    it is `overdue`. It must be polled then, because only a poll finds the runs that have woken.
     """
 
     def __init__(self, queue: ServedQueue) -> None:
@@ -261,11 +272,11 @@ class QueueState:
 
     @property
     def interval(self) -> float:
-        """The seconds between two polls, which grow with conflicts."""
+        """The seconds between two polls. Conflicts increase it."""
         return min(self._usual_interval * self._slowdown, max(self._usual_interval, SLOWEST))
 
     def follow(self, queue: ServedQueue, *, is_listening: bool) -> None:
-        """Take over the queue's settings. While notices arrive, it is seldom polled."""
+        """Apply the queue's settings. While the worker is listening for notifications, it polls rarely."""
         self.queue = queue
         self._usual_interval = max(queue.interval, LISTENING_INTERVAL) if is_listening else queue.interval
 
@@ -275,12 +286,12 @@ class QueueState:
         return polls_all or self.due <= now or (is_follow_up and not self.is_limited)
 
     def joins_poll(self, now: float, polls_all: bool, is_follow_up: bool) -> bool:
-        """Whether the queue takes part in a poll that another one needs."""
+        """Return whether to include this queue in a poll that another queue needs."""
         early = self.interval * EARLY_SHARE if self._may_be_early else 0.0
         return self.needs_poll(now + early, polls_all, is_follow_up)
 
     def waits_for_key(self, key: str) -> bool:
-        """Whether the limit of this key held runs back in the last claim."""
+        """Return whether this key's limit held runs back in the last claim."""
         return self.is_limited and self.stopped_by is not None and key in self.stopped_by.limit_keys
 
     def was_polled(self, now: float) -> None:
@@ -292,7 +303,7 @@ class QueueState:
         self._log_limit("")
 
     def was_claimed(self, result: ClaimResult, slots: int) -> None:
-        """Note the result of a claim for so many slots."""
+        """Record the result of a claim for `slots` slots."""
         self._wait_an_interval(time.monotonic(), jitter())
         self._failure_log.succeeded()
         self.has_backlog = len(result.runs) >= slots
@@ -314,16 +325,16 @@ class QueueState:
             self.due, self._may_be_early = instant, False
 
     def met_a_peer(self) -> None:
-        """Poll again soon: another worker holds a lock that the claim needs."""
+        """Poll again soon, because another worker holds a lock that the claim needs."""
         self._wait_an_interval(time.monotonic(), 1.0)
         self.poll_in(SOON)
 
     def met_conflict(self) -> None:
-        """Poll less often: PostgreSQL refused the claim with 40001, as too many claim at once."""
+        """Poll less often after a serialization failure (40001), which means too many concurrent claims."""
         self._wait_an_interval(time.monotonic(), jitter(), SLOWER)
 
     def failed(self, error: Exception) -> bool:
-        """Note that the database refused a claim. Returns whether there may be work nevertheless."""
+        """Record that a claim failed with a database error. Return whether there may still be work."""
         match kind_of(error):
             case ErrorKind.TIME_LIMIT:
                 self.met_a_peer()

@@ -1,7 +1,8 @@
 """Writes the results of all slots together (group commit), and releases unfinished runs.
 
-A body continues after handing over a checkpoint, and waits for the commit at its next durable call. No slot
-waits for an outcome. During an outage all writes are kept in order. A locked row delays only its own run.
+A body continues after handing over a checkpoint, and waits for the commit at its next durable call. A slot
+never waits for an outcome to be written. During an outage, all writes are kept in order. A locked row delays
+only its own run.
 """
 
 from __future__ import annotations
@@ -32,12 +33,12 @@ from django_durable.runs.ownership import free_places, still_owned
 from django_durable.runs.results import BatchResult, record_and_settle, settle_awaited, suspend_or_defer
 from django_durable.worker.services.base import Job, Wakeup
 
-LAST_RESORT = 60.0  # seconds until a run is tried again whose outcome could not be stored in any form
+LAST_RESORT = 60.0  # seconds before retrying a run whose outcome couldn't be stored in any form
 PAUSE_AT_THE_END = 0.1
-SPARE = 1.0  # seconds of a shutdown that are kept for other writes, not spent on locked rows
+SPARE = 1.0  # seconds of a shutdown that are reserved for other writes, rather than spent on locked rows
 
 BATCH = 500
-HELD_ELSEWHERE = 0.5  # seconds until the next try to free the limits of runs whose rows are locked
+HELD_ELSEWHERE = 0.5  # seconds between attempts to free the limits of runs whose rows are locked
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -61,13 +62,14 @@ class UnwrittenCheckpoint:
             end_a_fork(self.pid)
             wakeup = Wakeup()
             self._then.append(wakeup.set)
-            if not self._is_answered:  # check after the append: it is set before the callbacks run
+            # Check again after the append. The flag is set before the callbacks run, so no wake-up is lost.
+            if not self._is_answered:
                 wakeup.wait()
         if self.refusal is not None:
             raise self.refusal
 
     def then(self, function: Callable[[], object]) -> None:
-        """Call `function`, possibly twice, once the checkpoint is committed or refused."""
+        """Call `function`, possibly twice, once the checkpoint is committed or rejected."""
         self._then.append(function)
         if self._is_answered:
             function()
@@ -92,7 +94,7 @@ class UnwrittenCheckpoint:
 
 
 class UnwrittenOutcome:
-    """A pending outcome, with the callback that learns whether it was written."""
+    """A pending outcome, with a callback that is told whether it was written."""
 
     __slots__ = ("ending", "fence", "is_awaited", "leaves_the_worker", "size", "then")
 
@@ -117,7 +119,7 @@ Write = UnwrittenCheckpoint | UnwrittenOutcome
 
 
 def end_a_fork(pid: int) -> None:
-    """Exit if this process is a fork made by a body: it has no writer thread and owns no run."""
+    """Exit if this process was forked by a body, since it has no writer thread and owns no runs."""
     if os.getpid() != pid:
         os._exit(0)
 
@@ -142,10 +144,11 @@ class LockedWrites(Generic[T]):
         self._rows: dict[Hashable, _LockedRow[T]] = {}
 
     def __len__(self) -> int:
-        return sum(len(row.writes) for row in self._rows.copy().values())  # other threads ask too
+        # Copy the dictionary, because other threads call this too.
+        return sum(len(row.writes) for row in self._rows.copy().values())
 
     def __bool__(self) -> bool:
-        """Whether any row is tracked, even one whose writes are being retried."""
+        """Return whether any row is tracked, even one whose writes are being retried."""
         return bool(self._rows)
 
     def holds(self, key: Hashable) -> bool:
@@ -176,7 +179,7 @@ class LockedWrites(Generic[T]):
             self._rows.pop(key, None)
 
     def due_in(self, now: float) -> float:
-        """Return the seconds until the next retry; infinity if there is none."""
+        """Return the seconds until the next retry, or infinity if there is none."""
         due = min((row.due for row in self._rows.values() if row.writes), default=math.inf)
         return max(due - now, 0.0)
 
@@ -187,8 +190,9 @@ TRIES = 3
 class WriteQueue(Generic[T]):
     """Sends writes in batches, and isolates the ones that cannot be stored.
 
-    `write` sends a batch, reports the results and returns what is left; if it raises, it has reported none.
-    `refuse` rejects an unstorable write. `size` returns a write's length in characters.
+    `write` sends a batch, reports the results and returns the writes that are left. If it raises, it must not
+    have reported any. `refuse` rejects a write that can't be stored. `size` returns a write's length in
+    characters.
     """
 
     def __init__(
@@ -224,7 +228,7 @@ class WriteQueue(Generic[T]):
                 self._batch = []
 
     def _take(self, most: int) -> list[T]:
-        """Take the next batch, which has at least one write however large that is."""
+        """Take the next batch. It always has at least one write, no matter how large."""
         taken: list[T] = []
         characters = 0
         while len(taken) < most and characters < CHARACTERS_A_STATEMENT:
@@ -261,7 +265,7 @@ class WriteQueue(Generic[T]):
 
 
 def is_unstorable(error: Exception) -> bool:
-    """Whether the error is caused by values that PostgreSQL or the driver can never store."""
+    """Return whether the error is caused by values that PostgreSQL or the driver can never store."""
     meaning = kind_of(error)
     if meaning is not None:
         return meaning is ErrorKind.BAD_VALUE
@@ -277,7 +281,7 @@ class ResultWriter(Job):
     def __init__(self, using: str, wake: Callable[[], None] = lambda: None) -> None:
         self.using = using
         self.wake = wake
-        self.is_waited_for = False  # a body may wait for a checkpoint
+        self.is_waited_for = False  # whether a body may be waiting for a checkpoint
         self._writes: WriteQueue[Write] = WriteQueue(self._write, self._refuse, attrgetter("size"))
         self._locked: LockedWrites[Write] = LockedWrites()
         self._unstorable: dict[Fence, Exception] = {}
@@ -288,7 +292,7 @@ class ResultWriter(Job):
         self._claimed: list[Run] | None = None
 
     def hand_over(self, checkpoint: Checkpoint) -> Receipt:
-        """Queue a checkpoint for the next batch; raises Superseded once the writer is closed."""
+        """Queue a checkpoint for the next batch. Raise Superseded if the writer is closed."""
         end_a_fork(self._pid)
         if self._is_closed:
             raise Superseded(checkpoint.fence)
@@ -299,7 +303,7 @@ class ResultWriter(Job):
         return write
 
     def end(self, ending: Ending, then: Ended) -> None:
-        """Queue an outcome. `then` is called on the writer's thread once it is written or refused."""
+        """Queue an outcome. `then` is called on the writer's thread once it is written or rejected."""
         end_a_fork(self._pid)
         if self._is_closed or isinstance(ending.outcome, NoLongerOwned):
             then(False)
@@ -309,7 +313,7 @@ class ResultWriter(Job):
 
     @property
     def backlog(self) -> int:
-        """How many writes were handed over and are not committed yet."""
+        """The number of writes that have been handed over but not yet committed."""
         return len(self._writes) + len(self._locked)
 
     def tick(self) -> float:
@@ -324,7 +328,7 @@ class ResultWriter(Job):
     def write(self, claim: UnlimitedClaim | None = None) -> list[Run] | None:
         """Write all pending results, and send `claim` with the first batch.
 
-        Returns the claimed runs, or None if the claim was not sent or took nothing.
+        Return the claimed runs, or None if the claim was not sent or found nothing.
         """
         self._is_closed = self.is_waited_for = False
         self._claim, self._claimed = claim, None
@@ -336,7 +340,7 @@ class ResultWriter(Job):
         self._give_up_at = instant
 
     def finish(self) -> None:
-        """Write the remaining results. Later writes are refused as superseded."""
+        """Write the remaining results. Later writes are rejected as superseded."""
         self._is_closed = True
         while self.backlog:
             try:
@@ -422,7 +426,7 @@ def send(
 ) -> tuple[Sequence[Write], list[Run] | None]:
     """Write the first group of results in one transaction, and set aside writes to locked rows.
 
-    Returns the remaining writes, and the claimed runs if the claim was sent.
+    Return the remaining writes, and the claimed runs if the claim was sent.
     """
     checkpoints = [write for write in some if isinstance(write, UnwrittenCheckpoint)]
     plain, awaited, leaving = _by_kind([write for write in some if isinstance(write, UnwrittenOutcome)])
@@ -466,7 +470,7 @@ def _endings(some: list[UnwrittenOutcome]) -> list[Ending]:
 def _answer_endings(
     some: list[UnwrittenOutcome], written: BatchResult, locked: LockedWrites[Write]
 ) -> list[UnwrittenOutcome]:
-    """Report each write's result. Returns the outcomes that need a transaction that wakes waiters."""
+    """Report each write's result. Return the outcomes that need another transaction to wake waiters."""
     left: list[UnwrittenOutcome] = []
     for write in some:
         if write.fence in written.awaited:
@@ -507,12 +511,12 @@ class Releaser(Job):
         self.wake()
 
     def release_started(self, runs: Sequence[Run]) -> None:
-        """Release runs that have started and may still be running. Their starts still count."""
+        """Release runs that have started and may still be running. They still count toward rate limits."""
         self._begun.update(run.fence for run in runs)
         self.hand_over(runs)
 
     def free_place(self, run: Run) -> None:
-        """Free the limits of a run that was ended from outside, now that its body has stopped."""
+        """Stop counting an externally ended run toward limits, now that its body has stopped."""
         self._ended.add(run.fence)
         self.wake()
 
