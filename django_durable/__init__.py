@@ -1,4 +1,4 @@
-"""Durable workflows and queues inside the Postgres a Django project already has."""
+"""Durable workflows and queues for Django, stored in the project's own PostgreSQL database."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """The public functions, for use in workflows, views and shells.
 
-Each durable call has a twin for async code with the prefix `a`; an async body may use only the twins.
+Each durable call has an async variant whose name begins with `a`, such as `asleep()`. An async workflow must
+use those variants.
 """
 
 from __future__ import annotations
@@ -20,13 +21,15 @@ from django_durable.workflows.runtime.driver import perform, twin
 if TYPE_CHECKING:
     from django_durable.workflows.calls.handle import Handle
 
-# The operations need the models, which may not be loaded when this module is: each call imports its own.
+# The implementations need the models, which may not be loaded yet when this module is imported. Each function
+# therefore imports its implementation when it is called.
 
 
 def sleep(delay: timedelta | float) -> None:
-    """Wait for a time. During a long wait the run leaves its worker and holds no slot.
+    """Wait for `delay`. During a long wait, the run leaves its worker and frees its slot.
 
-    The end of the wait is recorded first, by the database's clock, so a restart does not begin it again.
+    The wake-up time is computed from the database's clock and recorded before the wait begins, so a restart
+    does not reset the timer.
     """
     from django_durable.workflows.calls import sleep as waiting
 
@@ -36,9 +39,10 @@ def sleep(delay: timedelta | float) -> None:
 def send(
     workflow_id: str | Handle, message: Any, topic: str | None = None, *, idempotency_key: str | None = None
 ) -> None:
-    """Send a message to a run, in the caller's transaction; raises WorkflowNotFound.
+    """Send a message to a run, as part of the caller's transaction.
 
-    Inside a body this is a recorded step. A second message with the same idempotency key is dropped.
+    Inside a workflow body, this is a recorded step. A second message with the same idempotency key is
+    ignored. Raise WorkflowNotFound if the run does not exist.
     """
     from django_durable.workflows.calls import messages
     from django_durable.workflows.calls.handle import address_of
@@ -55,7 +59,7 @@ def send_many(
     *,
     idempotency_key: str | None = None,
 ) -> None:
-    """Send one message to many runs; within each database, all get it or none."""
+    """Send the same message to several runs. Within each database, either all of them get it or none."""
     from django_durable.workflows.calls import messages
     from django_durable.workflows.calls.handle import addresses_of
 
@@ -64,24 +68,24 @@ def send_many(
 
 
 def recv(topic: str | None = None, timeout: timedelta | float | None = None) -> Any:
-    """Wait for the next message of a topic and return it, the oldest first; None after the timeout."""
+    """Return the oldest unread message on a topic, waiting for one if needed. Return None on timeout."""
     from django_durable.workflows.calls import messages
 
     return perform("recv()", lambda: messages.recv(topic, timeout))
 
 
 def set_event(key: str, value: Any) -> None:
-    """Publish a value about this run under a key; it replaces the one before."""
+    """Publish a value under a key of the current run, replacing any previous value."""
     from django_durable.workflows.calls import events
 
     return perform("set_event()", lambda: events.set_event(key, value))
 
 
 def get_event(workflow_id: str | Handle, key: str, timeout: timedelta | float | None = None) -> Any:
-    """Return the value that a run published under a key, or None.
+    """Return the value that a run has published under a key, or None.
 
-    Inside a body this waits for a value until `timeout`; elsewhere it waits only if `timeout` is given.
-    Without `timeout`, a body gets None when the run has ended; raises WorkflowNotFound if there is no run.
+    Inside a workflow body, wait for the value until `timeout` or, if there is no timeout, until that run
+    ends. Elsewhere, wait only if `timeout` is given. Raise WorkflowNotFound if the run does not exist.
     """
     from django_durable.workflows.calls import events
     from django_durable.workflows.calls.handle import address_of
@@ -90,21 +94,24 @@ def get_event(workflow_id: str | Handle, key: str, timeout: timedelta | float | 
 
 
 def write_stream(key: str, value: Any) -> None:
-    """Append a value to a stream of this run."""
+    """Append a value to one of the current run's streams."""
     from django_durable.workflows.calls import streams
 
     return perform("write_stream()", lambda: streams.write_stream(key, value))
 
 
 def close_stream(key: str) -> None:
-    """End a stream of this run; its readers stop."""
+    """Close one of the current run's streams, so that its readers stop at its end."""
     from django_durable.workflows.calls import streams
 
     return perform("close_stream()", lambda: streams.close_stream(key))
 
 
 def read_stream(workflow_id: str | Handle, key: str, position: int = 0) -> Iterator[Any]:
-    """Yield the values of a stream until it is closed or its run ends; raises WorkflowNotFound."""
+    """Yield a stream's values until it is closed or its run ends.
+
+    Raise WorkflowNotFound if the run does not exist.
+    """
     from django_durable.workflows.calls import streams
     from django_durable.workflows.calls.handle import address_of
 
@@ -112,7 +119,7 @@ def read_stream(workflow_id: str | Handle, key: str, position: int = 0) -> Itera
 
 
 def aread_stream(workflow_id: str | Handle, key: str, position: int = 0) -> AsyncIterator[Any]:
-    """Yield the values of a stream, as `read_stream` does, for `async for`."""
+    """Yield a stream's values like `read_stream()`, for use with `async for`."""
     from django_durable.workflows.calls import streams
     from django_durable.workflows.calls.handle import address_of
 
@@ -120,24 +127,28 @@ def aread_stream(workflow_id: str | Handle, key: str, position: int = 0) -> Asyn
 
 
 def gather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]:
-    """Wait for all runs and return their results in order; raises the first error of that order."""
+    """Wait for all the runs to end, and return their results in the order given.
+
+    If any of them failed, raise the first error in that order. With `return_exceptions=True`, return the
+    errors in place of the results instead.
+    """
     from django_durable.workflows.calls import gather as gathering
 
     return perform("gather()", lambda: gathering.gather(runs, return_exceptions=return_exceptions))
 
 
 def wait_first(*runs: str | Handle) -> Handle:
-    """Wait until one of the runs has ended, and return it; the others go on."""
+    """Wait until one of the runs has ended, and return its handle. The other runs continue."""
     from django_durable.workflows.calls import gather as gathering
 
     return perform("wait_first()", lambda: gathering.wait_first(runs))
 
 
 def continue_as_new(*args: Any, **kwargs: Any) -> NoReturn:
-    """End the body and start it again with these arguments and an empty record, under the same id.
+    """Restart the current run with these arguments and an empty history, keeping its id.
 
-    Use it in runs that live long, because each replay reads the whole record. Messages that were not
-    received stay, and so do events, streams and the deadline.
+    Use this in long-lived runs, because every replay reads the whole history. The run keeps its unread
+    messages, its events, its streams and its deadline.
     """
     from django_durable.workflows.calls import versioning
 
@@ -145,14 +156,17 @@ def continue_as_new(*args: Any, **kwargs: Any) -> NoReturn:
 
 
 def patch(name: str) -> bool:
-    """Return whether this run takes the new code: False if it had passed this place before the change."""
+    """Return whether the current run should take the new code path.
+
+    Return False only if the run had already passed this point before the patch was added.
+    """
     from django_durable.workflows.calls import versioning
 
     return perform("patch()", lambda: versioning.patch(name))
 
 
 def deprecate_patch(name: str) -> None:
-    """Replace `patch()` by this call when no run of the old code is left."""
+    """Stand in for a `patch()` call once no run needs the old code path any more."""
     from django_durable.workflows.calls import versioning
 
     return perform("deprecate_patch()", lambda: versioning.deprecate_patch(name))
@@ -160,9 +174,9 @@ def deprecate_patch(name: str) -> None:
 
 @contextmanager
 def keyed(key: str) -> Iterator[None]:
-    """Let a replay find the durable calls inside the block by `key`, whichever task makes them.
+    """Match the block's durable calls to the history by `key`, whichever task makes them.
 
-    Calls under one key are found by their order. In a step, and outside of workflows, this does nothing.
+    Calls that share a key are matched by their order. Inside a step or outside a workflow, this does nothing.
     """
     from django_durable.core.validators import check_identifier
 
@@ -172,9 +186,9 @@ def keyed(key: str) -> Iterator[None]:
 
 
 def progress(done: float | str) -> None:
-    """Report how far this run is, as a share of 1 or as text, in its event `progress`.
+    """Publish the current run's progress, a fraction from 0 to 1 or a string, as its `progress` event.
 
-    For long steps. Shares are written at most once a second.
+    This is meant for long steps. Fractions below 1 are written at most once a second.
     """
     from django_durable.workflows.calls import events as reporting
 
@@ -182,9 +196,9 @@ def progress(done: float | str) -> None:
 
 
 def cancelled() -> bool:
-    """Return whether this run was cancelled, timed out or went to another worker.
+    """Return whether the current run was cancelled, timed out or was taken over by another worker.
 
-    A long step can check this and return early; its result is not recorded any more.
+    A long step can check this and return early, since its result will no longer be recorded.
     """
     from django_durable.workflows.calls.events import is_cancelled
 
@@ -207,9 +221,10 @@ await_first = twin(wait_first, "await_first")
 
 
 def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **kwargs: Any) -> Handle:
-    """Enqueue a workflow by name, for code that another service has; the name is not checked here.
+    """Enqueue a workflow by name, for example one whose code lives in another service.
 
-    If the workflow has a parameter called `options`, pass it by position.
+    The name does not have to be registered in this process. If the workflow has a parameter called `options`,
+    pass it positionally.
     """
     from django_durable.core.validators import check_identifier
     from django_durable.workflows.calls import children
@@ -224,7 +239,7 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
 
 
 def retrieve(workflow_id: str | Handle) -> Handle:
-    """Return the handle of a run; raises WorkflowNotFound."""
+    """Return a handle for a run. Raise WorkflowNotFound if the run does not exist."""
     from django_durable.workflows.calls.handle import Handle
 
     handle: Handle = perform("retrieve()", Handle(workflow_id).seen)

@@ -16,9 +16,9 @@ WORKFLOW_MODULES = ("workflows", "tasks")
 
 
 def _find_workflows() -> None:
-    """Import the modules of all other apps that may declare workflows.
+    """Import the modules in which other apps may declare workflows.
 
-    A SystemExit during an import becomes an error, or it would look like a normal stop of each worker.
+    Turn a SystemExit during an import into an error. Otherwise, every worker would appear to stop normally.
     """
     others = [app for app in apps.get_app_configs() if app.name != DurableConfig.name]
     try:
@@ -49,7 +49,7 @@ class DurableConfig(AppConfig):
     default_auto_field = "django.db.models.BigAutoField"
 
     def ready(self) -> None:
-        # these need the models, which are loaded by now; checks register themselves
+        # These modules need the models, which are loaded by now. Importing `checks` registers the checks.
         from django_durable import checks, logs  # noqa: F401
         from django_durable.database import sessions
         from django_durable.models import sync

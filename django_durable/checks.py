@@ -39,7 +39,7 @@ def fault_of_driver() -> str | None:
 
 @register(TAG)
 def check_settings(**_: Any) -> list[CheckMessage]:
-    """Report an invalid key, value or path (E003), and values that do not fit together (W001)."""
+    """Report an invalid key, value or import path (E003), and warn about questionable values."""
     faults = [fault for attempt in (settings, declared_queues, _import_paths) if (fault := _fault(attempt))]
     if faults:
         return [Error(str(faults[0]), hint="Correct the setting DURABLE.", id="durable.E003")]
@@ -48,7 +48,7 @@ def check_settings(**_: Any) -> list[CheckMessage]:
 
 @register(TAG)
 def check_driver(**_: Any) -> list[CheckMessage]:
-    """E002: Django found psycopg 2 only, or a psycopg 3 that cannot be loaded."""
+    """Report that psycopg 3 is missing, too old or cannot be loaded (E002)."""
     fault = fault_of_driver()
     return [] if fault is None else [Error(fault, hint=REMEDY, id="durable.E002")]
 
@@ -61,7 +61,7 @@ def check_database(**_: Any) -> list[CheckMessage]:
 
 @register(Tags.database)
 def check_server(databases: Sequence[str] | None = None, **_: Any) -> list[CheckMessage]:
-    """E005: the PostgreSQL server is too old."""
+    """Report a PostgreSQL server that is too old (E005)."""
     checked = set(databases or ()).intersection(_aliases()).intersection(connections)
     return [
         Error(
@@ -77,7 +77,7 @@ def check_server(databases: Sequence[str] | None = None, **_: Any) -> list[Check
 
 @register(Tags.database)
 def check_queues(databases: Sequence[str] | None = None, **_: Any) -> list[CheckMessage]:
-    """W003: the stored queues differ from what the settings and the workflow functions declare."""
+    """Warn if the stored queues differ from those that the settings and workflows declare (W003)."""
     if _fault(_route_queues):
         return []
     checked = [
@@ -93,7 +93,7 @@ def check_queues(databases: Sequence[str] | None = None, **_: Any) -> list[Check
 
 @register(TAG)
 def check_routing(**_: Any) -> list[CheckMessage]:
-    """E006: the routers and DURABLE['EXTRA_DATABASES'] do not fit together."""
+    """Report routers that are inconsistent with DURABLE['EXTRA_DATABASES'] (E006)."""
     if _fault(declared_queues) or not routing.has_several():
         return []
     problems = [str(fault)] if (fault := _fault(_route_queues)) else []
@@ -115,7 +115,7 @@ def _route_queues() -> None:
 
 @register(TAG)
 def check_transactions(**_: Any) -> list[CheckMessage]:
-    """W004: an enqueue cannot share the transaction of the rows that it is about."""
+    """Warn if an enqueue cannot share a transaction with writes to the default database (W004)."""
     alias = settings().database if not _fault(settings) else None
     if alias in (None, DEFAULT_DB_ALIAS) or any(_faults_of_alias(str(alias))):
         return []
@@ -132,7 +132,7 @@ def check_transactions(**_: Any) -> list[CheckMessage]:
 
 @register(TAG)
 def check_listen_alias(**_: Any) -> list[CheckMessage]:
-    """W005: the tests of the project would ask for a second test database."""
+    """Warn if the test runner would treat DURABLE['LISTEN_DATABASE'] as a separate database (W005)."""
     alias = settings().listen_database if not _fault(settings) else None
     own = routing.current() if alias else None
     if alias in (None, own) or any(_faults_of_alias(str(alias))):
@@ -151,9 +151,9 @@ def check_listen_alias(**_: Any) -> list[CheckMessage]:
 
 @register(TAG, deploy=True)
 def check_retention(**_: Any) -> list[CheckMessage]:
-    """W007: successful runs are never deleted.
+    """Warn if successful runs are never deleted (W007).
 
-    Failed runs are few, and a project may well keep them until somebody has looked at them.
+    Failed runs are not checked. There are few of them, and a project may want to keep them for inspection.
     """
     if _fault(settings) or settings().retention.get("SUCCESS") is not None:
         return []
@@ -228,7 +228,7 @@ def _long_intervals(lease: float) -> Iterator[CheckMessage]:
 
 
 def _aliases() -> list[str]:
-    """Return the aliases that the app uses; none if the settings are invalid, which E003 reports."""
+    """Return the database aliases in use, or an empty list if the settings are invalid (see E003)."""
     if _fault(settings):
         return []
     return sorted({*routing.aliases(), settings().listen_database or routing.main()})

@@ -19,9 +19,9 @@ from django_durable.exceptions.messages import suggestion
 
 CHOICES = {"cursors": ("auto", "always", "never"), "tail": ("snapshot", "sequence")}
 HEARTBEATS_PER_LEASE = 3
-# escaping can turn one character into four, and PostgreSQL limits a statement to 1 GiB
+# Escaping can turn one character into four, and PostgreSQL limits a statement to 1 GiB.
 LARGEST_PAYLOAD = 128 * 1024 * 1024
-LONGEST_SECONDS = 100 * 365 * 86_400.0  # a century, which PostgreSQL can add to any instant
+LONGEST_SECONDS = 100 * 365 * 86_400.0  # a century, which PostgreSQL can add to any timestamp
 FINAL_STATUSES = tuple(status.value for status in Status if status in FINAL)
 
 
@@ -117,7 +117,7 @@ KEYS = {f.name.upper(): f.name for f in fields(Settings)}
 
 @lru_cache(maxsize=1)
 def settings() -> Settings:
-    """Return the current settings; raises ImproperlyConfigured, which names the invalid key."""
+    """Return the current settings, or raise ImproperlyConfigured with the name of the invalid key."""
     given = getattr(django_settings, "DURABLE", {})
     if not isinstance(given, Mapping):
         raise ImproperlyConfigured(f"DURABLE must be a dict; it is {given!r}")

@@ -1,8 +1,10 @@
-"""Functions that manage runs and queues, for the admin, the management commands and operators.
+"""Functions that manage runs and queues, used by the admin, the management commands and operators.
 
-A verb takes many ids or handles, or one, changes the runs whose status allows it and returns their ids; for
-one alone it raises WorkflowNotFound or TransitionRefused. Called in a workflow body, each is a recorded step.
-Each has an async twin with the prefix `a`.
+A command such as `cancel()` takes one or more run ids or handles. It changes the runs whose status allows the
+change, and returns their ids. Given a single run, it raises WorkflowNotFound or TransitionRefused rather than
+skipping it. Inside a workflow body, each command is a recorded step.
+
+The async variants have names that begin with `a`, such as `acancel()`.
 """
 
 from __future__ import annotations
@@ -45,33 +47,36 @@ Runs = str | Handle | Iterable[str | Handle]
 
 
 def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
-    """Cancel runs that have not ended; `cascade` also cancels the runs that they started.
+    """Cancel runs that have not ended. With `cascade`, also cancel the runs that they started.
 
-    If a body cancels its own run too, it ends here, after the others are cancelled.
+    If a workflow body includes its own run, the other runs are cancelled first and the body then ends here.
     """
     changed: list[str] = calls.cancel(addresses_of(ids), reason=reason, cascade=cascade)
     return changed
 
 
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
-    """Let cancelled, parked or queued runs go on, in another queue if `queue` is given."""
+    """Resume cancelled, parked or queued runs, and move them to `queue` if it is given."""
     return _do("resume", ids, partial(restart.resume, queue=queue))
 
 
 def retry(ids: Runs) -> list[str]:
-    """Let failed runs go on from the step that failed."""
+    """Retry failed runs, continuing from the step that failed."""
     return _do("retry", ids, restart.retry)
 
 
 def rewind(ids: Runs, *, to_step: int | None = None) -> list[str]:
-    """Let ended runs go on from step `to_step`; None keeps their whole history."""
+    """Restart finished runs from step `to_step`. If it is None, keep their whole history."""
     return _do("rewind", ids, partial(restart.rewind, to_step=to_step))
 
 
 def fork(
     ids: Runs, *, from_step: int | None = 1, new_id: str | None = None, app_version: str | None = None
 ) -> list[str]:
-    """Start copies that go on from step `from_step`, and return their ids; None copies the whole history."""
+    """Start copies of runs that continue from step `from_step`, and return the ids of the copies.
+
+    If `from_step` is None, copy the whole history.
+    """
     if new_id is not None and len(ids := each_of("workflow id", ids)) != 1:
         raise InvalidOption("new_id names one copy, so it needs one original")
     return _do(
@@ -89,13 +94,13 @@ def delete(ids: Runs) -> list[str]:
 def set_delay(
     ids: Runs, *, delay: timedelta | float | None = None, run_at: datetime | None = None
 ) -> list[str]:
-    """Let runs that have not started start after `delay`, or at `run_at`."""
+    """Reschedule runs that have not started yet to start after `delay` or at `run_at`."""
     options = Options(delay=delay, run_at=run_at)
     return _do("set_delay", ids, partial(commands.postpone, options=options))
 
 
 def set_priority(ids: Runs, priority: int) -> list[str]:
-    """Change the priority of runs that have not ended; their position within it stays."""
+    """Change the priority of runs that have not ended. Runs of equal priority stay in enqueue order."""
     wanted = check_priority(priority)
     return _do("set_priority", ids, partial(commands.edit, priority=wanted, attributes=None))
 
@@ -107,24 +112,27 @@ def set_attributes(ids: Runs, attributes: Mapping[str, Any]) -> list[str]:
 
 
 def list_workflows(filters: Filters | None = None, **given: Any) -> list[WorkflowStatus]:
-    """Return the runs that fit all filters, the newest first; payloads are loaded on access."""
+    """Return the runs that match all the filters, newest first. Payloads are loaded on access."""
     wanted = _filters(filters, given)
     return _read("list_workflows()", partial(find, wanted))
 
 
 def counts(filters: Filters | None = None, *, by: str | Iterable[str] = ("status",), **given: Any) -> Counts:
-    """Count the runs that fit all filters, grouped by one or more columns."""
+    """Count the runs that match all the filters, grouped by one or more columns."""
     wanted, columns = _filters(filters, given), tuple(each_of("what to count by", by))
     return _read("counts()", partial(count, wanted, columns))
 
 
 def queues() -> list[QueueAtWork]:
-    """Return for each queue how many runs wait and run, up to 100,000, and how long the oldest has waited."""
+    """Return each queue's numbers of queued and running runs, and how long its oldest run has waited.
+
+    Counting stops at 100,000.
+    """
     return _read("queues()", queues_at_work)
 
 
 def steps(run: str | Handle) -> list[RecordedStep]:
-    """Return the recorded steps of a run in order; empty if there is no such run."""
+    """Return a run's recorded steps in order, or an empty list if the run does not exist."""
     return _read_run("steps()", read_steps, run)
 
 
@@ -134,24 +142,26 @@ def events(run: str | Handle) -> dict[str, Any]:
 
 
 def why_waiting(workflow_id: str | Handle) -> tuple[Reason, ...]:
-    """Return the reasons why a run does not run now; empty if it runs or has ended.
+    """Return the reasons why a run is not executing, or an empty tuple if it is running or has ended.
 
-    Reasons that need you to act come first. `str()` gives each as text. Raises WorkflowNotFound.
+    Reasons that require action come first. Use `str()` to get a reason's description. Raise WorkflowNotFound
+    if the run does not exist.
     """
     return _read_run("why_waiting()", reasons.why_waiting, workflow_id)
 
 
 def why_queue_waits(queue: str) -> tuple[Reason, ...]:
-    """Return the reasons why the first run of a queue does not start; empty if none is queued."""
+    """Return the reasons why a queue's first run has not started, or an empty tuple if none is queued."""
     name = check_identifier("queue name", queue)
     using = Queue.objects.for_queue(name).db
     return _read("why_queue_waits()", partial(reasons.why_queue_waits, name), using)
 
 
 def pause(queues: str | Iterable[str]) -> int:
-    """Start no more runs of these queues; runs that execute go on. Returns how many were not paused before.
+    """Pause queues, and return how many of them were not already paused.
 
-    If one of the queues does not exist, this raises Queue.DoesNotExist and pauses none.
+    A paused queue starts no more runs, but runs in progress continue. If any of the queues does not exist,
+    raise Queue.DoesNotExist and pause none of them.
     """
     names = _queue_names(queues)
     changed: int = calls.as_step("pause", lambda: sum(rows.pause() for rows in _existing(names)))
@@ -159,9 +169,9 @@ def pause(queues: str | Iterable[str]) -> int:
 
 
 def unpause(queues: str | Iterable[str]) -> int:
-    """Start runs of these queues again. Returns how many were paused.
+    """Unpause queues, and return how many of them were paused.
 
-    If one of the queues does not exist, this raises Queue.DoesNotExist and changes none.
+    If any of the queues does not exist, raise Queue.DoesNotExist and change none of them.
     """
     names = _queue_names(queues)
     changed: int = calls.as_step("unpause", lambda: sum(rows.unpause() for rows in _existing(names)))
@@ -169,10 +179,13 @@ def unpause(queues: str | Iterable[str]) -> int:
 
 
 def set_latest_version(name: str) -> None:
-    """Choose the registered version that runs without a version go to; raises AppVersion.DoesNotExist."""
+    """Choose the app version whose workers execute the runs that have no version.
+
+    Raise AppVersion.DoesNotExist if the version is not registered.
+    """
     version = check_identifier("app version", name)
     promoted: Any = calls.as_step("set_latest_version", lambda: set_latest(version))
-    return promoted  # None, or an awaitable for the async twin
+    return promoted  # None, or an awaitable for the async variant
 
 
 def replay(workflow_id: str | Handle) -> Replay:
@@ -183,12 +196,15 @@ def replay(workflow_id: str | Handle) -> Replay:
 
 
 def handle(workflow_id: str | Handle) -> Handle:
-    """Return the handle of a run, without checking that it exists."""
+    """Return a handle for a run, without checking that the run exists."""
     return Handle(workflow_id)
 
 
 def use_database(alias: str) -> AbstractContextManager[None]:
-    """Let a `with` block list, look up and change things in this database only; enqueues are still routed."""
+    """Return a context manager that restricts listings, lookups and changes to one database.
+
+    Runs that are enqueued inside the block are still routed as usual.
+    """
     refuse_inside("control.use_database()")
     if alias not in (known := routing.aliases()):
         raise InvalidOption(f"The database {quoted(alias)} holds no queues. Choose from {', '.join(known)}.")
@@ -201,7 +217,10 @@ def _read_run(call: str, read: Callable[[str, str], T], given: str | Handle) -> 
 
 
 def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
-    """Call `read` with the database alias. Refused in a body, because a replay could read other data."""
+    """Call `read` with the database alias.
+
+    Raise InsideWorkflow in a workflow body, because a replay could read different data.
+    """
     refuse_inside(f"control.{call}")
     using = alias or routing.current()
     found: T = perform(call, lambda: at_once(lambda: read(using)))

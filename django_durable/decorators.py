@@ -1,4 +1,4 @@
-"""The decorators @step and @workflow, and the objects that they return."""
+"""The @step and @workflow decorators, and the objects that they return."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def take_after(made: Any, function: Any) -> None:
             setattr(made, name, value)
 
 
-# method names of other job queues, and their equivalents here
+# Method names from other job queues, mapped to their equivalents here.
 OTHER_CALLS = {
     "apply_async": "using(…).enqueue()",
     "async_task": "enqueue()",
@@ -70,7 +70,7 @@ def _children() -> ModuleType:
 
 
 class Enqueuer(Generic[P]):
-    """A workflow function together with the options its next runs get."""
+    """A workflow function together with the options for the runs that it enqueues."""
 
     do_not_call_in_templates = True
 
@@ -79,11 +79,11 @@ class Enqueuer(Generic[P]):
         self.options = options
 
     def using(self, **options: Any) -> Enqueuer[P]:
-        """Return this function with other options; raises InvalidOption or InvalidIdentifier."""
+        """Return a copy with these options changed. Raise InvalidOption or InvalidIdentifier for bad ones."""
         return Enqueuer(self.declaration, self.options.changed(**options))
 
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
-        """Add a run to its queue, in the caller's transaction: without a commit there is no run."""
+        """Enqueue a run as part of the caller's transaction. If that rolls back, the run is discarded."""
         self.declaration.check_call(args, kwargs)
         options = self.declaration.options_of(self.options, args, kwargs)
         handle: Handle = _children().enqueue(self.declaration.name, options, (args, kwargs))
@@ -92,7 +92,10 @@ class Enqueuer(Generic[P]):
     aenqueue = twin(enqueue)
 
     def start(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
-        """Start a run in this process after the caller's commit; refused for queues and keys with limits."""
+        """Start a run in this process once the caller's transaction commits.
+
+        Raise InvalidOption if that would bypass a pause, a queue's limits or the limit of a limit key.
+        """
         from django_durable.worker import inline
 
         self.declaration.check_call(args, kwargs)
@@ -103,7 +106,7 @@ class Enqueuer(Generic[P]):
         return await sync_to_async(lambda: self.start(*args, **kwargs))()
 
     def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> Any:
-        """Inside a workflow body: start a child and wait for its result."""
+        """Start a child run from inside a workflow body, and wait for its result."""
         self.declaration.check_call(args, kwargs)
         declaration = self.declaration
         return _children().call(
@@ -126,14 +129,15 @@ class Enqueuer(Generic[P]):
     def debounce(
         self, key: str, period: timedelta | float, max_wait: timedelta | float | None = None
     ) -> Debounced[P]:
-        """Make one run of all calls with one key in one queue.
+        """Combine the enqueues that share a key and a queue into a single run.
 
-        It starts when no call came for `period`, or `max_wait` after the first.
+        The run starts once there has been no call for `period`, but no later than `max_wait` after the first
+        call.
         """
         return Debounced(self, key, period, max_wait)
 
     def enqueue_many(self, calls: Iterable[tuple[tuple[Any, ...], dict[str, Any]]]) -> list[Handle]:
-        """Add many runs to their queue, 1,000 with each INSERT; each call is a pair of args and kwargs."""
+        """Enqueue a run for each (args, kwargs) pair in `calls`, inserting 1,000 runs per statement."""
         checked = [_call(number, call) for number, call in enumerate(calls)]
         for args, kwargs in checked:
             self.declaration.check_call(args, kwargs)
@@ -144,14 +148,17 @@ class Enqueuer(Generic[P]):
 
 
 class Debounced(Generic[P]):
-    """The result of `debounce()`: `enqueue` delays the waiting run of the key and replaces its arguments."""
+    """The result of `debounce()`. Its `enqueue()` postpones the key's run and replaces its arguments."""
 
     def __init__(self, enqueuer: Enqueuer[P], *rule: Any) -> None:
         self.enqueuer = enqueuer
         self.rule = rule
 
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
-        """Return the key's delayed run, or add one. It gets this call's arguments, options and context."""
+        """Postpone the key's delayed run, or create it, and return its handle.
+
+        The run takes the arguments, options and context of this call.
+        """
         from django_durable.workflows.calls import children
         from django_durable.workflows.calls.enqueues import unrecorded_in_task_transaction
 
@@ -171,7 +178,7 @@ class Debounced(Generic[P]):
 
 
 class Workflow(Enqueuer[P], Generic[P, R]):
-    """A function with `@workflow`."""
+    """A function decorated with `@workflow`."""
 
     def __init__(self, declaration: WorkflowDeclaration) -> None:
         super().__init__(declaration, declaration.options)
@@ -182,7 +189,7 @@ class Workflow(Enqueuer[P], Generic[P, R]):
         return self.declaration.name
 
     def call(self, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        """Run the body as a plain function; nothing is recorded."""
+        """Call the body as a plain function, without recording anything."""
         result: R = self.declaration.function(*args, **kwargs)
         return result
 
@@ -207,7 +214,7 @@ def _call(number: int, given: Any) -> tuple[tuple[Any, ...], dict[str, Any]]:
 
 
 class BoundStep(functools.partial[Any]):
-    """A step that is bound to an instance, which sync and async calls pass as the first argument."""
+    """A step that is bound to an instance. Sync and async calls pass the instance as the first argument."""
 
     @property
     def name(self) -> str:
@@ -218,7 +225,7 @@ class BoundStep(functools.partial[Any]):
 
 
 class Step(Generic[P, R]):
-    """A function with `@step`: recorded in the body of a workflow, a plain call elsewhere."""
+    """A function decorated with `@step`. Calls are recorded in a workflow body, but not elsewhere."""
 
     do_not_call_in_templates = True
 
@@ -226,7 +233,7 @@ class Step(Generic[P, R]):
         self.declaration = declaration
         take_after(self, declaration.function)
         if declaration.is_async:
-            markcoroutinefunction(self)  # callers await it outside workflows too
+            markcoroutinefunction(self)  # Callers await it outside workflows too.
 
     @property
     def name(self) -> str:
@@ -292,11 +299,14 @@ def step(
     max_memory: int | None = None,
     **unknown: Any,
 ) -> Any:
-    """Make a function a step: its result is recorded, and it does not run again after that.
+    """Turn a function into a step. Once its result is recorded, a replay does not execute it again.
 
-    A crash between its effect and the record runs it again. With `atomic=True`, its writes to the durable
-    database and the record commit together. A parameter `idempotency_key` gets the same value at every
-    attempt. With `isolated=True` it runs in a process that is ended at `timeout` or `max_memory` (MB).
+    If the worker crashes after the step has taken effect but before its result is recorded, the step runs
+    again. With `atomic=True`, the step's writes to the durable database commit together with its result. If
+    the function has an `idempotency_key` parameter, it receives the same value on every attempt.
+
+    With `isolated=True`, the step runs in a separate process, which is killed if it exceeds `timeout` or
+    `max_memory` (in MB).
     """
     refuse_unknown("step", unknown, STEP_OPTIONS)
     retries = RetryPolicy(
@@ -357,10 +367,12 @@ def workflow(
     schedulable: bool = False,
     **unknown: Any,
 ) -> Any:
-    """Register a function as a workflow; raises DuplicateDeclaration if its name is taken.
+    """Register a function as a workflow. Raise DuplicateDeclaration if its name is already taken.
 
-    Put everything that can differ between two executions of its body into steps: clocks, random numbers, the
-    network, the database. Keys may name arguments, as in "account:{account_id}".
+    The body must be deterministic. Put anything that can differ between two executions in a step: reading the
+    clock, generating random numbers, and using the network or the database.
+
+    `limit_key` and `partition_key` may refer to the function's arguments, as in "account:{account_id}".
     """
     refuse_unknown("workflow", unknown, WORKFLOW_OPTIONS)
     options = Options(

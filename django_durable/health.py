@@ -1,4 +1,4 @@
-"""Health checks that describe why queues make no progress."""
+"""Health checks that explain why queues are not making progress."""
 
 from __future__ import annotations
 
@@ -19,12 +19,13 @@ SECOND = timedelta(seconds=1)
 def problems(
     max_age: timedelta | None = None, app_version: str | None = None, *, deep: bool = False
 ) -> list[str]:
-    """List the problems: no live worker, an unserved or missing queue, or runs that are stuck.
+    """Return the problems found: no live worker, a queue that is missing or unserved, or stuck runs.
 
-    A run is stuck if nobody recovers it from a lost worker, or it has been ready for longer than `max_age`.
-    `deep` also checks the invariants of all stored runs, which reads the whole tables.
-    With `app_version`, all workers must have that version, as they do after a finished deploy. With several
-    databases, all are checked, and each problem names its database.
+    A run is stuck if its worker was lost and it has not been recovered, or if it has been ready for longer
+    than `max_age`. With `app_version`, all workers must have that version, as they do once a deploy has
+    finished. With `deep`, also check the invariants of all stored runs, which scans entire tables.
+
+    If there are several databases, check them all and name the database in each problem.
     """
     return [
         f"database {using!r}: {problem}" if routing.has_several() else problem

@@ -1,4 +1,4 @@
-"""Reports the start and end of every operation to logs, metrics and tests."""
+"""Reports each finished operation, as a span, to logs, metrics and tests."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ logger = logging.getLogger("django_durable")
 
 @dataclass(slots=True)
 class Span:
-    """An operation that ended: its name, what was found out about it, and its length in seconds."""
+    """A finished operation: its name, the facts collected about it, and its duration in seconds."""
 
     name: str
     facts: dict[str, Any] = field(default_factory=dict)
@@ -27,14 +27,14 @@ _handlers: list[Handler] = []
 
 
 def subscribe(handler: Handler) -> Callable[[], None]:
-    """Call `handler` with each finished span, and log its errors. Returns a function that unsubscribes."""
+    """Call `handler` with each finished span, logging its errors. Return a function that unsubscribes it."""
     _handlers.append(handler)
     return lambda: _handlers.remove(handler) if handler in _handlers else None
 
 
 @contextmanager
 def instrument(name: str, **facts: Any) -> Iterator[dict[str, Any]]:
-    """Run the block as one span; the block may add facts to the dict it is given."""
+    """Report the block as one span. The block may add facts to the yielded dict."""
     span = Span(name, facts)
     started = time.monotonic()
     try:

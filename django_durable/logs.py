@@ -1,8 +1,9 @@
-"""Sets up and formats a worker's log, for records of the package and of the project's steps.
+"""Configures and formats a worker's log, including the records of the project's own steps.
 
-Every line of the package carries `event` and the facts of its operation as attributes of the record.
-Arguments and results are never logged; messages of errors are, as far as DURABLE["REDACT"] shows them.
-Control characters are escaped on the package's loggers, so that it happens with any handler and formatter.
+Each record that the package logs has an `event` attribute, and one for each fact about the operation.
+Arguments and results are never logged. Error messages are logged, subject to DURABLE["REDACT"].
+
+Filters on the package's loggers escape control characters, so escaping works with any handler and formatter.
 """
 
 from __future__ import annotations
@@ -29,11 +30,15 @@ from django_durable.payloads.redaction import redacted_failure, redacts
 from django_durable.workflows.runtime.context import enclosing_workflow, step_here
 
 LEVELS = {0: logging.WARNING, 1: logging.INFO}
-OF_OTHERS = {0: logging.WARNING, 1: logging.INFO, 2: logging.INFO}  # DEBUG of all libraries is for -v 3
-LONGEST_REASON = 200  # characters of an error's message in the line; the traceback has all of it
+# Other libraries log at DEBUG only with -v 3.
+OF_OTHERS = {0: logging.WARNING, 1: logging.INFO, 2: logging.INFO}
+# The most characters of an error message that a log line shows. The traceback has the full message.
+LONGEST_REASON = 200
 PLAIN = frozenset(vars(logging.makeLogRecord({}))) | {"message", "asctime", "taskName"}
-CONTINUED = "\n  | "  # starts each further line of a record, which therefore cannot pass for a record
-# The children of the package's logger that modules log to. A logger's filters do not apply to its children.
+# The prefix of a record's continuation lines, which keeps them from being mistaken for new records.
+CONTINUED = "\n  | "
+# The child loggers that the package's modules use. They are listed because a logger's filters do not apply to
+# its children.
 LOGGERS = (
     *("admin", "bodies", "enqueue", "maintenance", "metrics", "outages", "outcomes", "result", "schedules"),
     *("send", "start", "surroundings", "tasks", "worker"),
@@ -53,10 +58,11 @@ class LogLine(NamedTuple):
 
 
 def configure(verbosity: int | None, style: str | None, stream: TextIO | None = None) -> Callable[[], None]:
-    """Set up logging for the package and the project's code; returns a function that undoes it.
+    """Configure logging for the package and the project's code, and return a function that undoes it.
 
-    The project's LOGGING applies unless the command line overrides it: `verbosity` sets the level, and
-    `style` replaces the console handlers. If LOGGING has no handler for these records, they go to `stream`.
+    The project's LOGGING setting applies unless the command line overrides it: `verbosity` sets the level,
+    and `style` replaces the console handlers. If LOGGING has no handler for these records, they go to
+    `stream`.
     """
     before = [(logger, logger.level, logger.handlers[:]) for logger in (package, everything)]
     is_silent = not package.hasHandlers()
@@ -92,23 +98,24 @@ def _is_console(handler: logging.Handler) -> bool:
 
 
 def _is_not_shown_by_django(record: logging.LogRecord) -> bool:
-    """Filter out records that Django's own console handler prints, as it does while DEBUG is on."""
+    """Filter out the records that Django's own console handler already prints when DEBUG is on."""
     if record.name.partition(".")[0] != "django":
         return True
     return not any(_is_console(each) and each.filter(record) for each in logging.getLogger("django").handlers)
 
 
 def connect() -> Callable[[], None]:
-    """Start logging every span; returns a function that stops it."""
+    """Start logging every span, and return a function that stops it."""
     for logger in (package, *map(package.getChild, LOGGERS)):
         logger.addFilter(_escape)
     return subscribe(log)
 
 
 def _escape(record: logging.LogRecord) -> bool:
-    """Escape control characters in a record's attributes, message and traceback; pass every record.
+    """Escape control characters in a record's attributes, message and traceback. Always return True.
 
-    A message without them is left alone, so that error trackers can still group by its format string.
+    A message without control characters is left alone, so that error trackers can still group records by
+    their format string.
     """
     attributes = vars(record)
     for name in attributes.keys() - PLAIN:
@@ -122,7 +129,8 @@ def _escape(record: logging.LogRecord) -> bool:
             record.args = ()
         if record.exc_info and _has_controls(record.exc_info[1]):
             text = logging.Formatter().formatException(record.exc_info)
-            record.exc_text = CONTINUED[1:] + escape_controls(text, newline=CONTINUED)  # formatters reuse it
+            # Formatters reuse exc_text instead of formatting the traceback again.
+            record.exc_text = CONTINUED[1:] + escape_controls(text, newline=CONTINUED)
     return True
 
 
@@ -154,13 +162,13 @@ def _own_text(error: BaseException) -> str:
 
 
 def log(span: Span) -> None:
-    """Write the line of one span, if its level is shown."""
+    """Log a span, if its level is enabled."""
     logger = _logger_of(span.name)
     describe = LINES.get(span.name)
     if describe is None and not logger.isEnabledFor(logging.DEBUG):
         return
     if isinstance(span.facts.get("outcome"), (Completed, Waiting)) and not logger.isEnabledFor(logging.INFO):
-        return  # these are the most frequent lines, so build them only if they are logged
+        return  # These are the most frequent lines, so don't build them unless they will be logged.
     line = (describe or _any)(span)
     extra = {"event": span.name, "seconds": span.seconds, **line.extra}
     logger.log(line.level, line.message, extra=extra, exc_info=line.error)
@@ -300,7 +308,8 @@ def _safe(facts: Mapping[str, Any]) -> dict[str, Any]:
 class RunFields(logging.Filter):
     """Adds the current `workflow_id`, `workflow` and `step` to each record, or empty strings.
 
-    For a handler of the project's own: `"filters": {"run": {"()": "django_durable.logs.RunFields"}}`.
+    To use it with your own handler, add `"filters": {"run": {"()": "django_durable.logs.RunFields"}}` to
+    LOGGING.
     """
 
     def filter(self, record: logging.LogRecord) -> bool:
@@ -315,14 +324,17 @@ class RunFields(logging.Filter):
 
 
 class TextLines(logging.Formatter):
-    """Formats as `2026-11-29 20:31:00.123 INFO  worker: …` in local time; a step's line names its run."""
+    """Formats a record as `2026-11-29 20:31:00.123 INFO  worker: …`, in local time.
+
+    A line that the project's code logs during a run ends with the workflow's name and the run's id.
+    """
 
     def __init__(self) -> None:
         super().__init__("%(asctime)s.%(msecs)03d %(levelname)-7s %(part)s: %(message)s", "%Y-%m-%d %H:%M:%S")
 
     def format(self, record: logging.LogRecord) -> str:
         if not _is_own(record):
-            record = copy(record)  # other handlers get the project's record unchanged
+            record = copy(record)  # Other handlers must get the project's record unchanged.
             _escape(record)
         record.part = record.name.removeprefix("django_durable.")
         return super().format(record)

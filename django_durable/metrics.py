@@ -20,7 +20,7 @@ from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Limit, WorkflowStatus
 from django_durable.models.schedule import Schedule
 
-MOST_LIMITS = 1000  # one key per customer would create too many time series
+MOST_LIMITS = 1000  # A limit key per customer would otherwise create too many time series.
 SECONDS = (0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300, 1800, 3600)
 OUTCOME_LABELS: dict[type, str] = {
     Completed: "completed",
@@ -40,7 +40,7 @@ class Fleet(Collector):
     """Collects metrics from the database at each scrape. They are global, so register it in one process."""
 
     def collect(self) -> Iterator[Metric]:
-        """Yield the metrics; with several databases, each sample has the label `database`."""
+        """Yield the metrics. If there are several databases, each sample has a `database` label."""
         families: dict[str, Metric] = {}
         for using, metrics in self._by_database().items():
             label = {"database": using} if routing.has_several() else {}
@@ -52,7 +52,7 @@ class Fleet(Collector):
         yield from families.values()
 
     def _by_database(self) -> dict[str, list[Metric]]:
-        """Read each database, and mark those that do not answer. If none does, the scrape fails."""
+        """Read each database's metrics, marking unreachable ones as down. Raise if all are unreachable."""
         found: dict[str, list[Metric]] = {}
         errors = []
         for using in routing.visible():
@@ -96,7 +96,7 @@ class Fleet(Collector):
 
 
 def _of_limits(using: str) -> Iterator[Metric]:
-    """Yield the usage of each concurrency limit. Queued runs are left out: counting would scan them all."""
+    """Yield the usage of each concurrency limit. Omit queued runs, as counting would scan them all."""
     in_flight = WorkflowStatus.objects.using(using).filter(limit_key__isnull=False, claim_seq__isnull=False)
     runs = dict(in_flight.order_by().values_list("limit_key").annotate(runs=Count("*")))
     running = _gauge("limit_key_running_runs", "Runs that take a place of the limit.", "limit_key")
@@ -117,7 +117,7 @@ def _gauge(name: str, documentation: str, label: str = "queue") -> GaugeMetricFa
 
 
 class Process:
-    """Counts what the runs of this process do."""
+    """Collects metrics about the runs that this process executes."""
 
     def __init__(self, registry: CollectorRegistry) -> None:
         self._runs = Counter(
@@ -159,12 +159,12 @@ class Process:
 
 
 def connect(registry: CollectorRegistry = REGISTRY) -> Callable[[], None]:
-    """Start counting the runs of this process; returns a function that stops it."""
+    """Start collecting metrics for this process, and return a function that stops it."""
     return subscribe(Process(registry))
 
 
 def serve(port: int, registry: CollectorRegistry = REGISTRY) -> Callable[[], None]:
-    """Serve this process's metrics on a port, in a thread; returns a function that stops the server."""
+    """Serve this process's metrics on a port from a thread. Return a function that stops the server."""
     server, thread = start_http_server(port, registry=registry)
     disconnect = connect(registry)
 

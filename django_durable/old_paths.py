@@ -1,4 +1,4 @@
-"""Keeps modules importable under their former names, which programs and stored values use."""
+"""Keeps moved modules importable under their former names, which programs and stored values still use."""
 
 from __future__ import annotations
 

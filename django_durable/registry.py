@@ -1,4 +1,4 @@
-"""Finds workflow functions by name, and refuses a second function under the same name."""
+"""The declarations of steps and workflows, and the registry that maps each name to one workflow."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def get_signature(function: Callable[..., Any]) -> inspect.Signature:
 
 @lru_cache(maxsize=1024)
 def _misfit(function: Callable[..., Any], count: int, names: tuple[str, ...]) -> str:
-    """Return why the function rejects `count` positional arguments and these keywords; empty if it fits."""
+    """Return why the function cannot take `count` positional arguments and these keywords, or else ""."""
     try:
         get_signature(function).bind(*range(count), **dict.fromkeys(names))
     except TypeError as error:
@@ -59,7 +59,7 @@ KEYS = ("limit_key", "partition_key")  # options that may be templates, filled f
 
 
 def refuse_declared(function: object, decorator: str) -> None:
-    """Raise TypeError if the function is already a step or workflow: one set of options would be lost."""
+    """Raise TypeError if the function is already a step or workflow, since its options would be lost."""
     declared = getattr(function, "declaration", None)
     if isinstance(declared, StepDeclaration | WorkflowDeclaration) and not inspect.isfunction(function):
         raise TypeError(
@@ -69,7 +69,7 @@ def refuse_declared(function: object, decorator: str) -> None:
 
 
 def path_of(function: object, decorator: str) -> str:
-    """Return the dotted path of a function; raises TypeError if it is not a function."""
+    """Return the dotted path of a function. Raise TypeError if it is not a function."""
     where = [getattr(function, name, None) for name in ("__module__", "__qualname__")]
     if callable(function) and not isinstance(function, type) and all(type(part) is str for part in where):
         return ".".join(map(str, where))
@@ -80,7 +80,7 @@ def path_of(function: object, decorator: str) -> str:
 
 
 def path_of_workflow(function: Callable[..., Any]) -> str:
-    """Return the dotted path of a workflow function. Methods are refused: a worker has no instance."""
+    """Return the dotted path of a workflow function. Reject methods, because a worker has no instance."""
     refuse_declared(function, "workflow")
     path, name = path_of(function, "workflow"), function.__qualname__
     is_in_class = "." in name.rpartition("<locals>.")[2]
@@ -93,7 +93,7 @@ def path_of_workflow(function: Callable[..., Any]) -> str:
 
 
 def several(name: str, given: Iterable[str]) -> tuple[str, ...]:
-    """Convert to a tuple; raises InvalidOption for a single string, which would split into letters."""
+    """Convert to a tuple. Raise InvalidOption for a single string, which would be split into characters."""
     if isinstance(given, str):
         raise InvalidOption(f"{name} must be several texts, as in [{quoted(given)}]; it is one text")
     return tuple(given)
@@ -117,7 +117,7 @@ def _check_body(what: str, function: Callable[..., Any]) -> None:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StepDeclaration:
-    """A step function and its options. `timeout` is per attempt, kept in seconds; `max_memory` is in MB."""
+    """A step function and its options. `timeout` is in seconds per attempt, and `max_memory` is in MB."""
 
     name: str
     function: Callable[..., Any]
@@ -169,7 +169,7 @@ class StepDeclaration:
         return wanted and get_signature(self.function).parameters[KEY].default is inspect.Parameter.empty
 
     def lacks_idempotency_key(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> bool:
-        """Whether the step takes an idempotency key and this call passes none."""
+        """Return whether the step takes an idempotency key that this call does not pass."""
         if not self.wants_idempotency_key or KEY in kwargs:
             return False
         return KEY not in _positional(self.function)[: len(args)]
@@ -184,9 +184,10 @@ def _seconds(name: str, given: timedelta | float | None) -> float | None:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WorkflowDeclaration:
-    """A workflow function with its defaults; `origin` tells two functions of one name apart."""
+    """A workflow function and its default options. `origin` distinguishes functions that share a name."""
 
-    may_do_without_steps: ClassVar[bool] = False  # true for tasks, which then start over after a crash
+    # This is True for tasks, which may make no durable calls and then start over after a crash.
+    may_do_without_steps: ClassVar[bool] = False
 
     name: str
     function: Callable[..., Any]
@@ -194,14 +195,14 @@ class WorkflowDeclaration:
     aliases: tuple[str, ...] = ()
     options: Options
     retries: RetryPolicy
-    schedulable: bool = False  # allows schedules created at run time, as in the admin
+    schedulable: bool = False  # whether it can be scheduled at runtime, for example in the admin
     headers: Mapping[str, Any] = field(default_factory=dict)  # for runs that a schedule starts
     is_async: bool = field(init=False)
     fills_keys: bool = field(init=False)  # whether a key is a template
 
     def __post_init__(self) -> None:
         _check_name("workflow name", self.name)
-        for alias in self.aliases:  # an alias may be an old name that the rule above would reject
+        for alias in self.aliases:  # An alias may be an old name that _check_name() would reject.
             check_identifier("workflow name", alias)
         _check_body(f"workflow {self.name!r}", self.function)
         templates = {option: key for option in KEYS if is_template(key := getattr(self.options, option))}
@@ -224,7 +225,7 @@ class WorkflowDeclaration:
         return _positional(self.function)
 
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
-        """Map each parameter to its value in a call, including defaults; raises TypeError."""
+        """Map each parameter to its argument or default. Raise TypeError if the arguments don't match."""
         bound = get_signature(self.function).bind(*args, **kwargs)
         bound.apply_defaults()
         return bound.arguments
@@ -256,7 +257,7 @@ class Registry:
         self._find: Callable[[str], WorkflowDeclaration | None] = lambda name: None
 
     def register_finder(self, find: Callable[[str], WorkflowDeclaration | None]) -> None:
-        """Ask `find` for unknown names. Tasks are found this way, as they are imported by their path."""
+        """Use `find` to look up unknown names. Tasks are found this way, by importing their dotted path."""
         self._find = find
 
     def add(self, declaration: WorkflowDeclaration) -> None:
@@ -267,7 +268,7 @@ class Registry:
             self._declared[name] = declaration
 
     def knows(self, name: str) -> bool:
-        """Whether a workflow has this name; unlike `in`, this also finds and registers tasks."""
+        """Return whether a workflow has this name. Unlike `in`, also find and register tasks."""
         if name not in self._declared and (found := self._find(name)) is not None:
             self.add(found)
         return name in self._declared
@@ -302,5 +303,7 @@ class Registry:
 
 
 workflows: Registry = Registry()
-isolated_steps: set[str] = set()  # their names; a worker needs connections for their processes
-schedulable_tasks: set[str] = set()  # dotted paths; `workflows` resolves them once the models are loaded
+# The names of the isolated steps. A worker needs database connections for their processes.
+isolated_steps: set[str] = set()
+# The dotted paths of the schedulable tasks. `workflows` resolves them once the models are loaded.
+schedulable_tasks: set[str] = set()

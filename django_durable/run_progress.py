@@ -15,7 +15,11 @@ from django_durable.workflows.calls.handle import Handle
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunProgress:
-    """A run's progress. `tone` is ahead, running, done or failed; `share` is 0 to 1, or None if unknown."""
+    """A run's progress.
+
+    `tone` is "ahead", "running", "done" or "failed". `share` is the completed fraction, from 0 to 1, or None
+    if it is unknown.
+    """
 
     id: str
     status: str

@@ -1,16 +1,17 @@
-"""Django signals that other apps connect to.
+"""Signals that other apps can connect to.
 
-`workflow_enqueued` and `executor_lost` are sent after the fact with `send_robust`, so a receiver's error is
-only logged. An enqueue may still be rolled back with its transaction.
+`workflow_enqueued` and `executor_lost` are sent after the fact with `send_robust()`, so an error in a
+receiver is only logged. An enqueue may still be rolled back with its transaction after the signal was sent.
 
-`transition` is sent once for each change in `core.states.TRANSITIONS`, inside its transaction, with the
-changed `run` and the `verb`. For a claim, the sender and the type of `run` are `core.run.Run`; otherwise they
-are `WorkflowStatus`. The verb of an outcome is "settle". Creating or deleting a run changes no status and
-sends nothing.
+`transition` is sent once for each status change in `core.states.TRANSITIONS`, inside the transaction that
+makes the change. Its arguments are the changed `run` and the `verb`. For a claim, the sender is
+`core.run.Run`; otherwise it is `WorkflowStatus`. In both cases, `run` is an instance of the sender. The verb
+for an outcome is "settle". Creating or deleting a run is not a status change and does not send this signal.
 
-A receiver that raises rolls the change back. An explicit call such as `cancel()` then raises
-`exceptions.Refused`; a claim, an outcome, a wait or a change by maintenance is retried later and blocks no
-other run. While a receiver is connected, each outcome has its own transaction.
+If a receiver of `transition` raises an exception, the change is rolled back. An explicit call such as
+`cancel()` then raises `exceptions.Refused`. A claim, an outcome, a wait or a change made by maintenance is
+retried later, without blocking other runs. While a receiver is connected, each outcome is written in its own
+transaction.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """OpenTelemetry tracing, from the code that enqueues a run to each of its steps.
 
-Switched on by DURABLE = {"CONTEXT": ["django_durable.tracing.TraceContext"]}. The project sets up the SDK and
-its exporter, as for any other library.
+Enable it with DURABLE = {"CONTEXT": ["django_durable.tracing.TraceContext"]}. The project configures the SDK
+and its exporter, as it would for any other library.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ class TraceContext:
         workflow_enqueued.connect(_enqueued, dispatch_uid="django_durable.tracing")
 
     def capture(self) -> dict[str, str]:
-        """Begin the span of an enqueue, which ends once the rows are inserted; the run belongs to it."""
+        """Start the enqueue span, which is the parent of the run's spans. It ends after the insert."""
         span = self._tracer.start_span("enqueue", kind=SpanKind.PRODUCER, attributes=SENDS)
         _enqueueing.set(span)
         carrier: dict[str, str] = {}
@@ -49,9 +49,10 @@ class TraceContext:
 
     @contextmanager
     def restored(self, value: dict[str, str]) -> Iterator[None]:
-        """Open the span of one execution; a run that is suspended has several."""
+        """Open a span for one execution. A run that is suspended has several executions."""
         if step_here.get() is not None:
-            # The process of an isolated step needs the baggage, but the worker has the run's span.
+            # The process of an isolated step needs the baggage, but no new span: the worker has already
+            # opened the run's span.
             with _attached(trace.set_span_in_context(trace.get_current_span(), extract(value))):
                 yield
             return
@@ -113,7 +114,7 @@ def _enqueued(ids: list[str], name: str, queue: str, **_: Any) -> None:
 
 
 def _note(span: Span, error: BaseException) -> None:
-    """Record the error on the span, redacted. A suspension or a stop from outside is not a failure."""
+    """Record the redacted error on the span. Control flow other than Fail does not count as an error."""
     if isinstance(error, ControlFlow) and not isinstance(error, Fail):
         span.set_attribute("durable.left_by", type(error).__name__)
         return

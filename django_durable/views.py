@@ -31,14 +31,15 @@ from django_durable.run_progress import RunProgress, progress_of
 MaySee = Callable[[HttpRequest, str], bool]
 
 PAUSE = 1.0  # seconds between two polls of a run
-SILENCE = 15  # polls without a change, after which a comment keeps proxies from closing the connection
+# After this many polls without a change, send a comment so that proxies don't close the connection.
+SILENCE = 15
 EVENTS = "text/event-stream"
 # These keep nginx from buffering a stream, and GZipMiddleware from compressing it.
 UNBUFFERED = {"X-Accel-Buffering": "no", "Content-Encoding": "identity"}
 
 
 def may_view_runs(request: HttpRequest, run_id: str) -> bool:
-    """Whether the user has the admin's permission to view runs."""
+    """Return whether the user has the admin's permission to view runs."""
     user = getattr(request, "user", None)
     return user is not None and user.has_perm("durable.view_workflowstatus")
 
@@ -46,7 +47,8 @@ def may_view_runs(request: HttpRequest, run_id: str) -> bool:
 class RunView(View):
     """Returns a run's progress as JSON, or as server-sent events for a browser's EventSource.
 
-    `may_see(request, run_id)` controls access; a refused request gets the same 404 as a missing run.
+    `may_see(request, run_id)` controls access. A request that is denied gets the same 404 as one for a run
+    that does not exist.
     """
 
     http_method_names = ["get", "head", "options"]
@@ -64,7 +66,10 @@ class RunView(View):
         return response
 
     def _events(self, request: HttpRequest, progress: RunProgress) -> HttpResponseBase:
-        """Stream events under ASGI. Under WSGI send one, to free the thread; the browser reconnects."""
+        """Stream events under ASGI.
+
+        Under WSGI, a stream would occupy a thread, so send a single event and let the browser reconnect.
+        """
         if isinstance(request, ASGIRequest):
             return StreamingHttpResponse(follow(progress), content_type=EVENTS, headers=UNBUFFERED)
         return HttpResponse(f"retry: {int(PAUSE * 1000)}\n{_event(progress)}", content_type=EVENTS)
@@ -96,7 +101,7 @@ def _poll(run_id: str) -> RunProgress | None:
 
 
 def _release_connections() -> None:
-    """Close the request's connections, or return them to their pool. A stream may last for days."""
+    """Close the request's connections or return them to their pool, since a stream may last for days."""
     for connection in connections.all(initialized_only=True):
         if not connection.in_atomic_block:
             connection.close()
@@ -107,7 +112,7 @@ def _event(progress: RunProgress) -> str:
 
 
 class GuardedView(View):
-    """A base view that authorizes requests with the bearer token, and users who may view queues."""
+    """A base view that authorizes requests by bearer token, or by the user's permission to view queues."""
 
     http_method_names = ["get", "head", "options"]
     token: str | None = None
@@ -129,7 +134,7 @@ class GuardedView(View):
 
 
 class HealthView(GuardedView):
-    """Returns 200 if the queues are healthy, else 503. Only authorized requests also get the problems."""
+    """Returns 200 if the queues are healthy and 503 otherwise. Only authorized requests see the problems."""
 
     max_age: timedelta | None = None  # how long a run may stay queued
     app_version: str | None = None  # the version that all workers must have
@@ -145,7 +150,7 @@ class HealthView(GuardedView):
 
 
 class MetricsView(GuardedView):
-    """Returns the metrics of all queues in the Prometheus text format; needs prometheus-client."""
+    """Returns the metrics of all queues in the Prometheus text format. Requires prometheus-client."""
 
     def get(self, request: HttpRequest) -> HttpResponse:
         if not self.may_see(request):
