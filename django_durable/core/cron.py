@@ -1,10 +1,10 @@
-"""Computes when a schedule runs, from a cron expression in a time zone or from an interval.
+"""Computes when a schedule is due, from a cron expression in a time zone or from an interval.
 
-Clocks that are put forward or back are treated as people expect it of a timetable:
+Clock changes, such as those for daylight saving time, are handled as follows:
 
-* A time of day that does not exist on that day counts as the first instant after the gap.
-* A time of day that comes twice counts once, the first time.
-* Where the hour is `*`, the schedule follows elapsed time: it goes on through both hours of the same name.
+* A time of day that is skipped counts as the first instant after the gap.
+* A time of day that occurs twice counts only the first time.
+* If the hour field is `*`, the schedule follows elapsed time, so it fires during both repeated hours.
 """
 
 from __future__ import annotations
@@ -36,11 +36,11 @@ NICKNAMES = {
     "@annually": "0 0 1 1 *",
 }
 MOST_OF_FIELD = {5: (60, 24, 31, 12, 7), 6: (60, 60, 24, 31, 12, 7)}  # the largest step of each field
-MACHINE_ZONES = ("localtime", "posixrules", "Factory")  # these differ from machine to machine
+MACHINE_ZONES = ("localtime", "posixrules", "Factory")  # These differ from machine to machine.
 
 
 class Times(Protocol):
-    """The instants of one schedule, in UTC."""
+    """The occurrences of one schedule, in UTC."""
 
     def after(self, instant: datetime) -> datetime:
         """Return the first occurrence strictly after `instant`."""
@@ -51,7 +51,10 @@ class Times(Protocol):
 
 @dataclass(frozen=True)
 class Cron:
-    """A cron expression: five fields, or six with seconds first. Raises InvalidOption if it is never due."""
+    """A cron expression with five fields, or six with seconds first.
+
+    Raises InvalidOption if the expression is invalid or never matches.
+    """
 
     expression: str
     timezone: str = "UTC"
@@ -82,7 +85,7 @@ class Cron:
 
     def _wall_times(self, local: datetime) -> Iterator[datetime]:
         """Iterate over the later matching wall-clock times, ignoring daylight saving time."""
-        later = copy(self._parsed)  # parsing the expression again would take longer than the search
+        later = copy(self._parsed)  # Parsing the expression again would take longer than the search.
         later.dt = local.replace(tzinfo=None, fold=0, microsecond=0)
         return later
 
@@ -97,7 +100,8 @@ class Cron:
         again = local.replace(fold=1).astimezone(UTC)
         if again <= instant.astimezone(UTC):
             return self._next_shown(instant, local)
-        found = self._next_shown(instant, local)  # this time of day comes again
+        # The clock is about to be put back, so this time of day will occur a second time.
+        found = self._next_shown(instant, local)
         change = self._change(instant.astimezone(UTC), again)
         if found < change:
             return found
@@ -152,7 +156,7 @@ class Every:
 def times_of(
     cron: str | None, every: timedelta | None, timezone: str, origin: datetime | None = None
 ) -> Times:
-    """Return a schedule's times from either `cron` or `every`; raises InvalidOption."""
+    """Return a schedule's times from either `cron` or `every`. Raise InvalidOption if they are invalid."""
     if (cron is None) == (every is None):
         raise InvalidOption('give one of the two: cron="0 9 * * mon-fri" or every=timedelta(minutes=5)')
     if cron is not None:
@@ -169,7 +173,10 @@ def between(times: Times, start: datetime, end: datetime) -> Iterator[datetime]:
 
 
 def latest(times: Times, start: datetime, end: datetime) -> datetime | None:
-    """Return the last occurrence from `start` to `end`, both inclusive; fast even with millions."""
+    """Return the last occurrence from `start` to `end`, both inclusive.
+
+    Search backward from `end`, so that this is fast even if the range has millions of occurrences.
+    """
     back = timedelta(minutes=1)
     while True:
         since = max(start, end - back)
@@ -180,7 +187,7 @@ def latest(times: Times, start: datetime, end: datetime) -> datetime | None:
 
 
 def time_zone(name: object) -> ZoneInfo:
-    """Return the named time zone; raises InvalidOption if it is unknown or depends on the machine."""
+    """Return the named time zone. Raise InvalidOption if it is unknown or depends on the machine."""
     if isinstance(name, str) and name not in MACHINE_ZONES:
         try:
             return ZoneInfo(name)
@@ -202,7 +209,7 @@ def _parsed(expression: object) -> CronSim:
         _check_steps(text.split())
         next(CronSim(text, SOME_DAY))
         return CronSim(text, SOME_DAY)
-    except (CronSimError, ValueError) as error:  # int() rejects a number with thousands of digits
+    except (CronSimError, ValueError) as error:  # int() rejects a number with thousands of digits.
         raise InvalidOption(f"the cron expression {quoted(expression)} cannot be read: {error}") from None
     except StopIteration:
         raise _never(expression) from None

@@ -27,7 +27,7 @@ MOST_DIGITS = 20  # on each side of the decimal point; no valid duration needs t
 
 
 def read(text: str) -> timedelta:
-    """Parse a duration to the microsecond; a bare number means seconds. Raises InvalidOption."""
+    """Parse a duration to the microsecond, or raise InvalidOption. A bare number means seconds."""
     if not is_written_as_length(text):
         raise InvalidOption(f"{quoted(text)} is not a length of time; write 30s, 1m, 1h30m or 1d")
     microseconds = Fraction(0)
@@ -46,7 +46,7 @@ def read(text: str) -> timedelta:
 
 
 def is_written_as_length(text: str) -> bool:
-    """Whether the text has the syntax of a duration; it may still be too long or too precise."""
+    """Return whether the string has the syntax of a duration. It may still be too long or too precise."""
     return LENGTH.fullmatch(_said(text)) is not None
 
 

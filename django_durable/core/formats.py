@@ -1,7 +1,7 @@
-"""Format versions, which keep a worker away from runs that its release cannot execute.
+"""Format versions, which keep a worker from claiming runs that its release cannot execute.
 
-Every worker registers the format of its release. A run that needs a certain format has it under `min_format`
-in its headers, and a trigger hides the run from the claims of older workers. See docs/adr/0010-formats.md.
+Every worker registers the format of its release. A run that requires a certain format stores it in its
+`min_format` header, and a trigger keeps older workers from claiming the run. See docs/adr/0010-formats.md.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 import logging
 
 RELEASES = {1: "0.1.0", 2: "0.2.0", 3: "0.3.0"}
-OLDEST_COMPATIBLE = 2  # older workers misread ordinary records, so they cannot work beside this release
+OLDEST_COMPATIBLE = 2  # Older workers misread ordinary records, so they cannot run alongside this release.
 INCOMPATIBLE = (
     "Worker %r runs django_durable %s, which misreads what later releases record, so it may repeat atomic "
     "steps or fail runs. Stop it before you start workers of a later release."

@@ -1,4 +1,4 @@
-"""The options of one enqueue, as using() takes them; each value is checked at once."""
+"""The options that using() accepts for an enqueue. Each value is validated immediately."""
 
 from __future__ import annotations
 
@@ -16,7 +16,8 @@ from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 
 MOST_LEVELS = 100  # the deepest nesting of attributes
-MOST_PARTS = 100_000  # values in all attributes; a list that appears ten times counts ten times
+# The maximum number of values in a run's attributes. A list that appears ten times counts ten times.
+MOST_PARTS = 100_000
 NUL = re.compile(r"(?<!\\)(?:\\\\)*\\u0000")  # a NUL escaped as JSON, unless the backslash is itself escaped
 # A datetime in this range can be read back in any session time zone, and LONGEST_DURATION can be added to it.
 EARLIEST, LATEST = datetime(1, 1, 3, tzinfo=UTC), datetime(9899, 12, 31, tzinfo=UTC)
@@ -44,7 +45,8 @@ class Options:
     attributes: Mapping[str, Any] = field(default_factory=dict)
     on_conflict: Literal["return_existing", "reject"] = "return_existing"
     on_duplicate: Literal["reject", "return_existing"] = "reject"
-    inherits_deadline: bool = True  # from the parent run; timeout=None turns this off
+    # Whether the run inherits its parent's deadline. Passing timeout=None turns this off.
+    inherits_deadline: bool = True
 
     def __post_init__(self) -> None:
         self._check_texts()
@@ -61,7 +63,7 @@ class Options:
         _check_attributes(self.attributes)
 
     def changed(self, **given: Any) -> Options:
-        """Return a copy with these options; an unknown name raises InvalidOption with a suggestion."""
+        """Return a copy with these options changed. Raise InvalidOption, with a hint, for an unknown name."""
         for name in given:
             if name not in NAMES:
                 raise InvalidOption(f"unknown option {name!r}{suggestion(name, NAMES)}")
@@ -94,7 +96,7 @@ NAMES = tuple(f.name for f in fields(Options) if f.name != "inherits_deadline")
 
 
 def duration(name: str, value: timedelta | float | None) -> timedelta | None:
-    """Convert the option `name` to a timedelta that can be stored; raises InvalidOption."""
+    """Convert the option `name` to a timedelta that can be stored, or raise InvalidOption."""
     if value is None:
         return None
     if isinstance(value, bool) or not isinstance(value, timedelta | int | float):
@@ -111,7 +113,7 @@ def duration(name: str, value: timedelta | float | None) -> timedelta | None:
 
 
 def given_duration(name: str, value: timedelta | float) -> timedelta:
-    """Convert a required option to a timedelta; raises InvalidOption, for None too."""
+    """Convert a required option to a timedelta. Raise InvalidOption if it is invalid or None."""
     length = duration(name, value)
     if length is None:
         raise InvalidOption(f"{name} must be a timedelta or a number of seconds; it is None")

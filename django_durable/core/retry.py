@@ -1,4 +1,4 @@
-"""Decides whether a failed attempt is followed by another, and how long after."""
+"""Decides whether a failed attempt is retried, and after what delay."""
 
 from __future__ import annotations
 
@@ -16,19 +16,25 @@ Predicate = Callable[[BaseException], object]
 RetryOn = type[BaseException] | tuple[type[BaseException], ...] | Predicate
 
 MOST_ATTEMPTS = 1_000_000
-LONGEST_INTERVAL = 365 * 24 * 3600.0  # small enough to add to any time of a run and store the sum
+# This is small enough that adding it to any of a run's timestamps gives a value that can be stored.
+LONGEST_INTERVAL = 365 * 24 * 3600.0
 FACTOR = 2.0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RetryPolicy:
-    """When to retry. Attempts count from 1 and include the first; intervals are seconds or timedeltas.
+    """The rules for retrying a failed attempt. Invalid values raise InvalidOption.
 
-    The delay after attempt n is `interval * backoff ** (n - 1)`, at most `max_interval`, less a random share
-    of up to `jitter`. A callable `backoff(attempt, error)` returns the delay itself, as seconds or timedelta,
-    without jitter; if it raises or returns no length of time, the delay is that of the factor 2.
-    `retry_on` is an exception type, a tuple of them, or a predicate of the error; None stands for Exception.
-    Raises InvalidOption.
+    Attempts are numbered from 1, and `max_attempts` includes the first one. Intervals are given in seconds or
+    as timedeltas.
+
+    The delay after attempt n is `interval * backoff ** (n - 1)`, capped at `max_interval` and then reduced by
+    a random fraction of up to `jitter`. If `backoff` is a callable, `backoff(attempt, error)` returns the
+    delay itself, in seconds or as a timedelta, and no jitter is applied. If the callable raises an exception
+    or does not return a duration, a backoff factor of 2 is used instead.
+
+    `retry_on` is an exception type, a tuple of types, or a predicate that takes the error. None means
+    Exception.
     """
 
     max_attempts: int = 1
@@ -53,11 +59,14 @@ class RetryPolicy:
         object.__setattr__(self, "retry_on", _checked_types(self.retry_on))
 
     def should_retry(self, attempt: int, error: BaseException) -> bool:
-        """Whether another attempt follows the one that just failed with `error`."""
+        """Return whether to retry after `attempt` failed with `error`."""
         return attempt < self.max_attempts and self.allows(error)
 
     def allows(self, error: BaseException) -> bool:
-        """Whether the error may be retried. If the predicate raises, it may not, and gets a note."""
+        """Return whether the error may be retried.
+
+        If the predicate raises an exception, add a note to the error and return False.
+        """
         if self.retry_on is None:
             return isinstance(error, Exception)
         if isinstance(self.retry_on, tuple):
@@ -71,7 +80,7 @@ class RetryPolicy:
     def delay(
         self, attempt: int, error: BaseException | None = None, random: Callable[[], float] = chance
     ) -> float:
-        """Seconds to wait after the failure of `attempt`, from 0 to `max_interval`; it never raises."""
+        """Return the seconds to wait after `attempt` failed, from 0 to `max_interval`. Never raise."""
         if not callable(self.backoff):
             return self._grown(attempt, self.backoff) * (1 - self.jitter * random())
         custom = self._custom_delay(attempt, error)
@@ -86,7 +95,8 @@ class RetryPolicy:
         if seconds is None:
             _note(error, "retried after the default delay, as backoff returned no length of time")
             return None
-        return float(min(seconds, self.max_interval))  # min first: an int may be too large for a float
+        # Apply min() first, because an int may be too large to convert to a float.
+        return float(min(seconds, self.max_interval))
 
     def _grown(self, attempt: int, factor: float) -> float:
         try:
@@ -96,7 +106,7 @@ class RetryPolicy:
 
 
 def _seconds(value: object) -> float | None:
-    """Convert a duration to seconds; None unless it is finite and not negative."""
+    """Convert a duration to seconds. Return None unless it is finite and not negative."""
     if isinstance(value, timedelta):
         value = value.total_seconds()
     return value if _is_number(value) and value >= 0 else None

@@ -15,14 +15,15 @@ class Fence(NamedTuple):
     token: UUID
 
     def __hash__(self) -> int:
-        return hash(self.workflow_id)  # a str caches its hash, and few fences share an id
+        # Hashing only the id is cheap, because a str caches its hash. Few fences share an id.
+        return hash(self.workflow_id)
 
 
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class Run(NamedTuple):
-    """A run that a worker has claimed. Times stay as the query returns them, in microseconds since 1970."""
+    """A run that a worker has claimed. Times are kept as the query returns them: microseconds since 1970."""
 
     id: str
     token: UUID
@@ -77,7 +78,7 @@ def from_microseconds(us: int) -> datetime:
 
 
 class Wait(NamedTuple):
-    """The things that a run waits for; any of them ends the wait. With only `until`, it is a sleep."""
+    """The conditions that a run waits for, any of which ends the wait. With only `until`, it is a sleep."""
 
     until: datetime | None = None
     mailboxes: tuple[str, ...] = ()
@@ -91,7 +92,7 @@ class Wait(NamedTuple):
 
     @property
     def topic(self) -> str | None:
-        """The topic of the wait, or `any` if no single topic describes it; then see `topics`."""
+        """The topic of the wait, or "any" if it has several. In that case, see `topics`."""
         if self.is_sleep:
             return None
         topics = [*(f"message {topic}" for topic in self.mailboxes), *self._of_others]
@@ -102,7 +103,7 @@ class Wait(NamedTuple):
 
     @property
     def topics(self) -> list[str]:
-        """The topics of an `any` wait, except messages and children, which find the run by its id."""
+        """The topics of an "any" wait. Messages and children need none, as they wake the run by its id."""
         if self.topic != "any":
             return []
         return self._of_events if self.children_only else self._of_others
@@ -134,7 +135,7 @@ class Completed:
 
 @dataclass(frozen=True, slots=True)
 class Failed:
-    """The run failed. Only the text `error` is stored; `cause` is the exception, for the log."""
+    """The run failed. Only the string `error` is stored. `cause` is the exception, which is logged."""
 
     error: str
     cause: BaseException | None = field(default=None, compare=False, repr=False)
@@ -154,7 +155,7 @@ class Parked:
 
 @dataclass(frozen=True, slots=True)
 class Deferred:
-    """The run becomes DELAYED, for a retry, a snooze or missing code. Only a retry counts as a failure."""
+    """The run is delayed for a retry, a snooze or missing code. Only a retry counts as a failed attempt."""
 
     seconds: float
     failures: int = 0
@@ -165,7 +166,7 @@ class Deferred:
 
     @property
     def is_unstarted(self) -> bool:
-        """Whether the run never started here, because this worker lacks its code."""
+        """Whether the run never started here, for example because this worker lacks its code."""
         return self.keeps_position and self.forgiven > 0
 
 

@@ -1,6 +1,7 @@
-"""Every status of a run, and which command may change it into which.
+"""The statuses of a run, and the transitions between them.
 
-The guards in SQL, and the tests of every command in every status, read `TRANSITIONS`.
+`TRANSITIONS` is the source for the status guards in SQL, and for the tests that try every command in every
+status.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ class Status(StrEnum):
     MAX_RECOVERY_ATTEMPTS_EXCEEDED = "MAX_RECOVERY_ATTEMPTS_EXCEEDED"
 
 
-Status.__module__ = "django_durable"  # stored values use this path, so it must never change
+Status.__module__ = "django_durable"  # Stored values use this path, so it must never change.
 
 LABELS = {
     Status.DELAYED: "Delayed",
@@ -37,7 +38,7 @@ ACTIVE = frozenset({Status.DELAYED, Status.ENQUEUED, Status.PENDING, Status.WAIT
 FINAL = frozenset(Status) - ACTIVE
 BEGUN = frozenset({Status.PENDING, Status.WAITING})
 
-# verb: (statuses it may start from, status it ends in)
+# Maps each verb to the statuses that it may start from and the status that it results in.
 TRANSITIONS: dict[str, tuple[frozenset[Status], Status]] = {
     "promote": (frozenset({Status.DELAYED}), Status.ENQUEUED),
     "claim": (frozenset({Status.ENQUEUED, Status.WAITING}), Status.PENDING),
@@ -58,7 +59,7 @@ TRANSITIONS: dict[str, tuple[frozenset[Status], Status]] = {
     "postpone": (frozenset({Status.DELAYED, Status.ENQUEUED}), Status.DELAYED),
 }
 
-# verb: statuses that allow it; these verbs change no status
+# Maps each verb that leaves the status unchanged to the statuses that allow it.
 IN_PLACE: dict[str, frozenset[Status]] = {
     "delete": FINAL,
     "reprioritise": ACTIVE,
@@ -67,5 +68,5 @@ IN_PLACE: dict[str, frozenset[Status]] = {
 
 
 def sources(verb: str) -> list[str]:
-    """The statuses `verb` may start from, as a sorted list for a SQL parameter."""
+    """Return the statuses that `verb` may start from, as a sorted list for use as a SQL parameter."""
     return sorted(IN_PLACE[verb] if verb in IN_PLACE else TRANSITIONS[verb][0])

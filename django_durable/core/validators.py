@@ -1,6 +1,6 @@
 """Validates ids, keys, names and priorities, and fills in key templates.
 
-Nothing is normalised: names that differ in case or in Unicode form are two names.
+Nothing is normalised, so names that differ only in case or in Unicode form are distinct.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from typing import Any, Literal, overload
 
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 
-# A btree entry ends at 2,704 bytes; an index may hold three such columns and still stay far below.
+# A B-tree entry is limited to 2,704 bytes. An index on three columns of this size stays well below that.
 MAX_BYTES = 255
 PRIORITIES = range(-100, 101)
 INVISIBLE = {"Cc", "Cf", "Zs", "Zl", "Zp"}
@@ -51,7 +51,10 @@ def check_identifier(
 
 
 def check_priority(value: object) -> int:
-    """Return the priority if it is an int from -100 to 100 (higher runs first); raises InvalidIdentifier."""
+    """Return the priority if it is an int from -100 to 100, or raise InvalidIdentifier.
+
+    Runs with a higher priority start first.
+    """
     if type(value) is not int:
         raise InvalidIdentifier("priority", f"must be a whole number; it is of type {type(value).__name__}")
     if value not in PRIORITIES:
@@ -105,7 +108,7 @@ def _shown(value: str) -> str:
 
 
 def is_template(key: str | None) -> bool:
-    """Whether the key contains placeholders or escaped braces."""
+    """Return whether the key contains placeholders or escaped braces."""
     return key is not None and ("{" in key or "}" in key)
 
 
