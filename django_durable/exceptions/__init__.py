@@ -1,6 +1,7 @@
-"""Every error of the package, to be imported from here.
+"""All of the package's exceptions. Import them from this module.
 
-`DurableError` is the root of those that a caller may catch, `ControlFlow` of those that unwind a body.
+`DurableError` is the base class of the errors that a caller may catch. `ControlFlow` is the base class of the
+exceptions that unwind a workflow body.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Exceptions that end a workflow's body on purpose; `except Exception` does not catch them."""
+"""Exceptions that deliberately unwind a workflow body. `except Exception` does not catch them."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ if TYPE_CHECKING:
 
 
 class ControlFlow(BaseException):
-    """The base class of exceptions that unwind a body; they are never recorded as a step's outcome."""
+    """The base class of exceptions that unwind a body. They are never recorded as a step's outcome."""
 
 
 class Superseded(ControlFlow):
-    """Another claim, a cancel or a takeover ended this execution's ownership."""
+    """This execution no longer owns its run, which was cancelled, taken over or claimed again."""
 
     def __init__(self, fence: Fence) -> None:
         super().__init__(f"claim {fence.token} of workflow {fence.workflow_id!r} was superseded")
@@ -30,7 +30,7 @@ class Suspended(ControlFlow):
 
 
 class DeadlinePassed(ControlFlow):
-    """The run's deadline went by while its body ran."""
+    """The run's deadline passed while its body was executing."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(f"the deadline of workflow {workflow_id!r} has passed")
@@ -38,7 +38,7 @@ class DeadlinePassed(ControlFlow):
 
 
 class ContinuedAsNew(ControlFlow):
-    """The body has asked by continue_as_new() to begin again, with these arguments."""
+    """The body called continue_as_new() to restart with these arguments."""
 
     def __init__(self, workflow_id: str, input: str, serialization: str) -> None:
         super().__init__(f"workflow {workflow_id!r} begins anew")
@@ -59,11 +59,11 @@ class UnknownPatch(ControlFlow):
 
 
 class GivenUp(ControlFlow):
-    """An async body was cancelled while it awaited this call; the call's result is not recorded."""
+    """An async body was cancelled while it awaited this call. The call's result is not recorded."""
 
 
 class Snooze(ControlFlow):
-    """Raise it in a workflow body: run again after `delay`, without spending an attempt."""
+    """Raise this in a workflow body to execute the run again after `delay`, without using up an attempt."""
 
     def __init__(self, delay: timedelta | float) -> None:
         super().__init__(f"snoozed for {delay}")
@@ -71,7 +71,10 @@ class Snooze(ControlFlow):
 
 
 class Fail(ControlFlow):
-    """Raise it in a workflow body: end in ERROR now, whatever attempts are left. The reason is str()ed."""
+    """Raise this in a workflow body to fail the run immediately, even if it has attempts left.
+
+    The run ends in ERROR. The reason is converted to a string.
+    """
 
     def __init__(self, reason: object = "") -> None:
         self.reason = "" if reason is None else str(reason)
@@ -79,7 +82,7 @@ class Fail(ControlFlow):
 
 
 class Cancel(ControlFlow):
-    """Raise it in a workflow body: end in CANCELLED with this reason, which is str()ed."""
+    """Raise this in a workflow body to cancel the run. The reason is converted to a string."""
 
     def __init__(self, reason: object = "") -> None:
         self.reason = "" if reason is None else str(reason)

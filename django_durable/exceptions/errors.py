@@ -7,7 +7,7 @@ from typing import Any
 
 from django_durable.exceptions.messages import did_you_mean, excerpt, shown
 
-LONGEST_REASON = 10_000  # characters; a longer reason loses its middle
+LONGEST_REASON = 10_000  # in characters; the middle of a longer reason is cut out
 
 
 class DurableError(Exception):
@@ -15,7 +15,7 @@ class DurableError(Exception):
 
 
 class InvalidIdentifier(DurableError, ValueError):
-    """An id, key or name that cannot be stored as it is."""
+    """An id, key or name is invalid and cannot be stored."""
 
     def __init__(self, kind: str, reason: str) -> None:
         super().__init__(f"{kind} {reason}")
@@ -28,7 +28,7 @@ class InvalidOption(DurableError, ValueError):
 
 
 class InvalidLimit(DurableError, ValueError):
-    """A value for a limit or queue is invalid; `what` names the limit or queue, which is unchanged."""
+    """A value for a limit or queue is invalid. `what` names the limit or queue, which is left unchanged."""
 
     def __init__(self, what: str, reason: str) -> None:
         super().__init__(f"{what}: {reason}")
@@ -37,7 +37,7 @@ class InvalidLimit(DurableError, ValueError):
 
 
 class InvalidSchedule(DurableError, ValueError):
-    """A schedule is invalid; the stored schedule, if any, is unchanged."""
+    """A schedule is invalid. The stored schedule, if any, is left unchanged."""
 
     def __init__(self, name: str, reason: str) -> None:
         super().__init__(f"schedule {name!r}: {reason}")
@@ -46,7 +46,10 @@ class InvalidSchedule(DurableError, ValueError):
 
 
 class NotSerializable(DurableError, TypeError):
-    """A value cannot be stored and restored unchanged; `where` names the payload, `path` the value in it."""
+    """A value cannot be stored and restored unchanged.
+
+    `where` names the payload, and `path` locates the value within it.
+    """
 
     def __init__(self, where: str, path: str, type_name: str, hint: str) -> None:
         super().__init__(f"{where} cannot be stored: {path} is of type {type_name}; {hint}")
@@ -57,7 +60,7 @@ class NotSerializable(DurableError, TypeError):
 
 
 class PayloadTooLarge(DurableError, ValueError):
-    """A payload exceeds DURABLE["MAX_PAYLOAD"]; `size` and `limit` are in bytes."""
+    """A payload exceeds DURABLE["MAX_PAYLOAD"]. `size` and `limit` are in bytes."""
 
     def __init__(self, where: str, size: int, limit: int) -> None:
         super().__init__(
@@ -70,7 +73,7 @@ class PayloadTooLarge(DurableError, ValueError):
 
 
 class PayloadUnreadable(DurableError, ValueError):
-    """Stored text that cannot be turned back into values."""
+    """A stored payload cannot be deserialized."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(f"a stored payload cannot be read: {reason}")
@@ -90,7 +93,7 @@ class UnknownSerialization(DurableError, LookupError):
 
 
 class ReferenceLost(DurableError, LookupError):
-    """A payload refers to a row that is gone."""
+    """A payload refers to a row that no longer exists."""
 
     def __init__(self, label: str, key: object) -> None:
         super().__init__(f"the {label} {key!r} that a payload refers to does not exist any more")
@@ -103,7 +106,7 @@ class DuplicateDeclaration(DurableError):
 
 
 class UnknownWorkflow(DurableError, LookupError):
-    """No workflow function of that name is registered here."""
+    """No workflow function with this name is registered in this process."""
 
     def __init__(self, name: str, meant: str | None = None) -> None:
         hint = did_you_mean(meant) or "."
@@ -145,7 +148,7 @@ class WorkflowIDInUse(DurableError):
 
 
 class Deduplicated(DurableError):
-    """An active run of the queue holds the deduplication id; `workflow_id` names it."""
+    """An active run in the queue already has this deduplication id. `workflow_id` is that run's id."""
 
     def __init__(self, queue: str, deduplication_id: str, workflow_id: str) -> None:
         super().__init__(
@@ -158,7 +161,7 @@ class Deduplicated(DurableError):
 
 
 class TransitionRefused(DurableError):
-    """The run's status does not allow the verb."""
+    """The run's status does not allow the requested change."""
 
     def __init__(self, verb: str, workflow_id: str, status: str) -> None:
         super().__init__(f"cannot {verb} workflow {shown(workflow_id)}: it is {status}")
@@ -168,7 +171,10 @@ class TransitionRefused(DurableError):
 
 
 class Refused(DurableError):
-    """A receiver of `transition` raised, so the run stays as it was; no value or connection is at fault."""
+    """A receiver of the `transition` signal raised an exception, so the run was left unchanged.
+
+    This does not indicate an invalid value or a connection problem.
+    """
 
     def __init__(self, workflow_id: str, verb: str) -> None:
         what = "the outcome" if verb == "settle" else f"the {verb}"
@@ -181,7 +187,7 @@ class Refused(DurableError):
 
 
 class ResultTimeout(DurableError, TimeoutError):
-    """The run did not end in time; it goes on."""
+    """The run did not end within the timeout. The run itself is not affected."""
 
     def __init__(self, workflow_id: str, timeout: float) -> None:
         super().__init__(f"workflow {shown(workflow_id)} has no result after {timeout:g} s; it goes on")
@@ -189,7 +195,7 @@ class ResultTimeout(DurableError, TimeoutError):
 
 
 class UnexpectedStep(DurableError):
-    """The body called another step than the one its history holds at this number."""
+    """The body called a different step from the one that its history has at this step number."""
 
     def __init__(self, workflow: str, number: int, recorded: str, called: str) -> None:
         super().__init__(
@@ -201,13 +207,13 @@ class UnexpectedStep(DurableError):
             "anew; read that in a step"
         )
         self.workflow = workflow
-        self.number = int(number)  # a subclass would be stored by its path
+        self.number = int(number)  # An int subclass would be stored by its import path.
         self.recorded = recorded
         self.called = called
 
 
 class CallLeftBehind(UnexpectedStep):
-    """The body no longer makes a call of a task, or under a key, that its history holds."""
+    """The body skipped a call in its history that was made in an asyncio task or under a key."""
 
     def __init__(self, workflow: str, number: int, recorded: str, key: str) -> None:
         DurableError.__init__(
@@ -217,13 +223,13 @@ class CallLeftBehind(UnexpectedStep):
             "was under way? Put the old code back, or keep it behind patch(), and retry the run",
         )
         self.workflow = workflow
-        self.number = int(number)  # a subclass would be stored by its path
+        self.number = int(number)  # An int subclass would be stored by its import path.
         self.recorded = recorded
         self.called = ""
 
 
 class StepFailed(DurableError):
-    """An error that was recorded as data and cannot be rebuilt with its own type here."""
+    """Stands in for a recorded error that cannot be rebuilt with its original type in this process."""
 
     def __init__(self, path: str, message: str, traceback: str = "") -> None:
         super().__init__(f"{path}: {message}" if message else path)
@@ -233,7 +239,7 @@ class StepFailed(DurableError):
 
 
 class StepRetriesExhausted(DurableError):
-    """Every attempt of a step failed; `errors` holds the last few errors in order."""
+    """Every attempt of a step failed. `errors` holds the last few errors, in order."""
 
     def __init__(self, step: str, errors: Sequence[BaseException], attempts: int | None = None) -> None:
         last = errors[-1] if errors else None
@@ -241,7 +247,7 @@ class StepRetriesExhausted(DurableError):
         self.errors = list(errors)
         self.attempts = len(errors) if attempts is None else attempts
         super().__init__(f"step {step!r} failed {self.attempts} times; the last error was {last!r}")
-        self.__cause__ = last  # so that its traceback shows the line that failed
+        self.__cause__ = last  # This makes the traceback show the line that failed.
 
 
 class StepTimeout(DurableError, TimeoutError):
@@ -253,7 +259,7 @@ class StepTimeout(DurableError, TimeoutError):
 
 
 class WorkflowFailed(DurableError):
-    """A run ended in ERROR; `path`, `message` and `traceback` describe what its body raised."""
+    """A run ended in ERROR. `path`, `message` and `traceback` describe the exception from its body."""
 
     def __init__(self, workflow_id: str, path: str, message: str, traceback: str = "") -> None:
         super().__init__(f"workflow {shown(workflow_id)} failed: {path}: {message}")
@@ -275,7 +281,7 @@ class WorkflowCancelled(DurableError):
 
 
 class ChildCancelled(WorkflowCancelled):
-    """A run that a workflow body waited for was cancelled; an ordinary error of the waiting body."""
+    """A run that a workflow body was waiting for was cancelled. In that body, this is an ordinary error."""
 
 
 class WorkflowParked(DurableError):
@@ -310,7 +316,7 @@ class StepOutOfMemory(DurableError, MemoryError):
 
 
 class StepProcessDied(DurableError):
-    """The process of an isolated step ended too early; a negative exit code is the number of a signal."""
+    """The process of an isolated step exited unexpectedly. A negative exit code is a signal number."""
 
     def __init__(self, step: str, exit_code: int) -> None:
         super().__init__(f"the process of step {step!r} ended too early, with exit code {exit_code}")

@@ -10,7 +10,7 @@ from typing import Any
 # Characters that break a line, control a terminal or reorder the text around them, and lone surrogates.
 CONTROLS = re.compile(r"[\x00-\x08\x0a-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 
-# option names of other job queues, and their equivalents here
+# Option names from other job queues, mapped to their equivalents here.
 OTHER_NAMES = {
     "attempts": "max_attempts",
     "autoretry_for": "retry_on",
@@ -48,7 +48,7 @@ OF_ATTEMPTS = "; it counts the first call, so 3 retries are max_attempts=4"
 
 
 def excerpt(text: str, limit: int) -> str:
-    """Return the text as a plain str, without its middle if it is longer than `limit` characters."""
+    """Return `text` as a plain str, cutting out its middle if it is longer than `limit` characters."""
     text = "".join(["", text])
     if len(text) <= limit:
         return text
@@ -62,7 +62,7 @@ def legible(text: str) -> str:
 
 
 def escape_controls(text: str, *, newline: str = "\\n") -> str:
-    """Escape the characters that could forge a line or control a terminal; `newline` replaces line feeds."""
+    """Escape characters that could forge a line or control a terminal. Replace line feeds with `newline`."""
     return CONTROLS.sub(lambda found: newline if found[0] == "\n" else ascii(found[0])[1:-1], text)
 
 
@@ -72,7 +72,7 @@ def escape_controls_in_json(text: str) -> str:
 
 
 def shown(name: str) -> str:
-    """Quote an id or name for an error message; one of valid length is not shortened."""
+    """Quote an id or name for an error message, shortening it only if it is too long to be valid."""
     return quoted(name, 260)
 
 
@@ -96,7 +96,7 @@ def closest(name: str, known: Iterable[str]) -> str | None:
 
 
 def did_you_mean(name: str | None, *, as_sentence: bool = False) -> str:
-    """Return a clause that suggests `name` at the end of a message; empty without a name."""
+    """Return a clause that suggests `name` at the end of a message, or "" if there is no name."""
     return f"{'Did' if as_sentence else '; did'} you mean {shown(name)}?" if name else ""
 
 

@@ -1,7 +1,7 @@
 """Shows the original traceback of an error that was raised in another process or at another time.
 
-An error that is raised again from its record has a traceback of the package's own calls only. The recorded
-traceback is shown as a note of the error, so that every tool that prints the error prints it too.
+When a recorded error is raised again, its traceback contains only the package's own frames. The recorded
+traceback is therefore attached as a note, so that any tool that prints the error also prints the original.
 """
 
 from __future__ import annotations
@@ -38,8 +38,8 @@ def show_traceback(error: BaseException, where: str) -> None:
 def leave_out_package(error: BaseException) -> None:
     """Remove this package's frames from the tracebacks of an error and its causes.
 
-    Frames after the project's last one are kept, because they may show a bug in the package. The exceptions
-    are a DurableError and an error that a test injects, which are both raised on purpose.
+    Keep the frames that follow the project's last frame, because they may reveal a bug in the package. Remove
+    those too for a DurableError or an error injected by a test, since both are raised deliberately.
     """
     left: list[BaseException | None] = [error]
     met: set[int] = set()

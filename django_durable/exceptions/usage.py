@@ -1,4 +1,4 @@
-"""Errors of calls made where they cannot work: outside a workflow, on another thread, in a transaction."""
+"""Errors for calls made in the wrong place: outside a workflow, on another thread or in a transaction."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class InsideWorkflow(DurableError, RuntimeError):
 
 
 class AwaitNeeded(DurableError, RuntimeError):
-    """A blocking durable call in an async body or view."""
+    """A blocking durable call was made in an async body or view."""
 
     def __init__(self, call: str, instead: str) -> None:
         super().__init__(f"{call} would block the event loop of async code; use `await {instead}`")
@@ -41,7 +41,7 @@ class AsyncBodyNeeded(DurableError, RuntimeError):
 
 
 class AnotherThread(DurableError, RuntimeError):
-    """A durable call from a thread that is not the body's."""
+    """A durable call was made from a thread other than the body's."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
@@ -66,7 +66,7 @@ class UnorderedTask(DurableError, RuntimeError):
 
 
 class UncountedTask(DurableError, RuntimeError):
-    """A durable call in a task that the loop's task factory did not make."""
+    """A durable call was made in a task that the event loop's task factory did not create."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
@@ -87,7 +87,7 @@ class TooManyBranches(DurableError, RuntimeError):
             "many calls in tasks within tasks; move some of them into child workflows"
         )
         self.workflow_id = workflow_id
-        self.number = int(number)  # a subclass would be stored by its path
+        self.number = int(number)  # An int subclass would be stored by its import path.
 
 
 class InsideTransaction(DurableError, RuntimeError):
@@ -98,7 +98,7 @@ class InsideTransaction(DurableError, RuntimeError):
 
 
 class WaitInTransaction(InsideTransaction):
-    """A wait for runs that have not ended, inside a transaction."""
+    """Code inside a transaction tried to wait for runs that have not ended."""
 
     def __init__(self, call: str) -> None:
         super().__init__(
@@ -110,7 +110,7 @@ class WaitInTransaction(InsideTransaction):
 
 
 class TransactionLeftOpen(DurableError, RuntimeError):
-    """A blocking call of an async body that began a transaction and did not end it."""
+    """A blocking call in an async body began a transaction and did not end it."""
 
     def __init__(self, alias: str) -> None:
         super().__init__(
@@ -122,7 +122,7 @@ class TransactionLeftOpen(DurableError, RuntimeError):
 
 
 class WrongDatabase(DurableError, RuntimeError):
-    """A call that works within one database names a queue of another."""
+    """A call that works within one database was given a queue that belongs to another."""
 
     def __init__(self, queue: str, routed_to: str, using: str, advice: str) -> None:
         super().__init__(f"Queue {queue!r} is in the database {routed_to!r}, not in {using!r}. {advice}")
