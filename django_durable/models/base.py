@@ -24,9 +24,10 @@ LARGEST_INTEGER = 2**31 - 1  # the largest value of an integer column
 
 
 class Settable(models.Model):
-    """A model that users edit. Saving or deleting notifies the workers, so they need not wait for a poll.
+    """A model that users edit. Saving or deleting a row notifies the workers, which would otherwise poll.
 
-    A row is written to the database it came from, or else to the workers' one; a router might pick another.
+    A row is written to the database that it was loaded from, or else to the database that the workers use.
+    The routers are not consulted, because they might pick a different one.
     """
 
     class Meta:
@@ -48,7 +49,7 @@ M = TypeVar("M", bound=Settable)
 
 
 class PinnedQuerySet(models.QuerySet[M]):
-    """Reads the pinned database, if there is one; Django's forms check uniqueness through it."""
+    """Reads from the pinned database, if there is one. Django's forms use it for their uniqueness checks."""
 
     @property
     def db(self) -> str:
@@ -79,7 +80,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
         return self if self._db else self.using(routing.current())  # type: ignore[attr-defined]
 
     def keep(self, key: str, given: Mapping[str, Any]) -> M:
-        """Create or update the row with this key, and write only the given columns."""
+        """Create or update the row with this key, writing only the given columns."""
         rows = self.here
         what = f"{self.model._meta.verbose_name} {key!r}"
         values = {name: self._value(what, name, value) for name, value in given.items()}
@@ -89,7 +90,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
         except IntegrityError:
             if not rows.filter(pk=key).exists():
                 raise
-            return rows._keep(what, key, values)  # another transaction created the row meanwhile
+            return rows._keep(what, key, values)  # Another transaction has created the row in the meantime.
 
     def _keep(self, what: str, key: str, values: Mapping[str, Any]) -> M:
         with transaction.atomic(using=self.db):
@@ -130,7 +131,7 @@ def valid_period(table: str, column: str) -> models.CheckConstraint:
 
 
 def complete_rate(table: str, limit: str, period: str) -> models.CheckConstraint:
-    """Build a constraint that sets limit and period together; one alone would silently limit nothing."""
+    """Build a constraint that requires both limit and period, or neither. One alone would limit nothing."""
     return models.CheckConstraint(
         condition=Q(**{f"{limit}__isnull": True, f"{period}__isnull": True})
         | Q(**{f"{limit}__isnull": False, f"{period}__isnull": False}),
@@ -147,7 +148,7 @@ def _stamps(model: type[models.Model]) -> list[str]:
 
 
 def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
-    """Validate the option `name` and convert it to the field's type; raises InvalidOption."""
+    """Convert the option `name` to the field's type. Raise InvalidOption if it is invalid."""
     if value is None and field.null:
         return None
     if isinstance(field, models.DurationField):
@@ -187,7 +188,7 @@ def _check(what: str, row: models.Model) -> None:
 
 
 def counted(rows: models.QuerySet[Any], column: str) -> Coalesce:
-    """Build a subquery that counts `rows` for each outer row, to which `column` refers."""
+    """Build a subquery that counts `rows` for each outer row. `column` refers to the outer row."""
     counts = rows.order_by().values(column).annotate(count=models.Count("*")).values("count")
     return Coalesce(models.Subquery(counts), 0)
 

@@ -28,13 +28,13 @@ class ExecutorQuerySet(models.QuerySet["Executor"]):
         return self.alive().filter(format__lt=formats.OLDEST_COMPATIBLE)
 
     def renew(self, executor_id: UUID, lease: timedelta) -> bool:
-        """Extend the lease from now; return False if the executor was considered lost and deleted."""
+        """Extend the lease from now. Return False if the executor was considered lost and was deleted."""
         until = ClockTimestamp() + Seconds(lease)
         return bool(self.filter(id=executor_id).update(heartbeat_at=ClockTimestamp(), lease_expires_at=until))
 
 
 class Executor(models.Model):
-    """One start of a worker process; a restarted worker gets a new row."""
+    """One worker process. A worker gets a new row each time it starts."""
 
     id = models.UUIDField(primary_key=True)
     hostname = models.TextField()
@@ -64,13 +64,13 @@ class Executor(models.Model):
         return f"{self.hostname}:{self.pid}"
 
     def serves(self, queue: str) -> bool:
-        """Whether the worker's startup options let it take runs of this queue."""
+        """Return whether the worker's startup options allow it to claim runs from this queue."""
         is_selected = not self.queues or queue in self.queues
         return self.is_worker and is_selected and queue not in self.excluded_queues
 
 
 class AppVersion(models.Model):
-    """One release of the project; the one promoted last is the latest."""
+    """One release of the project. The most recently promoted version is the latest."""
 
     name = KeyField(primary_key=True)
     registered_at = models.DateTimeField()
@@ -85,7 +85,7 @@ class AppVersion(models.Model):
 
 
 def set_latest(name: str) -> None:
-    """Make a registered version the latest, as after a rollback; raises DoesNotExist."""
+    """Make a version the latest, as after a rollback. Raise DoesNotExist if it is not registered."""
     versions = AppVersion.objects.using(routing.current())
     if not versions.filter(pk=name).update(promoted_at=ClockTimestamp()):
         known = ", ".join(map(repr, versions.values_list("pk", flat=True)[:10]))

@@ -10,14 +10,14 @@ if TYPE_CHECKING:
     IntegerColumn = models.Field[int | None, int | None]
     TextColumn = models.TextField[str, str]
     TextsColumn = models.Field[list[str] | None, list[str] | None]
-else:  # not subscriptable at run time
+else:  # Django's fields are not subscriptable at runtime.
     IntegerColumn = models.Field
     TextColumn = models.TextField
     TextsColumn = models.Field
 
 
 class Xid8Field(IntegerColumn):
-    """A 64-bit transaction id (`xid8`): never wraps, compares by age."""
+    """A 64-bit transaction id (`xid8`). It never wraps around, so an older id is always smaller."""
 
     description = "Transaction id"
 
@@ -32,7 +32,7 @@ class Xid8Field(IntegerColumn):
 
 
 class TextsField(TextsColumn):
-    """An array of texts."""
+    """An array of strings (`text[]`)."""
 
     description = "Texts"
 
@@ -41,7 +41,7 @@ class TextsField(TextsColumn):
 
 
 class ElementsIndex(models.Index):
-    """A GIN index on an array, without fastupdate because lookups are for rows that were just written."""
+    """A GIN index on an array. `fastupdate` is off, because lookups are for recently written rows."""
 
     def create_sql(self, model: Any, schema_editor: Any, using: str = "", **kwargs: Any) -> Any:
         statement: Any = super().create_sql(model, schema_editor, using=" USING gin", **kwargs)
@@ -66,7 +66,7 @@ class UniqueIndex(models.Index):
 
 
 class Joined(models.Func):
-    """Concatenates a prefix and a column; the result is NULL if the column is."""
+    """Concatenates a prefix and a column. The result is NULL if the column is NULL."""
 
     template = "(%(expressions)s)"
     arg_joiner = " || "
@@ -88,4 +88,4 @@ class KeyField(TextColumn):
     """A text primary key without Django's extra index for LIKE, which every claim would have to update."""
 
     def db_type(self, connection: Any) -> str:
-        return "TEXT"  # Django adds that index only for lowercase "text"
+        return "TEXT"  # Django adds that index only if the type is the lowercase "text".

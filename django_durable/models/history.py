@@ -10,7 +10,7 @@ from django_durable.models.workflow import WorkflowStatus
 
 
 class StepOutput(models.Model):
-    """One checkpoint: the result or error of a run's durable call number `step`."""
+    """One checkpoint: the result or error of the durable call that has the number `step` in its run."""
 
     pk = models.CompositePrimaryKey("workflow_id", "step")
     workflow = models.ForeignKey(
@@ -38,7 +38,7 @@ class StepOutput(models.Model):
 
 
 class Event(models.Model):
-    """The current value of one key of a run."""
+    """The current value that a run has published under a key."""
 
     pk = models.CompositePrimaryKey("workflow_id", "key")
     workflow = models.ForeignKey(
@@ -81,7 +81,7 @@ class EventHistory(models.Model):
 
 
 class Message(models.Model):
-    """One message to a run, in the order of `id` within its topic."""
+    """One message to a run. The messages of a topic are ordered by `id`."""
 
     id = models.BigAutoField(primary_key=True)
     workflow = models.ForeignKey(
@@ -112,7 +112,7 @@ class Message(models.Model):
 
 
 class StreamEntry(models.Model):
-    """One value of a stream; `closes` marks its end."""
+    """One value of a stream, or its end if `closes` is set."""
 
     pk = models.CompositePrimaryKey("workflow_id", "key", "position")
     workflow = models.ForeignKey(

@@ -40,7 +40,7 @@ def validate_key(value: str) -> None:
 
 
 class LimitInUse(NamedTuple):
-    """A limit and its current usage; `waiting` counts the queued runs with its key."""
+    """A limit and its current usage. `waiting` is the number of queued runs with its key."""
 
     key: str
     max_running: int | None
@@ -53,10 +53,13 @@ class LimitInUse(NamedTuple):
 
 class LimitQuerySet(SettableQuerySet["Limit"]):
     def set(self, key: str, /, **limits: Any) -> Limit:
-        """Create or update the limit of a key: `max_running`, and `max_starts` in each window `per`.
+        """Create or update the limit of a key.
 
-        Omitted values stay, and None removes one. Durations are timedeltas or seconds. The change applies
-        from the first claim after its commit. Raises InvalidLimit.
+        `max_running` limits the runs in flight. `max_starts` limits the starts in each window of length
+        `per`, which is a timedelta or a number of seconds. Omitted values are left unchanged, and None
+        removes a value.
+
+        The change applies from the first claim after it commits. Raise InvalidLimit if a value is invalid.
         """
         check_identifier("limit key", key)
         if "per" in limits and "window" in limits:
@@ -70,7 +73,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return await sync_to_async(self.set)(key, **limits)
 
     def clear(self, key: str) -> bool:
-        """Remove the limit of a key; return whether it had one."""
+        """Remove the limit of a key, and return whether it had one."""
         return bool(self.here.filter(pk=check_identifier("limit key", key)).delete()[0])
 
     async def aclear(self, key: str) -> bool:
@@ -92,7 +95,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
     def in_use(self, keys: Iterable[str] | None = None) -> list[LimitInUse]:
         """Return the limits of these keys, or of all keys, with their usage, sorted by key.
 
-        This scans all queued runs to count them. Raises InvalidIdentifier for an invalid key.
+        This scans all queued runs to count them. Raise InvalidIdentifier for an invalid key.
         """
         limits = Limit.objects.using(self.here.db).with_usage()
         if keys is not None:

@@ -50,10 +50,10 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
         return self.using(self._db or routing.pinned() or routing.for_enqueue(name))  # type: ignore[attr-defined]
 
     def set(self, name: str, /, **limits: Any) -> Queue:
-        """Create a queue, or update the given limits and options; None removes a limit.
+        """Create a queue, or update the given limits and options. Pass None to remove a limit.
 
-        Periods are timedeltas or seconds. The change applies from the first claim after its commit. Raises
-        InvalidLimit for invalid values, and for a queue that DURABLE['QUEUES'] declares.
+        Periods are timedeltas or numbers of seconds. The change applies from the first claim after it
+        commits. Raise InvalidLimit if a value is invalid, or if the queue is declared in DURABLE['QUEUES'].
         """
         return self.for_queue(name).keep(name, limits)
 
@@ -62,7 +62,7 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
         return await sync_to_async(self.set)(name, **limits)
 
     def clear(self, name: str) -> bool:
-        """Remove a queue's limits but keep its other options; return whether it had any limit."""
+        """Remove a queue's limits, keeping its other options. Return whether it had any limits."""
         row = self.for_queue(name).filter(pk=name).first()
         had_limits = row is not None and row.limits_anything
         if had_limits:
@@ -87,7 +87,7 @@ refuse_in_templates(QueueQuerySet, "set", "clear", "pause", "unpause")
 
 
 class Queue(Settable):
-    """One queue. Runs of a queue without a row wait until it gets one."""
+    """One queue. If a run's queue has no row, the run waits until the row is created."""
 
     name = KeyField(_("name"), primary_key=True, validators=[validate_name])
     concurrency = _at_least_one(_("concurrency"), _("Runs at once, over all workers."))

@@ -19,7 +19,7 @@ from django_durable.exceptions.messages import quoted
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
 
-LONGEST_NAME = 200  # bytes; a run's id must fit the name and a timestamp
+LONGEST_NAME = 200  # in bytes, so that the name and a timestamp fit in a run's id
 OPTIONS = (
     "priority",
     "partition_key",
@@ -103,7 +103,7 @@ class Schedule(Settable):
 
     @property
     def times(self) -> Times:
-        """The schedule's times; raises InvalidOption if its fields are invalid."""
+        """The schedule's times. Raises InvalidOption if its fields are invalid."""
         return times_of(self.cron, self.interval, self.zone, self.origin and aware(self.origin))
 
     @property
@@ -116,7 +116,7 @@ class Schedule(Settable):
         return times.in_words()
 
     def clean(self) -> None:
-        self.cron, self.queue = self.cron or None, self.queue or None  # forms submit empty strings
+        self.cron, self.queue = self.cron or None, self.queue or None  # Forms submit empty strings.
         faults = {}
         for field, check in CHECKS.items():
             try:
@@ -128,7 +128,7 @@ class Schedule(Settable):
 
 
 def _check_times(row: Schedule) -> None:
-    """Check the cron expression or interval in UTC, so that a wrong zone is not blamed on them."""
+    """Check the cron expression or interval. Use UTC, so that an invalid zone is not reported here too."""
     if row.cron is None and row.interval is None:
         raise InvalidOption("say when it runs: by a cron expression, or by an interval")
     if row.cron is not None and row.interval is not None:
@@ -147,7 +147,7 @@ CHECKS: dict[str, Callable[[Schedule], object]] = {
 
 
 def run_options(given: object) -> Options:
-    """The options that each run of a schedule gets; raises InvalidOption."""
+    """Return the options for each run of a schedule. Raise InvalidOption if they are invalid."""
     if not isinstance(given, Mapping):
         raise InvalidOption(f"options must be a dict; they are {quoted(given)}")
     if refused := sorted(given.keys() - OPTIONS):

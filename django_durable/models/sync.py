@@ -1,8 +1,10 @@
 """Brings the tables up to date after `migrate` and `loaddata`.
 
-The default queue and the declared ones are written after each `migrate`. The code owns a declared queue, so
-its limits are reset each time. A queue that is no longer declared keeps its limits and its workflows, and can
-be edited again.
+After each `migrate`, the default queue and the queues in DURABLE['QUEUES'] are written to the database. A
+declared queue is owned by the code, so its limits are reset each time. A queue that is no longer declared
+keeps its limits and its runs, and becomes editable again.
+
+After `loaddata` has loaded runs, `take_over()` prepares them for the workers of this database.
 """
 
 from __future__ import annotations
@@ -33,16 +35,19 @@ DECLARABLE_FIELDS = {
 
 
 def declared_queues() -> list[Queue]:
-    """The queues of DURABLE['QUEUES'], unsaved; raises ImproperlyConfigured, naming queue and limit."""
+    """Return the queues in DURABLE['QUEUES'] as unsaved instances.
+
+    Raise ImproperlyConfigured, naming the queue and the limit, if a declaration is invalid.
+    """
     return [_declared(name, limits) for name, limits in settings().queues.items()]
 
 
 def sync_queues(*, using: str, apps: Any = installed, **_: object) -> None:
-    """Write the default queue and the declared ones, if this database has their table by now."""
+    """Write the default queue and the declared queues, provided that this database has their table."""
     try:
         table = apps.get_model(Queue._meta.app_label, "Queue")
     except LookupError:
-        return  # all migrations of the app were reversed
+        return  # All of the app's migrations have been unapplied.
     if connections[using].vendor == "postgresql" and router.allow_migrate_model(using, table):
         _write(table._default_manager.using(using), _declared_in(using))
 
@@ -61,9 +66,9 @@ def make_missing(using: str) -> None:
 
 
 def not_as_declared(using: str) -> Iterator[str]:
-    """Describe the queues that differ from the settings, and missing queues that workflows name."""
+    """Describe each queue that differs from the settings, or that a workflow uses but that is missing."""
     if Queue._meta.db_table not in connections[using].introspection.table_names():
-        return  # not migrated yet
+        return  # The database has not been migrated yet.
     rows = {queue.name: queue for queue in Queue.objects.using(using)}
     declared = _declared_in(using)
     for queue in declared:
@@ -135,7 +140,7 @@ def register() -> None:
 
 
 def _note(raw: bool, using: str, **_: Any) -> None:
-    """Schedule `take_over()` for the commit when a run is loaded from a fixture (`raw`)."""
+    """Call `take_over()` on commit if the run was loaded from a fixture (`raw`)."""
     connection = transaction.get_connection(using)
     if raw and not any(isinstance(call, _FollowUp) for _, call, *_ in connection.run_on_commit):
         transaction.on_commit(_FollowUp(take_over, using), using=using)

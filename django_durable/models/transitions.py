@@ -1,4 +1,4 @@
-"""Sends the signal `transition` inside the transaction that changes a run's status."""
+"""Sends the `transition` signal inside the transaction that changes a run's status."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from django_durable.exceptions import Refused
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.signals import transition
 
-MOST_REFUSALS = 20  # refusals allowed per batch; each one repeats the batch
+MOST_REFUSALS = 20  # How many runs receivers may reject in one batch. Each rejection repeats the batch.
 
 logger = logging.getLogger("django_durable.maintenance")
 R = TypeVar("R")
@@ -26,7 +26,8 @@ R = TypeVar("R")
 def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
     """Call `act(ids_to_skip)` in its own transaction and return the result.
 
-    If a receiver refuses a run, the call is repeated without it. Raises Refused after too many refusals.
+    If a receiver rejects a run's transition, repeat the call without that run. Raise Refused after too many
+    rejections.
     """
     refused: list[str] = []
     while True:
@@ -59,7 +60,10 @@ def together(using: str) -> AbstractContextManager[Any]:
 
 
 def announce(verb: str, ids: Collection[str], using: str) -> None:
-    """Send `transition` for runs changed in the open transaction; raises Refused to roll it back."""
+    """Send `transition` for the runs changed in the open transaction.
+
+    Raise Refused if a receiver raises an exception, so that the transaction rolls back.
+    """
     if not ids or not has_receivers():
         return
     for run in WorkflowStatus.objects.using(using).filter(pk__in=ids).order_by("pk"):
@@ -73,7 +77,7 @@ def announce(verb: str, ids: Collection[str], using: str) -> None:
 
 
 def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
-    """Send `transition` for runs claimed in the open transaction; return the refused runs."""
+    """Send `transition` for the runs claimed in the open transaction. Return those a receiver rejected."""
     refused: list[Run] = []
     for run in runs if has_claim_receivers() else ():
         try:
@@ -86,7 +90,8 @@ def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
 
 def _announce_claim(run: Run, using: str) -> None:
     try:
-        with transaction.atomic(using=using):  # a refusal rolls back only the writes for this run
+        # With a savepoint, a rejection rolls back only the writes for this run.
+        with transaction.atomic(using=using):
             transition.send(Run, run=run, verb=CLAIM)
             statements.refuse_undone(CLAIM, using)
     except Exception as error:

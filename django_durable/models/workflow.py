@@ -30,7 +30,8 @@ from django_durable.models.fields import (
     Xid8Field,
 )
 
-CALL_HEADER = "unique_call"  # the run header with the hash of a call of a task that has unique=True
+# The run header that stores the hash of the call, for tasks that have unique=True.
+CALL_HEADER = "unique_call"
 ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
 
 
@@ -49,11 +50,11 @@ class WorkflowQuerySet(BaseQuerySet):
 
 class WorkflowManager(models.Manager.from_queryset(WorkflowQuerySet)):  # type: ignore[misc]
     def claim_head(self, queue: str, slots: int, mine: Mapping[str, Any]) -> list[Run]:
-        """Claim the first runs of a queue; claim none if anything could change their order."""
+        """Claim the runs at the front of a queue, or none if anything could change their order."""
         return self._runs("update_claimed_from_front", {"queue": queue, "slots": slots, **mine})
 
     def claim_woken(self, queue: str, slots: int, mine: Mapping[str, Any]) -> list[Run]:
-        """Claim waiting runs that are due; only this worker's own limits apply to them."""
+        """Claim waiting runs that are due. Only this worker's own limits apply to them."""
         return self._runs("update_claimed_woken", {"queue": queue, "ahead": False, "slots": slots, **mine})
 
     def mark_claimed(self, params: Mapping[str, Any]) -> list[Run]:
@@ -74,7 +75,10 @@ def _exactly_while(statuses: frozenset[Status], columns: tuple[str, ...]) -> Q:
 
 
 def _readable() -> Q:
-    """Limit times to what Python can read: one infinite value would break every claim or list with it."""
+    """Restrict times to those that Python can read.
+
+    A single infinite value would break every claim or listing that includes its row.
+    """
     instants = ("created_at", "delay_until", "expires_at", "deadline", "wake_at")
     within = Q(timeout__range=(timedelta(0), LONGEST_DURATION))
     for instant in instants:
@@ -100,7 +104,8 @@ INDEXES = [
     models.Index(
         fields=["queue", "claim_seq"],
         include=["partition_key", "limit_key", "group_key", "executor", "status"],
-        condition=Q(claim_seq__isnull=False, queue__isnull=False),  # unusable for counts by key
+        # The condition on `queue` keeps PostgreSQL from choosing this index for counts by limit key.
+        condition=Q(claim_seq__isnull=False, queue__isnull=False),
         name="durable_in_flight",
     ),
     models.Index(
@@ -328,7 +333,7 @@ class WorkflowStatus(models.Model):
         db_table = "durable_workflow_status"
         verbose_name = _("run")
         verbose_name_plural = _("runs")
-        default_permissions = ("view", "delete")  # nobody adds or edits a run: the engine does
+        default_permissions = ("view", "delete")  # Only the engine adds or changes runs.
         permissions = [
             ("cancel_workflow", "Can cancel runs"),
             ("resume_workflow", "Can resume cancelled and parked runs"),
