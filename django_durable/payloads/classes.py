@@ -1,7 +1,8 @@
-"""Stores values of the project's own classes: enum members, dataclasses, named tuples.
+"""Stores instances of the project's own classes: enum members, dataclasses and named tuples.
 
-Only classes that every process can import by name are written. Reading one imports its module, if `imports`
-allows that, and checks its kind; no constructor runs.
+An instance is stored only if every process can import its class by name. Reading it imports the class's
+module, if `imports` allows that, and checks that the class is still of the same kind. No constructor is
+called.
 """
 
 from __future__ import annotations
@@ -34,9 +35,9 @@ def type_name(cls: type) -> str:
 
 
 def find_class(path: str, *, importing: bool = False) -> type | None:
-    """Return the class at `path`, or None. Without `importing`, only loaded modules are searched.
+    """Return the class at `path`, or None. Unless `importing` is set, search only loaded modules.
 
-    Raises LookupError if the module may not be imported, or if the import fails.
+    Raise LookupError if the module may not be imported, or if the import fails.
     """
     module_name, _, qualname = path.partition(":")
     try:
@@ -47,7 +48,7 @@ def find_class(path: str, *, importing: bool = False) -> type | None:
 
 
 def is_importable(cls: type) -> bool:
-    """Whether another process can find the class; `__main__` is another module there."""
+    """Return whether another process can import the class. Its `__main__` would be a different module."""
     path = path_of(cls)
     return not path.startswith("__main__:") and find_class(path) is cls
 
@@ -62,7 +63,7 @@ def native_base(cls: type) -> type:
 def set_attribute(instance: Any, name: str, value: Any) -> None:
     """Store an attribute in its slot or in `__dict__`, bypassing `__setattr__` and properties.
 
-    A callable value is left out if it would replace a method.
+    Skip a callable value that would replace a method.
     """
     inherited = getattr_static(type(instance), name, None)
     if type(inherited) in (MemberDescriptorType, GetSetDescriptorType) and not name.endswith("__"):
@@ -73,7 +74,8 @@ def set_attribute(instance: Any, name: str, value: Any) -> None:
         object.__getattribute__(instance, "__dict__")[name] = value
 
 
-GENERIC_ALIAS = "__orig_class__"  # set by `Box[int](…)`; not stored, as it adds nothing to the fields
+# `Box[int](…)` sets this attribute. It is not stored, because it adds nothing to the fields.
+GENERIC_ALIAS = "__orig_class__"
 
 
 class Record(NamedTuple):
@@ -92,7 +94,7 @@ def is_namedtuple(kind: type) -> bool:
 
 
 def dump_enum(member: Enum) -> list[Any]:
-    """Store an enum member by name, so that its value may change; store flags by their number."""
+    """Store an enum member by name, so that its value may change. Store flags by their number."""
     kind = type(member)
     path = _importable(kind)
     if isinstance(member, Flag):
@@ -124,7 +126,7 @@ def dump_dataclass(instance: Any) -> Record:
 
 
 def load_dataclass(data: list[Any]) -> Any:
-    """Rebuild a dataclass instance without `__init__`; a field added since takes its default."""
+    """Rebuild a dataclass instance without calling `__init__`. Newly added fields get their defaults."""
     kind, values = _class_and(data)
     if not is_dataclass(kind):
         raise LookupError(f"{type_name(kind)} is no longer a dataclass")
@@ -132,7 +134,7 @@ def load_dataclass(data: list[Any]) -> Any:
     declared = kind.__dataclass_fields__
     for name, value in (_defaults(kind, values) | values).items():
         if name in declared:
-            object.__setattr__(instance, name, value)  # a field may be a descriptor
+            object.__setattr__(instance, name, value)  # A field may be a descriptor.
         else:
             set_attribute(instance, name, value)
     return instance
@@ -165,7 +167,7 @@ def _importable(kind: type) -> str:
 
 
 def _class_and(data: list[Any]) -> tuple[Any, Any]:
-    """Split stored data into the class that it names, and the key of a member or the values of fields."""
+    """Split stored data into the class that it names and its content: a member's key or field values."""
     path, content = data
     if type(path) is not str or type(content) not in (str, int, dict):
         raise TypeError("expected the path of a class, and a member or fields")

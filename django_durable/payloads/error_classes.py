@@ -1,8 +1,9 @@
-"""Rebuilds a recorded error's class and the objects that it holds, without running code.
+"""Rebuilds a recorded error's class and the objects that the error holds, without running their code.
 
-A record describes an object as the copy module takes it apart. Whoever writes a record can name any class, so
-only plain containers, dataclasses, named tuples and the classes listed here get their own type back. Every
-other object becomes a StandIn, which has the object's data and none of its methods.
+A record describes an object in the form that the copy module reduces it to. Anyone who can write a record can
+name any class in it. Therefore, only plain containers, dataclasses, named tuples and the classes listed here
+are restored with their own type. Every other object becomes a StandIn, which has the object's data but none
+of its methods.
 """
 
 from __future__ import annotations
@@ -39,8 +40,8 @@ from django_durable.payloads.supported_types import EXACT
 
 # "obj" is the object on which an AttributeError occurred.
 NOT_STATE = {"__notes__", "__durable_traceback__", "__durable_message__", "__dict__", "__weakref__", "obj"}
-# To suggest a spelling, the traceback module imports the module that an ImportError names (Python 3.12), and
-# reads the file that a SyntaxError names (3.14), if these attributes are set.
+# If these attributes are set, the traceback module looks for a spelling to suggest. To do so, it imports the
+# module that an ImportError names (Python 3.12), or reads the file that a SyntaxError names (3.14).
 SUGGESTION_HINTS = {ImportError: "name_from", SyntaxError: "_metadata"}
 # Maps a module that creates its exception classes lazily to a function that makes it create them.
 MAKERS_OF_CLASSES: dict[str, Callable[[], None]] = {}
@@ -56,7 +57,8 @@ CONSTRUCTORS: dict[type, Callable[..., Any]] = {
         for kind in (IPv4Address, IPv4Interface, IPv4Network, IPv6Address, IPv6Interface, IPv6Network)
     },
     **{kind: kind for kind in (array, complex)},
-    Fraction: lambda numerator, denominator: Fraction(numerator, denominator),  # "1e999999999" takes hours
+    # Accept only the two-argument form, because Fraction("1e999999999") would take hours.
+    Fraction: lambda numerator, denominator: Fraction(numerator, denominator),
 }
 # Classes that only hold data and whose methods `except` blocks use, as in `error.response.json()`. They are
 # created empty, and filled by their own `__setstate__` if they have one.
@@ -91,7 +93,7 @@ WRAPPERS = {UserDict: dict, UserList: list}
 
 
 def bases_of(kind: type) -> Iterator[str]:
-    """Yield the paths of fallbacks for a class: the importable exceptions that it extends."""
+    """Yield the paths of the importable exceptions that a class extends, to be used as fallbacks."""
     for base in kind.__mro__[1:]:
         if issubclass(base, BaseException) and is_importable(base):
             yield path_of(base)
@@ -129,7 +131,7 @@ def _found(path: str, *, importing: bool) -> type[BaseException] | None:
 
 
 def _subclasses(kind: type) -> Iterator[type]:
-    """Yield all subclasses, including those in no module, such as botocore creates for each service."""
+    """Yield all subclasses, even those that no module contains, such as botocore's per-service errors."""
     each: type
     for each in type.__subclasses__(kind):
         yield each
@@ -165,7 +167,10 @@ def made(kind: type, args: tuple[Any, ...] = ()) -> Any:
 
 @dataclass
 class Parts:
-    """An object taken apart: the arguments of its class (`call`) or of `__new__`, and what fills it."""
+    """An object in reduced form: its construction arguments, its state and its members.
+
+    `new` holds the arguments for the class itself if `call` is true, and for `__new__` otherwise.
+    """
 
     path: str
     call: bool
@@ -177,15 +182,16 @@ class Parts:
 
 
 class StandIn:
-    """Replaces an object whose class a record may not instantiate. It has the same name, attributes and text.
+    """Stands in for an object whose class a record is not allowed to instantiate.
 
-    If the object was a kind of dict, list, string or number, so is its stand-in.
+    It has the same class name, attributes and string representation. If the original was a kind of dict,
+    list, string or number, so is the stand-in.
     """
 
-    __parts__: Parts  # to record it again as it was
+    __parts__: Parts  # kept so that the object can be recorded again unchanged
 
     def __getattr__(self, name: str) -> Any:
-        if isinstance(self, dict) and name in self:  # many API clients offer their keys as attributes
+        if isinstance(self, dict) and name in self:  # Many API clients expose their keys as attributes.
             return self[name]
         raise AttributeError(
             f"this {type(self).__name__} was restored from a recorded error and has no {name!r}, only stored "
@@ -230,7 +236,8 @@ def fill(value: Any, parts: Parts) -> None:
         value.__setstate__(parts.state)
         return
     attributes = _attributes(value, parts.state)
-    if type(value) in (ErrorDict, ErrorList):  # a record must not choose the templates that render them
+    # A record must not be able to choose the templates that render these objects.
+    if type(value) in (ErrorDict, ErrorList):
         attributes = {name: part for name, part in attributes.items() if not name.startswith("template_name")}
         attributes["renderer"] = get_default_renderer()
     for name, part in attributes.items():
@@ -244,14 +251,14 @@ def fill(value: Any, parts: Parts) -> None:
 
 
 def _wrapped(parts: Parts, attributes: dict[str, Any], base: type) -> Any:
-    """Return the members of an object that extends one of WRAPPERS; any other object has none."""
+    """Return the members of an object that extends one of WRAPPERS, or else an empty container."""
     kind, data = _find(parts.path), attributes.get("data")
     return data if kind is not None and issubclass(kind, (*WRAPPERS,)) and type(data) is base else base()
 
 
 def _find(path: str) -> type | None:
     if path in DATA_CLASSES:
-        with suppress(ImportError):  # without the library, the object becomes a stand-in
+        with suppress(ImportError):  # Without the library, the object becomes a stand-in.
             import_module(path.partition(":")[0])
     return find_class(path)
 
@@ -275,7 +282,8 @@ def _attributes(value: Any, state: Any) -> dict[str, Any]:
     if type(state) is list and is_dataclass(type(value)):  # a frozen dataclass with slots
         found = dict(zip((each.name for each in fields(value)), state, strict=True))
     else:
-        for part in state if type(state) is tuple else (state,):  # a tuple holds attributes and slots
+        # A tuple holds the attributes and the slots.
+        for part in state if type(state) is tuple else (state,):
             found |= part if type(part) in (dict, OrderedDict) else {}
     if type(found.get("__dict__")) is dict:
         found |= found.pop("__dict__")

@@ -24,9 +24,9 @@ SECRET = re.compile(r"authorization|cookie|token|secret|password|api.?key", re.I
 SECRET_HEADER = re.compile(r"[\w-]{0,40}(authorization|cookie|-token|api-key)", re.IGNORECASE)
 HIDDEN = "********"
 
-ARGUMENT = 16 * 1024  # characters of a text argument; a longer one loses its middle
-TEXT = 64 * 1024  # length of a nested string or bytes value; a longer one is shortened
-SHOWN = 2_000  # the longest str() or repr() of a held object that is stored
+ARGUMENT = 16 * 1024  # The maximum length of a string argument. The middle of a longer one is cut out.
+TEXT = 64 * 1024  # The maximum length of a nested string or bytes value. A longer one is shortened.
+SHOWN = 2_000  # the longest str() or repr() that is stored for an object that an error holds
 MOST_OBJECTS = 5_000
 DEEPEST = 40
 # A lock belongs to one process, so a restored object gets a new one.
@@ -64,10 +64,12 @@ REGISTERED: dict[str, Registered] = {}
 def register_exception(kind: type | str, dump: Callable[[Any], Any], load: Callable[[Any], Any]) -> None:
     """Record errors of this class and its subclasses as `dump(error)`, and rebuild them with `load`.
 
-    Use it for classes written in C or Rust that keep values where Python cannot set them, and for objects
-    that an error holds, which otherwise come back with their attributes but without their methods. `load`
-    gets stored data, so it must not trust it. To avoid importing a class, pass its path:
-    "package.module:Class".
+    Use this for classes written in C or Rust that keep their state where Python cannot set it. It also works
+    for objects that an error holds, which are otherwise restored with their attributes but without their
+    methods.
+
+    `load` receives data from the database and must not trust it. To avoid importing a class, pass its path
+    instead, as in "package.module:Class".
     """
     REGISTERED[kind if isinstance(kind, str) else path_of(kind)] = Registered(dump, load)
 
@@ -76,11 +78,11 @@ LOST = object()
 
 
 class Unwritable(TypeError):
-    """No other process could rebuild the object: it is a socket, a generator or of an unimportable class."""
+    """No other process could rebuild the object, as with a socket, a generator or an unimportable class."""
 
 
 class ObjectWriter:
-    """Serializes one error into at most `budget` characters; `lost` names the omitted parts."""
+    """Serializes one error into at most `budget` characters. `lost` names the omitted parts."""
 
     def __init__(self, budget: int) -> None:
         self.budget = budget
@@ -91,7 +93,7 @@ class ObjectWriter:
         self._numbers: dict[int, int] = {}
 
     def write(self, value: Any, depth: int = 0) -> Any:
-        """Convert a value to JSON data; raise Unwritable, or any error from inspecting the value."""
+        """Convert a value to JSON data. Raise Unwritable, or whatever inspecting the value raises."""
         kind = type(value)
         if value is None or kind is bool:
             return value
@@ -117,28 +119,31 @@ class ObjectWriter:
     def _error(self, error: BaseException, depth: int) -> Data:
         written, state = self._begun(error, depth), attributes_of(error)
         if depth:
-            args = self._parts(error.args, depth)  # before the state, in the order of ObjectReader
+            # Write the arguments before the state, because ObjectReader reads them in that order.
+            args = self._parts(error.args, depth)
             return written | {"args": args, "state": {name: self._part(state[name], depth) for name in state}}
-        given = () if isinstance(error, BaseExceptionGroup) else error.args  # members are stored separately
+        # The members of a group are stored separately.
+        given = () if isinstance(error, BaseExceptionGroup) else error.args
         args = [self._argument(f"args[{index}]", value) for index, value in enumerate(given)]
         kept = {name: self._held(name, value) for name, value in state.items()}
         return written | {"args": args, "state": {name: one for name, one in kept.items() if one is not LOST}}
 
     def _argument(self, name: str, value: Any) -> Any:
-        """Serialize an argument, or a text in its place: `except` needs only the type of the error."""
+        """Serialize an argument, falling back to its repr. An `except` clause needs only the error's type."""
         if isinstance(value, str) and (len(value) > ARGUMENT or not _is_storable(value)):
             value = excerpt(value, ARGUMENT)
         written = self._held(name, value)
         return _text("".join(quoted(value, ARGUMENT))) if written is LOST else written
 
     def _held(self, name: str, value: Any) -> Any:
-        """Serialize an argument or attribute of the error; return LOST if it fails or is too large."""
+        """Serialize an argument or attribute of the error. Return LOST if that fails or it is too large."""
         before, label = len(self._objects), f"{name} ({type_name(type(value))})"
         self._is_cut = False
         try:
-            written = _text(value) if type(value) is str else self.write(value, 1)  # never cut this string
+            # A string at this level bypasses write(), so that it is never shortened.
+            written = _text(value) if type(value) is str else self.write(value, 1)
             size = len(ENCODER.encode(written))
-        except Exception:  # the error must be recorded even if inspecting one of its values raises
+        except Exception:  # The error must be recorded even if inspecting one of its values raises.
             written, size = LOST, self.budget + 1
         if size > self.budget:
             self._forget(before)
@@ -149,7 +154,7 @@ class ObjectWriter:
         return written
 
     def _part(self, value: Any, depth: int) -> Any:
-        """Serialize a nested value, or a text in its place if that fails."""
+        """Serialize a nested value, falling back to its repr."""
         before = len(self._objects)
         try:
             return self.write(value, depth + 1)
@@ -181,7 +186,7 @@ class ObjectWriter:
             return {"lock": kind.__name__}
         try:
             return _text(value)
-        except Exception:  # not a supported type: take it apart as the copy module does
+        except Exception:  # The type is not supported, so reduce the object as the copy module does.
             if isinstance(value, BaseException):
                 return self._error(value, depth)
             reduced = value.__reduce_ex__(2)
@@ -200,7 +205,8 @@ class ObjectWriter:
         written["state"] = self._part(parts.state, depth)
         written["items"] = self._parts(parts.items, depth)
         written["pairs"] = self._pairs(parts.pairs, depth)
-        # A message often formats what the error holds directly. The text would reveal a masked credential.
+        # An error's message often includes the objects that it holds directly, so store their str() and
+        # repr(). Don't do so after masking a credential, because those strings could reveal it.
         if depth == 1 and not self._has_masked:
             written["texts"] = parts.texts if isinstance(value, StandIn) else _texts_of(value)
         return written
@@ -225,14 +231,14 @@ class ObjectReader:
         return any(isinstance(each, StandIn) for each in self._objects)
 
     def error(self, written: Data, make: Callable[[], Any]) -> Any:
-        """Rebuild the outermost error; `make` creates the empty instance and so chooses its class."""
+        """Rebuild the outermost error. `make` creates the empty instance, and so determines its class."""
         error = self._filled(make(), written) if "class" in written else self.read(written)
         if not issubclass(type(error), BaseException):
             raise TypeError(f"the record holds a {type_name(type(error))}, not an error")
         return error
 
     def read(self, written: Any) -> Any:
-        """Rebuild a value; raise LookupError, TypeError or any error of a class that has changed."""
+        """Rebuild a value. Raise LookupError, TypeError, or whatever a class that has changed raises."""
         match written:
             case {"value": text}:
                 return from_json(text)
@@ -288,11 +294,11 @@ def _text(value: Any) -> Data:
 
 
 def _texts_of(value: Any) -> dict[str, str]:
-    """Return the results of str() and repr() for a stand-in, unless they only name the object's address."""
+    """Return the object's str() and repr() for its stand-in, omitting the defaults of `object`."""
     kind, texts = type(value), {}
     for name, show in (("str", str), ("repr", repr)):
         if getattr(kind, f"__{name}__") is not getattr(object, f"__{name}__"):
-            with suppress(Exception):  # the object is still worth recording
+            with suppress(Exception):  # The object is still worth recording.
                 texts[name] = legible(show(value))
     return {name: text for name, text in texts.items() if len(text) <= SHOWN}
 

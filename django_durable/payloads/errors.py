@@ -1,8 +1,10 @@
 """Stores errors: `describe` serializes one, `summary` reads it for display, and `restore` rebuilds it.
 
-`describe` accepts any exception, even one whose str() raises, that has ten megabytes, or whose class is local
-to a function. The error of a step is always raised as rebuilt from its record, even the first time, so that
-the `except` clauses of a workflow behave the same on replay.
+`describe` accepts any exception, even if its str() raises, it is ten megabytes in size, or its class is local
+to a function.
+
+A step's error is always rebuilt from its record before it is raised, even the first time. That way, a
+workflow's `except` clauses behave the same during a replay.
 """
 
 from __future__ import annotations
@@ -27,19 +29,20 @@ from django_durable.payloads.error_state import Data, ObjectReader, ObjectWriter
 from django_durable.payloads.supported_types import Codec, add_codec
 from django_durable.payloads.values import ENCODER, from_json, storable
 
-# Sizes in characters; a longer text loses its middle.
+# The maximum lengths of a message and a traceback, in characters. The middle of a longer one is cut out.
 MESSAGE = 16 * 1024
 TRACEBACK = 64 * 1024
 NOTES = 50
-FRAMES = 200  # the innermost frames that are kept of each exception
-RELATIVES = 40  # causes, contexts and group members described with one error
+FRAMES = 200  # how many of each exception's innermost frames are kept
+RELATIVES = 40  # how many causes, contexts and group members are stored with one error
 DEPTH = 20  # the longest chain of causes that is kept
 SIZE_BUDGET = 512 * 1024  # for the arguments and attributes of an error and its relatives
-# The errors that StepRetriesExhausted lists get shorter texts, because each level of nesting is escaped once
-# more. Errors in a list within a list can be displayed, but not rebuilt.
+# The errors listed in a StepRetriesExhausted get lower length limits, because each level of nesting is
+# escaped once more. Errors in a list within a list can be displayed, but not rebuilt.
 LISTED_TEXT_DIVISOR = 8
 DEEPEST_LIST = 2
-INSIDE_OTHER_ERROR = -1  # there, a nested error is stored as an object, not as a record of its own
+# Inside any other error, a nested error is stored as an object, not as a record of its own.
+INSIDE_OTHER_ERROR = -1
 RECORDED_TRACEBACK = "__durable_traceback__"
 RECORDED_MESSAGE = "__durable_message__"  # set if str() of a restored error may differ from the original's
 
@@ -48,7 +51,7 @@ _listing: ContextVar[int] = ContextVar("django_durable_listing_errors", default=
 
 
 class Failure(NamedTuple):
-    """The readable parts of an error; `type` is the full name of its class."""
+    """The readable parts of an error. `type` is the full name of its class."""
 
     type: str
     message: str
@@ -56,7 +59,7 @@ class Failure(NamedTuple):
 
 
 def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> str:
-    """Serialize an error as text, and never raise. `beside` is plain JSON that is stored with it."""
+    """Serialize an error to a string, and never raise. `beside` is plain JSON data to store with it."""
     try:
         described = _Description(_listing.get())
         traceback = described.text(_traceback(error), TRACEBACK)
@@ -67,7 +70,10 @@ def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> s
 
 
 def summary(text: str) -> Failure:
-    """Return the readable parts of a recorded error, and never raise; other text becomes the message."""
+    """Return the readable parts of a recorded error, and never raise.
+
+    A string that is not a valid record is returned as the message.
+    """
     return _summed(_parsed(text))
 
 
@@ -78,16 +84,19 @@ def beside(text: str) -> Data:
 
 
 def restore(text: str, *, in_body: bool = False) -> BaseException:
-    """Rebuild a recorded error as its own type, or else as StepFailed. Never raises.
+    """Rebuild a recorded error with its original type if possible, or else as StepFailed. Never raise.
 
-    `in_body` is for a workflow body that may catch the error. Then its module is imported if needed, errors
-    such as SystemExit keep their type, and a missing class is replaced by one of the same name and base. An
-    attribute that could not be stored is absent, and such an argument becomes a string; a note names them.
+    Set `in_body` if a workflow body may catch the error. In that case, the error's module is imported if
+    needed, errors such as SystemExit keep their type, and a missing class is replaced by one with the same
+    name and bases.
+
+    An attribute that could not be stored is absent, and an argument that could not be stored becomes a
+    string. A note on the error lists both.
     """
     data = _parsed(text)
     try:
         return _revived(data, in_body=in_body)
-    except Exception:  # the record is damaged: report the parts that are readable
+    except Exception:  # The record is damaged, so report the parts that are readable.
         return StepFailed(*_summed(data))
 
 
@@ -125,10 +134,11 @@ class _Description:
     def of(self, error: BaseException, depth: int = 0) -> Data:
         self.left -= 1
         self.met.add(id(error))
-        # The error's own data comes first; related errors get the space that is left.
+        # The error's own data comes first. Related errors get the space that is left.
         own = self._members(error, depth) if isinstance(error, BaseExceptionGroup) else self._parts(error)
         return {
-            "type": path_of(type(error)),  # must be the first key: SQL statements expect it there
+            # This must be the first key, because SQL statements expect it there.
+            "type": path_of(type(error)),
             **own,
             "message": self.text(vars(error).get(RECORDED_MESSAGE) or text_of(error), MESSAGE),
             "notes": [self.text(note, MESSAGE) for note in _notes(error)],
@@ -157,7 +167,7 @@ class _Description:
         return self.of(error, depth + 1)
 
     def _members(self, group: BaseExceptionGroup[Any], depth: int) -> Data:
-        """Serialize an exception group; return nothing to rebuild it from if any member is omitted."""
+        """Serialize an exception group. If a member is omitted, return {} so that it is not rebuilt."""
         members = [self._relative(member, depth) for member in group.exceptions]
         if None in members:
             return {}
@@ -194,18 +204,18 @@ def _of_its_class(data: Data, *, in_body: bool) -> Any:
                 set_attribute(error, RECORDED_MESSAGE, f"{data['message']}")
             return error
         return _from_first_format(kind, data, group) if "args" in data or members else None
-    except Exception:  # the class has changed since; its record is still readable
+    except Exception:  # The class has changed since it was recorded, but the record is still readable.
         return None
 
 
 def _from_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
-    """Rebuild an error in the first release's format, with arguments and attributes as separate texts."""
+    """Rebuild an error from the first release's format, which stores arguments and attributes separately."""
     args = group or from_json(data["args"])
     if type(args) not in (list, tuple):
         raise TypeError("the arguments of an error must be a list")
     error = made(kind, tuple(args))
     native: Any = native_base(kind)
-    native.__init__(error, *args)  # which sets errno and the like
+    native.__init__(error, *args)  # This sets fields such as errno.
     if data.get("called"):
         _imitate_constructor(error, args, f"{data['message']}")
     for name, text in data["state"].items():
@@ -217,9 +227,10 @@ def _from_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
 
 
 def _imitate_constructor(error: Any, args: Sequence[Any], message: str) -> None:
-    """Fill an error that was recorded as the arguments of its constructor, which a record may not call.
+    """Populate an error that was recorded as its constructor's arguments, without calling the constructor.
 
-    Constructors usually keep each argument under the name of its parameter, and pass a message to the base.
+    A record is not allowed to run a constructor, so imitate what most of them do: store each argument under
+    the name of its parameter, and pass a message to the base class.
     """
     if isinstance(error, json.JSONDecodeError) and [*map(type, args)] == [str, str, int]:
         json.JSONDecodeError.__init__(error, *args)
@@ -290,7 +301,10 @@ def _minimal_record(error: BaseException, fault: Exception) -> str:
 
 
 def _parsed(text: str) -> Data:
-    """Parse a record, ensuring type, message and traceback; other text becomes an unknown error's message."""
+    """Parse a record into a dict that always has a type, a message and a traceback.
+
+    A string that is not a valid record becomes the message of an unknown error.
+    """
     try:
         data = json.loads(text)
     except (RecursionError, TypeError, ValueError):

@@ -1,11 +1,11 @@
-"""Decides which modules a stored name may import: the class of a value or an error, or the path of a task.
+"""Decides which modules may be imported for a stored name, such as a value's class or a task's path.
 
-Importing a module runs it, so a name from the database must not be able to pick a script. A module that is
-not loaded yet is imported only if
+Importing a module executes it, so a name from the database must not be able to select an arbitrary script. A
+module that is not loaded yet is imported only in one of these cases:
 
-* it is part of an installed app, or
-* its source defines the class or task in question. If the process does not use the module's top-level package
-  yet, the module and its parent packages must also consist of declarations only.
+* It is part of an installed app.
+* Its source defines the class or task in question. If the process has not loaded the module's top-level
+  package yet, the module and its parent packages must also contain only declarations.
 
 `__main__` modules are never imported.
 """
@@ -29,25 +29,25 @@ MAIN_GUARD = "__name__ == '__main__'"
 
 
 class ImportRefused(ImportError):
-    """The module exists, but a stored name may not import it."""
+    """The module exists, but it may not be imported for a stored name."""
 
 
 def find_stored(module_name: str, qualname: str) -> object:
     """Return the object that a stored name refers to, or None if its module has no such object.
 
-    Raises ModuleNotFoundError, ImportRefused, or whatever the module raises when it is imported.
+    Raise ModuleNotFoundError, ImportRefused, or whatever the module raises when it is imported.
     """
     if module_name not in sys.modules and not _may_import(module_name, qualname.partition(".")[0]):
         raise ImportRefused(
             f"stored data may not import {module_name!r} to find {qualname!r}; "
             "import the module at startup, for example in the workflows.py of an app"
         )
-    import_module(module_name)  # waits if another thread is still importing it
+    import_module(module_name)  # This waits if another thread is still importing the module.
     return find_loaded(module_name, qualname)
 
 
 def find_loaded(module_name: str, qualname: str) -> object:
-    """Return an object of a loaded module, or None. No `__getattr__` runs, and no lazy object is set up."""
+    """Return an object from a loaded module, or None, without triggering `__getattr__` or lazy objects."""
     found: object = sys.modules.get(module_name)
     for name in qualname.split("."):
         if not issubclass(type(found), ModuleType | type):
@@ -65,7 +65,7 @@ def _may_import(module_name: str, name: str) -> bool:
     if any(f"{module_name}.".startswith(f"{app.name}.") for app in apps.app_configs.values()):
         return True
     trees = [_parse(spec) for spec in _find_specs(parts)]
-    if module_name in sys.modules:  # another thread has imported it meanwhile
+    if module_name in sys.modules:  # Another thread has imported it in the meantime.
         return True
     if trees[-1] is None or not _defines(trees[-1], name):
         return False
@@ -91,7 +91,7 @@ def _find_specs(parts: list[str]) -> Iterator[ModuleSpec]:
 
 
 def _parse(spec: ModuleSpec) -> ast.Module | None:
-    """Parse the code that importing a module would run; return None if its source is not available."""
+    """Parse the code that importing a module would run. Return None if its source is not available."""
     if spec.loader is None:  # a folder without __init__.py
         return ast.Module([], [])
     source = spec.loader.get_source(spec.name) if hasattr(spec.loader, "get_source") else None
@@ -127,7 +127,7 @@ def _defines(module: ast.Module, name: str) -> bool:
 
 
 def _only_declares(module: ast.Module) -> bool:
-    """Return whether a module is free of the statements with which scripts do their work."""
+    """Return whether a module has none of the top-level statements that are typical of scripts."""
     return not any(
         isinstance(statement, ast.For | ast.While | ast.With)
         or (isinstance(statement, ast.Expr) and not isinstance(statement.value, ast.Constant))

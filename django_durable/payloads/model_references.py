@@ -1,8 +1,8 @@
-"""Stores model instances as references; the row is read again at its first use.
+"""Stores model instances as references, so that the row is fetched again when it is first used.
 
-An instance is stored as its model label, primary key and database alias. It comes back as a `Reference`,
-which fetches the current row on first access. Code on an event loop cannot query during attribute access,
-which has no await, so for such code the row is fetched when the payload is decoded.
+An instance is stored as its model label, primary key and database alias. It is restored as a `Reference`,
+which fetches the current row on first access. Attribute access cannot be awaited, so code on an event loop
+cannot run that query. For such code, the row is fetched when the payload is decoded.
 """
 
 from __future__ import annotations
@@ -25,13 +25,13 @@ from django_durable.payloads.supported_types import Codec, add_codec
 
 LookUp = Callable[[], object]
 
-MARK = '"model'  # the start of the tag of every model reference, also in recorded errors
+MARK = '"model'  # The tag of every model reference starts with this, even inside a recorded error.
 
 _made: ContextVar[list[LookUp] | None] = ContextVar("durable_late_values", default=None)
 
 
 def may_hold(text: str | None) -> bool:
-    """Return whether decoding this text may create or fetch a model reference; false positives occur."""
+    """Return whether decoding `text` may create or fetch a model reference. False positives are possible."""
     return text is not None and MARK in text
 
 
@@ -62,14 +62,14 @@ else:
 
 
 class Reference(Lazy):
-    """A model instance that is fetched at first use, which raises ReferenceLost if the row was deleted."""
+    """A model instance that is fetched on first use. That raises ReferenceLost if the row was deleted."""
 
     def __init__(self, label: str, key: Any, using: str) -> None:
         super().__init__(lambda: _fetch(label, key, using))
         self.__dict__["_reference"] = (label, key, using)
 
     def look_up(self) -> None:
-        """Fetch the row now; if it is missing, raise ReferenceLost only at first use."""
+        """Fetch the row now. If it is missing, defer ReferenceLost until the instance is first used."""
         try:
             self._setup()
         except ReferenceLost as lost:
@@ -77,11 +77,11 @@ class Reference(Lazy):
 
 
 def register() -> None:
-    """Register the codecs for model instances, and for lazy and safe strings; safe to call again."""
+    """Register the codecs for model instances, lazy strings and safe strings. This is idempotent."""
     add_codec(Codec("model", models.Model, _dump_instance, _load_reference, (list,)))
     add_codec(Codec("model.lazy", SimpleLazyObject, _dump_lazy, _load_reference, (list,)))
     add_codec(Codec("text.safe", SafeString, str.__str__, mark_safe, (str,)))
-    # A lazy string is stored in the language that is active, and may turn out to be a safe one.
+    # A lazy string is stored in the active language. It may evaluate to a safe string.
     add_codec(Codec("text.lazy", Promise, str, str, (str, SafeString)))
 
 

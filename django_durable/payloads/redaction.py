@@ -1,7 +1,7 @@
-"""Decides which payloads people may see, by DURABLE["REDACT"].
+"""Applies DURABLE["REDACT"], which decides what people may see of a payload.
 
-Redaction affects only the display. It changes neither stored data nor the arguments, results and errors that
-code receives.
+Redaction affects only what is displayed. It changes neither the stored data nor the arguments, results and
+errors that code receives.
 """
 
 from __future__ import annotations
@@ -22,9 +22,9 @@ def redacts() -> bool:
 
 
 def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> Any:
-    """Redact a stored plain JSON value for display; hide all of it if the project's function raises.
+    """Redact a stored plain JSON value for display. Hide all of it if the project's function raises.
 
-    `what` is "input", "output" or "error", of the run or of one step.
+    `what` is "input", "output" or "error". The value belongs to `step` if that is given, or else to the run.
     """
     path = settings().redact
     if path is None:
@@ -36,7 +36,7 @@ def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> A
 
 
 def redacted_failure(failure: Failure, workflow: str, step: str | None = None) -> Failure:
-    """Redact an error's message and traceback, passed as one dict; its type is always shown."""
+    """Redact an error's message and traceback, passing them as one dict. The type is always shown."""
     if not redacts():
         return failure
     texts = {"message": failure.message, "traceback": failure.traceback}

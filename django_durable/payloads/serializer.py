@@ -1,10 +1,11 @@
-"""Serializes arguments and results, each row with the serializer that it names.
+"""Serializes arguments and results. Each row names the serializer that wrote it.
 
-`json_serializer` is the default and restores each value with its type: JSON's own types, and by tag
-datetime, date, time, timedelta, Decimal, UUID, bytes, bytearray, tuple, set, frozenset, enum members,
-dataclass instances, named tuples and what `register_codec` adds. Values are kept, identities are not:
-an object that is referenced twice comes back as two. In JSON written by another program, an object with the
-key "$" is such a tagged value.
+The default, `json_serializer`, restores each value with its original type. Besides JSON's own types, it
+supports datetime, date, time, timedelta, Decimal, UUID, bytes, bytearray, tuple, set, frozenset, enum
+members, dataclass instances, named tuples and the types added by `register_codec`. These are stored with a
+tag. Any object with the key "$" is read as a tagged value, even in JSON that another program wrote.
+
+Identity is not preserved: an object that is referenced twice is restored as two objects.
 """
 
 from __future__ import annotations
@@ -34,10 +35,10 @@ CALL = {"args", "kwargs"}
 
 
 class Serializer(Protocol):
-    """Turns values into text without NUL or lone surrogates.
+    """Converts values to strings that contain no NUL characters or lone surrogates, and back.
 
-    `tag` is stored beside the text and chooses its reader. `where` names the value in errors.
-    The arguments of a call are given as `{"args": [...], "kwargs": {...}}`.
+    `tag` is stored with the string and selects the serializer that reads it. `where` names the value in error
+    messages. The arguments of a call are passed as `{"args": [...], "kwargs": {...}}`.
     """
 
     @property
@@ -63,12 +64,12 @@ json_serializer = JsonSerializer()
 
 
 def encode(value: Any, where: str, tag: str) -> str:
-    """Serialize a value; raise NotSerializable or PayloadTooLarge, both naming `where`."""
+    """Serialize a value, or raise NotSerializable or PayloadTooLarge with `where` in the message."""
     return _written(value, where, ROOT, by_tag(tag))
 
 
 def decode(text: str, tag: str) -> Any:
-    """Deserialize text with the serializer that `tag` names; raise PayloadUnreadable on failure."""
+    """Deserialize `text` with the serializer that `tag` names, or raise PayloadUnreadable."""
     serializer = by_tag(tag)
     try:
         return serializer.loads(text)
@@ -79,7 +80,7 @@ def decode(text: str, tag: str) -> Any:
 
 
 def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[str] = ()) -> str:
-    """Serialize a run's arguments; an error names the bad one, using `names` if it is positional."""
+    """Serialize a run's arguments. Errors name the invalid argument, using `names` if it is positional."""
     serializer = own()
     try:
         if serializer is json_serializer and (text := values.flat_call_to_json(args, kwargs)):
@@ -107,7 +108,7 @@ def decode_call(text: str, tag: str) -> tuple[tuple[Any, ...], dict[str, Any]]:
 
 
 def _written(value: Any, where: str, root: str, serializer: Serializer) -> str:
-    """Serialize a value and check its size; an error gives the path from `root` to the bad part."""
+    """Serialize a value and check its size. Errors give the path from `root` to the invalid part."""
     try:
         text = serializer.dumps(value, where)
     except NotSerializable as refusal:
@@ -156,12 +157,15 @@ def _unfit(where: str, serializer: Serializer, what: str) -> NotSerializable:
 
 
 def own() -> Serializer:
-    """The serializer that new rows are written with."""
+    """Return the serializer that new rows are written with."""
     return _imported(settings().serializer)
 
 
 def by_tag(tag: str) -> Serializer:
-    """The serializer that a row was written with; raises UnknownSerialization, which leaves the row alone."""
+    """Return the serializer that a row was written with.
+
+    Raise UnknownSerialization if this process lacks it. That error leaves the row untouched.
+    """
     if (configured := own()).tag == tag:
         return configured
     if tag == json_serializer.tag:
@@ -170,12 +174,12 @@ def by_tag(tag: str) -> Serializer:
 
 
 def is_plain(value: Any, tag: str) -> bool:
-    """Whether encoding the value runs no code of the project, so that an event loop may do it."""
+    """Return whether encoding the value runs no project code, and so is safe on an event loop."""
     return tag == json_serializer.tag and values.is_plain(value)
 
 
 def is_plain_text(text: str, tag: str) -> bool:
-    """Return whether decoding the text runs no code of the project, so that an event loop may do it."""
+    """Return whether decoding `text` runs no project code, and so is safe on an event loop."""
     return tag == json_serializer.tag and values.is_plain_text(text)
 
 

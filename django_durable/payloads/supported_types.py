@@ -1,8 +1,8 @@
-"""The types that are stored beside JSON's own, each under its tag; projects can register more.
+"""The types that can be stored in addition to JSON's own, each under its own tag.
 
-A subclass of a stored type is refused, never flattened: it would come back as another type. Enum members,
-dataclass instances and named tuples are stored by their class. `register_codec` adds a type and its
-subclasses.
+An instance of a subclass of a built-in supported type is rejected, because it would be restored as a
+different type. Enum members, dataclass instances and named tuples are stored with the path of their class.
+Projects can use `register_codec` to add a type together with its subclasses.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ StoredMoment = str | dict[str, str | int]
 
 
 def dump_moment(moment: datetime | time) -> StoredMoment:
-    """Return ISO 8601 text, or a dict that adds what the text cannot hold: a named zone or `fold`."""
+    """Return an ISO 8601 string, or a dict that adds what it cannot express: a named zone or `fold`."""
     added = _dump_zone(moment.tzinfo)
     if moment.fold:
         added["fold"] = moment.fold
@@ -63,7 +63,7 @@ def _dump_zone(zone: tzinfo | None) -> dict[str, str | int]:
 
 
 def _dump_fixed_zone(zone: timezone) -> dict[str, str | int]:
-    """Return what ISO text loses of a fixed zone: a custom name, or an offset with parts of a second."""
+    """Return what ISO 8601 loses of a fixed zone: a custom name, or an offset with fractional seconds."""
     offset = zone.utcoffset(None)
     name, usual = zone.tzname(None), timezone(offset).tzname(None)
     written: dict[str, str | int] = {"offset": offset // timedelta(microseconds=1)}
@@ -78,7 +78,7 @@ def _load(kind: type[Moment], data: dict[str, str | int]) -> Moment:
     written = kind.fromisoformat(str(data["iso"]))
     zone: tzinfo | None = written.tzinfo
     if "zone" in data:
-        zone = _load_zone(str(data["zone"]))  # keeps the wall-clock time, not the stored UTC offset
+        zone = _load_zone(str(data["zone"]))  # This keeps the wall-clock time, not the stored UTC offset.
     elif "offset" in data:
         offset = timedelta(microseconds=int(data["offset"]))
         zone = timezone(offset, str(data["name"])) if "name" in data else timezone(offset)
@@ -88,7 +88,7 @@ def _load(kind: type[Moment], data: dict[str, str | int]) -> Moment:
 def _load_zone(key: str) -> ZoneInfo:
     try:
         return ZoneInfo(key)
-    except OSError:  # the key names a folder, or is too long for a path
+    except OSError:  # The key names a directory, or is too long for a path.
         raise LookupError(f"there is no time zone {quoted(key)}") from None
 
 
@@ -97,7 +97,8 @@ class Codec(NamedTuple):
     type: type
     dump: Callable[[Any], Any]
     load: Callable[[Any], Any]
-    # The exact types that `load` accepts, if it would call methods of any other object. Empty means all.
+    # The exact types of stored data that `load` accepts. Set this if `load` would otherwise call methods of
+    # an arbitrary object. An empty tuple accepts any type.
     stored_as: tuple[builtins.type, ...] = ()
 
 
@@ -183,7 +184,7 @@ COLLECTIONS = (
     Codec("set", set, list, set, (list,)),
     Codec("frozenset", frozenset, list, frozenset, (list,)),
 )
-# Codecs for values of JSON's own types that JSON would change or refuse.
+# Codecs for values of JSON's own types that JSON would change or reject.
 BIG_INT = Codec("int", int, hex, _load_hexadecimal, (str,))
 NON_FINITE = Codec("float", float, _dump_non_finite, float, (str,))
 SPLIT_TEXT = Codec("str", str, list, "".join, (list,))
@@ -192,10 +193,10 @@ ENUM = Codec("enum", Enum, classes.dump_enum, classes.load_enum, (list,))
 DATACLASS = Codec("dataclass", object, classes.dump_dataclass, classes.load_dataclass, (list,))
 NAMEDTUPLE = Codec("namedtuple", tuple, classes.dump_namedtuple, classes.load_namedtuple, (list,))
 
-# freezegun substitutes these classes in tests; they are read back as the real types.
+# freezegun substitutes these classes in tests. They are read back as the real types.
 STAND_INS = {"freezegun.api:FakeDatetime": datetime, "freezegun.api:FakeDate": date}
 EXACT: dict[type, Codec] = {codec.type: codec for codec in (*LEAVES, *COLLECTIONS)}
 FAMILIES: dict[type, Codec] = {}
-# The tags of types that need no class of the project.
+# The tags of the types that don't depend on any of the project's classes.
 PLAIN_TAGS = {codec.tag: codec for codec in (*EXACT.values(), BIG_INT, NON_FINITE, SPLIT_TEXT, PAIRS)}
 BY_TAG: dict[str, Codec] = PLAIN_TAGS | {codec.tag: codec for codec in (ENUM, DATACLASS, NAMEDTUPLE)}

@@ -1,6 +1,7 @@
-"""Registers errors of well-known packages whose state Python can neither copy nor set.
+"""Registers the errors of well-known packages whose state Python can neither copy nor set.
 
-Loading this module imports none of them: a process that records such an error has loaded its package.
+This module does not import those packages up front. A process that records such an error has already loaded
+its package.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ class ErrorLog(list[SimpleNamespace]):
 
 
 def _exactly(kind: type, value: Any) -> Any:
-    """Check the type of stored data before using it: any other object would have its methods called."""
+    """Check the type of stored data before using it, so that no method of an arbitrary object is called."""
     if type(value) is not kind:
         raise TypeError(f"expected a {kind.__name__}")
     return value
@@ -68,7 +69,7 @@ def _read_type_checker(name: str) -> Any:
 
 
 def _write_response(error: Any) -> tuple[Any, ...]:
-    """Store a urllib HTTPError, which is an open response: read the start of its body and put it back."""
+    """Store a urllib HTTPError. It is an open response, so read the start of its body and put that back."""
     try:
         body = error.file.read(TEXT)
     except Exception:

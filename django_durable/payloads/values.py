@@ -1,11 +1,11 @@
 """Converts any storable value to JSON that PostgreSQL can store, and back.
 
-A value that JSON has no type for becomes `{"$": tag, "v": data}`. So does a dict with the key "$" or a
-non-string key, whose data is its pairs. The tree is built without recursion, so that too deep a value gives a
-clear error instead of a crash.
+A value that has no JSON type becomes `{"$": tag, "v": data}`. So does a dict that has the key "$" or a
+non-string key; its data is a list of its pairs. The tree is built without recursion, so a value that is
+nested too deeply causes a clear error instead of a crash.
 
-Values that pass `is_plain` go directly to json's C encoder. Other values, and those that the encoder refuses,
-are first converted by `to_tree`.
+Values that pass `is_plain` go directly to the json module's C encoder. Other values, and those that the
+encoder rejects, are first converted by `to_tree`.
 """
 
 from __future__ import annotations
@@ -74,13 +74,16 @@ def _for_subclass(base: type) -> str:
 MARK = "$"
 DATA = "v"
 ROOT = "value"
-# json's C code recurses once a level, within the interpreter's 1000 frames; half is left to its callers.
+# The json module's C code recurses once per level, and the interpreter allows 1000 frames. Half of them are
+# left for the callers.
 MAX_DEPTH = 500
-# A shared object is written once per reference, so a few of them could fill all memory. This limit is above
-# what 8 MiB of ordinary JSON hold. A container costs as much memory and time as several scalars.
+# A shared object is written once per reference, so a few nested ones could exhaust memory. This limit is
+# higher than the number of values in 8 MiB of ordinary JSON. A container counts as several values, because it
+# costs as much memory and time as several scalars.
 MAX_VALUES = 8_000_000
 CONTAINER = 8
-# The lowest limit that a Python process can set on the digits of an int, in bits: any process can read these.
+# A Python process can limit the number of digits that it parses as an int. An int with this many bits is
+# within the lowest possible limit, so any process can read it.
 SAFE_BITS = 2_126
 # JSON would read these two escaped surrogates back as one character.
 SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
@@ -91,7 +94,7 @@ UNREADABLE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueErro
 
 
 class ValueAtPath(NamedTuple):
-    """A value and its path: `label` extends the path of the parent `above`; `depth` is the JSON nesting."""
+    """A value and its path. `label` extends the path of the parent, `above`. `depth` is the JSON nesting."""
 
     value: Any
     above: ValueAtPath | None
@@ -116,7 +119,7 @@ class ValueAtPath(NamedTuple):
 
 
 def to_tree(value: Any) -> Any:
-    """Convert a value to JSON's own types; raise NotSerializable with an empty `where` on failure."""
+    """Convert a value to JSON's own types, or raise NotSerializable with an empty `where`."""
     return _Builder().build(value)
 
 
@@ -213,7 +216,7 @@ class _Builder:
 
 
 def from_object(written: dict[str, Any]) -> Any:
-    """Decode a JSON object that may be a tagged value; its members are already decoded."""
+    """Decode a JSON object that may be a tagged value. Its members are already decoded."""
     if MARK not in written:
         return written
     if written.keys() != {MARK, DATA}:
@@ -275,7 +278,7 @@ def _too_deep(place: ValueAtPath) -> NotSerializable:
 
 
 def _shown(key: object) -> str:
-    """Format a dict key for a path; call repr only on plain types, where it is harmless."""
+    """Format a dict key for a path. Call repr() only on plain types, where it is harmless."""
     if type(key) not in (str, int, float, bool, bytes):
         return f"<{type_name(type(key))}>"
     if type(key) is int and key.bit_length() > SAFE_BITS:
@@ -290,7 +293,8 @@ def _reason(error: Exception) -> str:
 
 SINGLE = SCALARS | {codec.type for codec in LEAVES}
 SURROGATE = re.compile("[\ud800-\udfff]")
-WRITTEN, ESCAPED = f'"{MARK}"', f"\\u{ord(MARK):04x}"  # another program may write the mark escaped
+# Another program may write the mark as an escape sequence.
+WRITTEN, ESCAPED = f'"{MARK}"', f"\\u{ord(MARK):04x}"
 
 # No circular reference reaches the encoder, because `is_plain` and `to_tree` limit the depth.
 ENCODER = json.JSONEncoder(
@@ -301,17 +305,17 @@ PLAIN_DECODER = json.JSONDecoder()
 
 
 def to_json(value: Any) -> str:
-    """Serialize a value as JSON text; raise NotSerializable with an empty `where` on failure."""
-    if value is None:  # the most frequent result
+    """Serialize a value to a JSON string, or raise NotSerializable with an empty `where`."""
+    if value is None:  # This is the most common result.
         return "null"
-    if type(value) is int and value.bit_length() < 64:  # primary keys and counts are frequent too
+    if type(value) is int and value.bit_length() < 64:  # Primary keys and counts are common too.
         return str(value)
     text = _encode_plain(value) if is_plain(value) else None
     return text if text is not None else storable(_encode_tree(value))
 
 
 def flat_call_to_json(args: tuple[Any, ...], kwargs: dict[str, Any]) -> str | None:
-    """Serialize the arguments of a call if none is a container, as is usual; otherwise return None."""
+    """Serialize a call's arguments if none is a container, which is the usual case. Otherwise return None."""
     if kwargs and (MARK in kwargs or not TEXT.issuperset(map(type, kwargs))):
         return None
     is_flat = SINGLE.issuperset(map(type, (*args, *kwargs.values())))
@@ -319,7 +323,7 @@ def flat_call_to_json(args: tuple[Any, ...], kwargs: dict[str, Any]) -> str | No
 
 
 def from_json(text: str) -> Any:
-    """Deserialize JSON text; raise PayloadUnreadable on failure."""
+    """Deserialize a JSON string, or raise PayloadUnreadable."""
     if text == "null":
         return None
     try:
@@ -350,7 +354,7 @@ def _encode_plain(value: Any) -> str | None:
     if text.isascii():
         return text
     try:
-        text.encode("utf-8")  # far quicker than a search
+        text.encode("utf-8")  # This is much faster than searching for surrogates.
     except UnicodeEncodeError:
         return None if SURROGATE_PAIR.search(text) else storable(text)
     return text
@@ -367,7 +371,7 @@ def _encode_tree(value: Any) -> str:
 
 
 def is_plain(value: Any) -> bool:
-    """Return whether the encoder can take the value unconverted; checks exact types, level by level."""
+    """Return whether the encoder can take the value as it is, by checking exact types level by level."""
     if type(value) in SINGLE:
         return True
     level, seen = [value], 0
