@@ -1,6 +1,7 @@
-"""Tools for the tests of a project that uses workflows. They work inside Django's plain TestCase.
+"""Tools for testing a project's workflows. They work inside Django's plain TestCase.
 
-Each is imported on first use: pytest loads the plugin of this package before there are settings.
+Each tool is imported on first use, because pytest loads this package's plugin before the settings are
+configured.
 """
 
 from __future__ import annotations

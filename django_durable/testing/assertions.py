@@ -16,7 +16,7 @@ NOT_BEGUN = (Status.DELAYED, Status.ENQUEUED)
 
 
 class Enqueued(NamedTuple):
-    """A run that has not begun, and its arguments."""
+    """A run that has not started yet, and its arguments."""
 
     id: str
     name: str
@@ -25,7 +25,10 @@ class Enqueued(NamedTuple):
 
 
 def enqueued(workflow: Any = None, *, queue: str | None = None) -> list[Enqueued]:
-    """Return the delayed and queued runs in enqueue order, optionally of one workflow (or name) or queue."""
+    """Return the delayed and queued runs, in the order in which they were enqueued.
+
+    Pass a workflow (or its name) or a queue to filter them.
+    """
     rows = WorkflowStatus.objects.filter(status__in=NOT_BEGUN)
     if workflow is not None:
         rows = rows.filter(name=_name(workflow))
@@ -39,10 +42,10 @@ def enqueued(workflow: Any = None, *, queue: str | None = None) -> list[Enqueued
 
 
 def assert_enqueued(workflow: Any, *args: Any, **kwargs: Any) -> Enqueued:
-    """Assert that a run with exactly these arguments waits to start, and return the first match.
+    """Assert that a run with exactly these arguments is waiting to start, and return the first match.
 
-    For a workflow that is registered here, positional, keyword and default arguments compare as equal.
-    The arguments of a task are compared as they were written.
+    If the workflow is registered in this process, it does not matter whether an argument was passed by
+    position, passed by keyword or left at its default. A task's arguments must match as they were written.
     """
     found = enqueued(workflow)
     wanted = _call(workflow, args, kwargs)
@@ -56,7 +59,7 @@ def assert_enqueued(workflow: Any, *args: Any, **kwargs: Any) -> Enqueued:
 
 
 def assert_not_enqueued(workflow: Any) -> None:
-    """Assert that no run of the workflow waits to start."""
+    """Assert that no run of the workflow is waiting to start."""
     found = enqueued(workflow)
     if found:
         raise AssertionError(f"{len(found)} runs of {_name(workflow)!r} are enqueued: {found!r}")
@@ -66,12 +69,12 @@ def _call(workflow: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     try:
         declaration = getattr(workflow, "declaration", None) or workflows.get(_name(workflow))
         return declaration.arguments(args, kwargs)
-    except (UnknownWorkflow, TypeError):  # not registered, or the arguments do not fit
+    except (UnknownWorkflow, TypeError):  # The workflow is not registered, or the arguments don't match.
         return args, kwargs
 
 
 def _name(workflow: Any) -> str:
-    """Return the name that the runs of a workflow or task have. A task's own `name` lacks its module."""
+    """Return the name that a workflow's or task's runs have. A task's own `name` omits its module."""
     if isinstance(workflow, str):
         return workflow
     return str(getattr(workflow, "module_path", None) or workflow.name)

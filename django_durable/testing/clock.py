@@ -1,4 +1,4 @@
-"""Simulates the passing of time by moving stored timestamps; the real clock does not change."""
+"""Simulates the passage of time by shifting stored timestamps. The real clock does not change."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ TIMERS = ["durable.sleep", "durable.recv.timer", "durable.get_event.timer", "dur
 def shift(by: timedelta | float) -> None:
     """Advance time for all runs: delays, debounces, sleeps, timeouts, deadlines and rate windows.
 
-    Leases of workers do not move: a run that is claimed stays claimed.
+    Workers' leases are not affected, so a claimed run stays claimed.
     """
     length = given_duration("by", by)
     for statement in ("update_run_times", "update_step_times", "update_start_times"):
@@ -27,7 +27,7 @@ def shift(by: timedelta | float) -> None:
 
 
 class Clock:
-    """The clock that `freeze()` yields; `shift()` advances it."""
+    """The clock that `freeze()` yields. Call `shift()` to advance it."""
 
     def shift(self, by: timedelta | float) -> None:
         shift(by)
@@ -35,7 +35,7 @@ class Clock:
 
 @contextmanager
 def freeze() -> Iterator[Clock]:
-    """Suspend a run at every wait in the block, even a short one, so that the test can shift the clock."""
+    """Suspend runs at every wait inside the block, however short, so that the test can shift the clock."""
     current = dict(getattr(django_settings, "DURABLE", {}))
     with override_settings(DURABLE={**current, "SUSPEND_AFTER": 0.0}):
         yield Clock()

@@ -31,15 +31,17 @@ MOST_EXECUTIONS = 10_000
 
 
 class EndlessDrain(AssertionError):
-    """Runs kept becoming ready; a workflow that enqueues itself never lets a drain end."""
+    """A drain did not finish because runs kept becoming ready, as when a workflow enqueues itself."""
 
 
 def drain(*queues: str, most: int = MOST_EXECUTIONS) -> int:
     """Execute runs until none is ready, and return the number of executions.
 
-    Runs that wait for a later time stay: see `shift`. Limits, versions and pauses apply as for a worker.
-    Missing declared queues are created. Raises InvalidOption for an unknown queue, EndlessDrain after `most`
-    executions, and InsideTransaction inside any atomic() but the TestCase's own.
+    Runs that are waiting for a later time are left alone; use `shift()` to make them due. Limits, versions
+    and pauses apply as they do for a worker. Declared queues are created if they are missing.
+
+    Raise InvalidOption for an unknown queue, EndlessDrain after more than `most` executions, and
+    InsideTransaction inside any atomic() block other than the TestCase's own.
     """
     databases = routing.visible()
     for using in databases:
@@ -47,7 +49,7 @@ def drain(*queues: str, most: int = MOST_EXECUTIONS) -> int:
         make_missing(using)
     _refuse_unknown(queues, databases)
     executions = 0
-    while True:  # a step in one database may make runs ready in another
+    while True:  # A step in one database may make runs ready in another.
         before = executions
         for using in databases:
             executions = _drain_database(using, queues, executions, most)
@@ -61,7 +63,7 @@ def _drain_database(using: str, queues: tuple[str, ...], executions: int, most: 
         claimer, runner = Claimer(executor, using), Runner(DirectRecorder(using), using)
         while runs := _ready(claimer, queues, using):
             for run in runs:
-                copy_context().run(runner.run, run)  # isolate context variables, as a worker does
+                copy_context().run(runner.run, run)  # Isolate context variables, as a worker does.
             executions += len(runs)
             _take_back(executor, using)
             if executions > most:

@@ -26,9 +26,10 @@ class Hits:
 
 @contextmanager
 def fail_step(step: Any, error: Error, *, times: int = 1) -> Iterator[Hits]:
-    """Within the block the next `times` attempts of the step (or its name) raise `error` instead.
+    """Make the next `times` attempts of a step raise `error` instead of executing, within the block.
 
-    Raises AssertionError at the end of the block if none did.
+    `step` is a step or its name. Raise AssertionError at the end of the block if the error was never
+    injected.
     """
     with _interrupting(_name(step), "before", times, lambda: error) as hits:
         yield hits
@@ -36,10 +37,11 @@ def fail_step(step: Any, error: Error, *, times: int = 1) -> Iterator[Hits]:
 
 @contextmanager
 def crash_at(step: Any, *, when: Literal["before", "after"] = "before", times: int = 1) -> Iterator[Hits]:
-    """Within the block the worker dies at the step: before its body, or after it and before its record.
+    """Simulate a worker crash at a step, within the block.
 
-    `drain` goes on as another worker would: it takes the run over and replays it. Raises AssertionError at
-    the end of the block if none died.
+    The crash happens either before the step executes, or after it executes but before its result is recorded.
+    `drain()` then recovers the run and replays it, as another worker would. Raise AssertionError at the end
+    of the block if no crash happened.
     """
     if when not in MOMENTS:
         raise InvalidOption(f"when must be one of {MOMENTS}; it is {quoted(when)}")
@@ -83,7 +85,7 @@ def _interrupting(name: str, when: str, times: int, error: Callable[[], Error | 
 
 
 def _name(step: Any) -> str:
-    made = step.func if isinstance(step, partial) else step  # unwrap a step that is bound to an instance
+    made = step.func if isinstance(step, partial) else step  # Unwrap a step that is bound to an instance.
     if isinstance(made, Step):
         return made.name
     if not isinstance(step, str):
