@@ -1,1 +1,1 @@
-"""Which waiting run is next: limits, priority and fairness as pure rules, without a database."""
+"""The rules that decide which queued run is next: limits, priority and fairness. They need no database."""

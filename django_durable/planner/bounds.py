@@ -1,14 +1,15 @@
 """Tracks how far a queue was read, and whether an unread run could change the plan.
 
-A *bucket* of a row is its limit key, partition or group. While windows are read, an unread row stands after
-the cursor, or after the position from which one of its buckets was excluded. Once the directory lists every
-group, an unread row stands after the position noted for its group, or after the position from which its limit
-key was excluded.
+A *bucket* of a row is its limit key, partition or group. While windows are read, an unread row lies after the
+cursor, or after the position from which one of its buckets was excluded. Once the directory lists every
+group, an unread row lies after the position recorded for its group, or after the position from which its
+limit key was excluded.
 
-Turns increase. Write each turn of a ranking as (rank, load of its group before the turn, line of its row).
-Capacity only shrinks during a ranking: a row without capacity never regains it, and a rank is finished once
-none of its rows has any. Of two turns at one rank, the second row either had capacity at the first turn and
-lost, or follows a row of its own group with more load. So each triple is greater than the one before.
+Turns increase. A *ranking* (see `ordering`) gives turns to the rows read so far. Write each turn as (rank,
+load of its group before the turn, line of its row). Capacity only shrinks during a ranking: a row without
+capacity never regains it, and a rank is finished once none of its rows has any. Of two turns at one rank, the
+second row either had capacity at the first turn and lost, or follows a row of its own group with more load.
+So each triple is greater than the one before.
 
 One more row. Add an unread row u of group g at the position (rank, line). Nothing changes until u takes a
 turn. It takes turn i if it has capacity then and (rank, load of g then, line) < turn i. At one rank, a
@@ -16,11 +17,12 @@ group's rows get their turns in queue order, so let `load` count g's runs in fli
 before `line` (Ranking.load). Up to the last of these turns, all turns are smaller than (rank, load, line).
 From then until g's next turn, which is greater, g's load is `load`. So the first turn that u can take is the
 first one greater than (rank, load, line), which a bisection finds (Ranking.turn_at). A row further back has
-no smaller load or position, and so no earlier turn: one test at a position covers all rows after it.
+neither a smaller load nor a smaller position, so it cannot get an earlier turn. One test at a position
+therefore covers all rows after it.
 
-Capacity. A bucket *closes* at the turn that fills it. u has capacity at turn i if all its buckets close
-later. The slots and the queue's capacity are buckets of every row. If they stay open, the plan is not full,
-and u can also take the turn after the last. So the whole test is
+Capacity. A bucket *closes* at the turn that fills it. The row u has capacity at turn i if all its buckets
+close later. The slots and the queue's capacity are buckets of every row. If they stay open, the plan is not
+full, and u can also take the turn after the last. So the whole test is
 
     turn_at(load, position) < closing(buckets of u)
 
@@ -46,21 +48,21 @@ cursor, says what later reads can exclude:
 
 Rechecking. All this holds only for the plan so far. If rows have two keys, a new row may take a limit key's
 last capacity from a planned row, whose partition then opens again; the plan may even get shorter. A row held
-by a peer uses no capacity of this worker, a row that is gone uses none at all, and a recount can change any
-capacity. So before a plan is final, each excluded bucket is tested again at the position from which it was
-excluded (`failing`). If its rows could win, the exclusion is lifted and a new pass reads from that position.
-The last pass excludes only buckets that are full from the start, so the number of passes is bounded; only a
-recount can add one.
+by another claim uses no capacity of this worker, a row that is gone uses none at all, and a recount can
+change any capacity. So before a plan is final, each excluded bucket is tested again at the position from
+which it was excluded (`failing`). If its rows could win, the exclusion is lifted and a new pass reads from
+that position. The last pass excludes only buckets that are full from the start, so the number of passes is
+bounded; only a recount can add one.
 
-Held rows. A row with capacity in all its buckets takes its turn whether or not a peer holds it. Only after
-that does it matter that a held row counts toward no limit of this worker. So a plan is right up to the first
-held row that is not known as held, and rows without a turn do not matter: it is enough to lock the planned
-rows.
+Held rows. A row with capacity in all its buckets takes its turn whether or not another claim holds it. A held
+row counts toward no limit of this worker, but that affects only later turns. So a plan is correct up to the
+first held row that is not yet known to be held, and rows without a turn do not matter. It is therefore enough
+to lock the planned rows.
 
-The directory lists every group, with a position before which none of its rows is unread. From then on each
-group is tested with its own load, capacity and position, and only the next rows of groups that pass are read.
-So a plan becomes final without reading the whole queue even if every key is full, the only group is long, or
-all groups have runs in flight.
+The directory. A complete directory lists every group, with a position before which none of its rows is
+unread. From then on each group is tested with its own load, capacity and position, and only the next rows of
+groups that pass are read. So a plan becomes final without reading the whole queue even if every key is full,
+the only group is long, or all groups have runs in flight.
 """
 
 from __future__ import annotations
@@ -84,7 +86,7 @@ AFTER_ALL = (END[0] - 1, 0, 0)  # sorts after the turn of any row, but before EN
 
 
 class Exclusions(NamedTuple):
-    """Buckets to leave out of a read, by name; the partition None is all rows without one."""
+    """The names of the buckets to exclude from a read. The partition None stands for rows without one."""
 
     keys: list[str]
     partitions: list[str | None]
@@ -110,7 +112,8 @@ class LeftOut(NamedTuple):
 class ReadProgress:
     """Tracks the cursor of one claim and the buckets that its reads exclude.
 
-    `full` holds the buckets that are full from the start, `left_out` those that the plan so far rules out.
+    `full` holds the buckets that are full from the start. `left_out` holds those that the current plan rules
+    out.
     """
 
     __slots__ = ("_positions", "cursor", "full", "left_out", "passes", "unread")
@@ -157,12 +160,12 @@ class ReadProgress:
             self.unread[group] = max(self.unread[group], rows[-1].position)
 
     def leave_out(self, names: Exclusions) -> None:
-        """Exclude buckets from the cursor on; one that is already excluded keeps its position."""
+        """Exclude buckets, starting at the cursor. A bucket that is already excluded keeps its position."""
         for left_out, new in zip(self.left_out.by_kind, names.by_kind, strict=True):
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
     def recount(self, full: FullAtStart) -> None:
-        """Update the full buckets; one that regained capacity stays excluded while the plan allows."""
+        """Update the full buckets. One that regained capacity stays excluded until the plan needs it."""
         self._exclude_full(self.full.keys, self.left_out.keys, full.keys.keys())
         if self.unread is None:
             self._exclude_full(self.full.partitions, self.left_out.partitions, full.partitions.keys())
@@ -248,7 +251,7 @@ class Contender(NamedTuple):
 
 
 class BusyGroups(NamedTuple):
-    """The groups with runs in flight, the busiest first. Negated loads ascend, as bisect needs."""
+    """The groups with runs in flight, busiest first. Loads are negated, as bisect needs ascending order."""
 
     negated: list[int]
     groups: list[str]
@@ -273,7 +276,10 @@ def key_may_win(ranking: Ranking, key: str, behind: Position) -> bool:
 
 
 def partition_may_win(ranking: Ranking, partition: str | None, behind: Position) -> bool:
-    """Return whether a later row of this partition could change the plan; None holds many groups."""
+    """Return whether a row of this partition after this position could change the plan.
+
+    A named partition is one group, whereas the null partition holds many.
+    """
     if partition is not None:
         return group_may_win(ranking, "p:" + partition, behind)
     return behind != END and ranking.turn_at(0, behind) < ranking.ledger.closing(None, None)
@@ -312,7 +318,7 @@ def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> E
 
 
 def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contender]:
-    """List the groups whose next unread row, behind the position given, could change the plan; best first."""
+    """Return the groups whose next unread row could change the plan, best first."""
     last = ranking.turns[-1] if ranking.is_full and ranking.turns else AFTER_ALL
     closing, loads, own = ranking.ledger.closing_of, ranking.loads, ranking.groups
     found = []
@@ -320,7 +326,8 @@ def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contend
         rank, line = behind
         load = loads.get(group, 0)
         if (rank, load, line) > last:
-            continue  # its own turns would only add to its load and move it further back
+            # Counting the group's own turns would only add to its load and move it further back.
+            continue
         if group in own:
             load = ranking.load(group, behind)
         closes = closing(group)

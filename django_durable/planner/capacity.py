@@ -8,22 +8,23 @@ from dataclasses import dataclass, field
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-# (rank, line): where a row stands in the line of its queue; smaller is nearer the head.
+# A row's (rank, line) in its queue. A smaller position is nearer the front.
 Position = tuple[int, int]
 
-# These lie beyond every rank of a smallint priority, but still fit an SQL integer in a row comparison.
+# These positions lie outside the range of a smallint priority, but still fit an SQL integer in a row
+# comparison.
 HEAD: Position = (-(1 << 30), 0)
 END: Position = (1 << 30, 0)
 
-# The prefixes of group names; each must be two characters long.
+# The prefixes of group names. Each must be two characters long.
 PARTITION, LIMIT_KEY = "p:", "k:"
 
-# Stands for infinity: a turn that no ranking reaches, or a capacity that no ranking fills.
+# A stand-in for infinity: a turn that no ranking reaches, or a capacity that no ranking fills.
 NEVER = sys.maxsize
 
 
 class Candidate(NamedTuple):
-    """One row of a window: `rank` is the negated priority, `line` its unique number within the queue."""
+    """A queued run. `rank` is its negated priority, and `line` is its unique number within the queue."""
 
     id: str
     rank: int
@@ -41,7 +42,7 @@ class Candidate(NamedTuple):
 
 
 def group_of(partition: str | None, limit_key: str | None) -> str:
-    """Return the name of a row's fairness group; the prefix tells partition 'a' from limit key 'a'."""
+    """Return the name of a row's fairness group. The prefix distinguishes partitions from limit keys."""
     if partition is not None:
         return PARTITION + partition
     return "" if limit_key is None else LIMIT_KEY + limit_key
@@ -85,7 +86,7 @@ class CapacityLeft:
     """Tracks the capacity left under each limit while a ranking gives out turns.
 
     `closed` and the `closed_…` mappings hold the turn at which a limit became full: 0 if it was full from the
-    start, absent or NEVER if it is not full yet. The `filled_…` lists name the limits that this ranking
+    start, and absent or NEVER if it is not full yet. The `filled_…` lists name the limits that this ranking
     filled.
     """
 
@@ -127,7 +128,7 @@ class CapacityLeft:
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first
 
     def closing_of(self, group: str) -> int:
-        """Return the first turn at which a limit on the whole group was full; called for every group."""
+        """Return the first turn at which a limit on the whole group was full. This runs for every group."""
         if group[:2] == LIMIT_KEY and not self.is_partitioned:
             closes = self.closed_keys.get(group[2:], NEVER)
             return closes if closes < self.closed else self.closed
@@ -145,7 +146,11 @@ class CapacityLeft:
         return self.is_partitioned and self.partition_closing(partition) != NEVER
 
     def spend(self, partition: str | None, key: str | None, held: bool) -> None:
-        """Use capacity for one turn. A row held by a peer runs elsewhere, so it uses no worker limit."""
+        """Use up the capacity for one turn.
+
+        A row that another claim holds will run on another worker, so it doesn't count toward the limits of
+        this one.
+        """
         self.turn += 1
         self.queue -= 1
         if not held:
@@ -195,13 +200,13 @@ class PartitionCapacity(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class FreeCapacity:
-    """The capacity that a claim starts with: each limit minus its usage, where less than 1 means full.
+    """The capacity that a claim starts with: each limit minus its usage. A value below 1 means full.
 
     * `slots`: the smaller of this worker's free slots and what worker_concurrency still allows.
-    * `queue`: the smaller of what the queue's concurrency and rate limits allow; None without such limits.
-    * `keys`: the capacity of each limit key that has a `Limit` row; other keys are unlimited.
-    * `partition`: the capacity of an idle partition, used for any that `partitions` does not list, including
-      the null partition; None if the queue has no partition limits.
+    * `queue`: the smaller of what the queue's concurrency and rate limits allow, or None if it has neither.
+    * `keys`: the capacity of each limit key that has a `Limit` row. Other keys are unlimited.
+    * `partition`: the capacity of an idle partition, or None if the queue has no partition limits. It applies
+      to every partition that `partitions` does not list, including the null partition.
     """
 
     slots: int

@@ -1,27 +1,28 @@
 """The cursors that a worker keeps for a queue, so that it need not read claimed rows again.
 
-Each group and rank that may have queued rows has a *cursor*. No live row of that group and rank stands at or
-before it, except new arrivals that the next poll returns. A plain queue is kept as one group.
+Each group and rank that may have queued rows has a *cursor*. No live row of that group and rank lies at or
+before it, except new arrivals that the next poll returns. A queue without limits or fairness is treated as
+one group.
 
 No row can be missed. Let S be the snapshot of the last poll, and R any live row.
 
 * If R is not visible in S, the next poll returns it and moves its cursor back before it.
 * If R is visible in S, a poll or a full pass has returned it and set a cursor before it. A cursor advances
   only to just before the first row that was *seen* live and not claimed, or else to the last row seen. Reads
-  take no locks, so they see a row that a peer has claimed but not committed. The cursor stays before that
-  row, so the peer's rollback needs no repair. A cursor is dropped only when a read reached the end of its
-  group and rank, and all rows seen were claimed.
+  take no locks, so they still see a row that another worker has claimed but not committed. The cursor stays
+  before that row, so nothing needs repair if that claim rolls back. A cursor is dropped only when a read
+  reached the end of its group and rank, and all rows seen were claimed.
 
 A row gets a new transaction id each time it enters the queue. So a row that returns to its old position is
 not visible in S, and the next poll returns it.
 
 Hence a row before a cursor, or in a group and rank without one, is always a row that the next poll returns.
-While polls are exact and follow each other without a gap on one connection, a full pass finds nothing new. It
-is needed only
+While polls are exact and follow each other without a gap on one connection, a full pass over the queue finds
+nothing new. It is needed only:
 
 * if there are no cursors: at the start, for a new queue, and after a reconnect, a pause, or a server restart
   that a pooler hides;
-* if a queue was kept as one group, and groups now matter;
+* if a queue was treated as one group, and groups now matter;
 * to find rows that break these rules: rows restored or edited by hand, and rows skipped for their version
   until the version of this process became the newest.
 """
@@ -35,7 +36,9 @@ from typing import NamedTuple
 from django_durable.planner.capacity import END, Candidate, Position
 
 WHOLE_QUEUE = ""
-FEWEST = 2  # rows to read after a cursor; a single row would say nothing about the queue beyond it
+# The minimum number of rows to read after a cursor. A single row would say nothing about the rest of the
+# queue.
+FEWEST = 2
 
 
 class Arrival(NamedTuple):
@@ -57,9 +60,10 @@ class Cursor(NamedTuple):
 
 
 class QueueCursors:
-    """The cursors of one queue: a full pass builds them, and polls and claims move them.
+    """The cursors of one queue. A full pass builds them, and polls and claims move them.
 
-    Without `by_group` the queue is one group, which is enough if neither fairness nor limits can skip a row.
+    Without `by_group`, the queue is treated as one group. That is enough if neither fairness nor limits can
+    make a claim skip a row.
     """
 
     __slots__ = ("_cursors", "_in_order", "by_group", "fair")
@@ -101,8 +105,8 @@ class QueueCursors:
     ) -> tuple[list[Cursor], Position]:
         """Return the cursors for reading the rows after a position, and the position up to which they reach.
 
-        These are all cursors before `after` and the first `most` beyond it. The first reads `size` rows.
-        Later ones read fewer and fewer, because their rows stand further back.
+        The result has all cursors before `after` and the first `most` beyond it. The first cursor reads
+        `size` rows. Later ones read progressively fewer, because their rows are further back in the queue.
         """
         cursors: list[Cursor] = []
         rank, line = after
@@ -123,7 +127,8 @@ class QueueCursors:
         """Advance a cursor, given the rows that a committed claim saw after it and the ids it took."""
         ranks = self._cursors.get(cursor.group)
         if ranks is None or ranks.get(cursor.rank) != cursor.line:
-            return  # a new arrival moved it back, or an earlier read of this claim advanced it
+            # A new arrival has moved the cursor back, or an earlier read of this claim has advanced it.
+            return
         left = next((row for row in seen if row.id not in taken), None)
         if left is not None:
             self._set(cursor.group, cursor.rank, left.line - 1)

@@ -11,7 +11,8 @@ from typing import NamedTuple
 from django_durable.core.durations import LONGEST_DURATION, in_words
 from django_durable.planner.capacity import NEVER, FreeCapacity, PartitionCapacity
 
-SEPARATOR = "\x1f"  # refused in identifiers, so joined names cannot be mistaken for each other
+# Identifiers may not contain this character, so joined names are unambiguous.
+SEPARATOR = "\x1f"
 
 
 class ScopeLimits(NamedTuple):
@@ -30,7 +31,8 @@ class ScopeLimits(NamedTuple):
 class QueueLimits(NamedTuple):
     """The limits and flags in a queue's row; None means no limit.
 
-    This is the one list of limits: SQL columns, constraints and the admin follow it. Flags come last.
+    This is the only list of the limits. The SQL columns, the constraints and the admin all follow it. The
+    flags must come last.
     """
 
     concurrency: int | None = None
@@ -55,7 +57,7 @@ class QueueLimits(NamedTuple):
 
     @property
     def has_fleet_budget(self) -> bool:
-        """Whether the queue has a limit over all workers, which is counted under a lock on its row."""
+        """Whether the queue has a limit that all workers share, which is counted under a lock on its row."""
         fleet = (self.concurrency, self.rate_limit, self.partition_concurrency, self.partition_rate_limit)
         return any(limit is not None for limit in fleet)
 
@@ -107,7 +109,7 @@ _of_partition = attrgetter(*(f"partition_{name}" for name in ScopeLimits._fields
 
 
 class KeyCapacity(NamedTuple):
-    """What the limit of one key still allows, and whether its starts are counted."""
+    """The remaining capacity of a limit key, and whether its starts count toward a rate limit."""
 
     free: int
     counts_starts: bool
@@ -128,9 +130,10 @@ FULL_PARTITION = PartitionCapacity(0, 0)
 
 @dataclass(slots=True)
 class Usage:
-    """What is in use when a claim is planned; starts are those within the sliding window.
+    """The usage of the limits when a claim is planned. Only starts within the sliding window count.
 
-    `partitions` and `keys` hold those that the claim has met; `busy` counts runs in flight by group.
+    `partitions` and `keys` have only those that the claim has seen. `busy` counts the runs in flight by
+    group.
     """
 
     queue: ScopeUsage = NOTHING
@@ -173,7 +176,7 @@ def _least(*counts: int | None) -> int | None:
 
 
 def queue_bucket(queue: str) -> str:
-    """The name under which the starts of a queue's rate are counted."""
+    """Return the name of the bucket in which a queue's starts are counted for its rate limit."""
     return SEPARATOR.join(("queue", queue))
 
 
@@ -209,7 +212,7 @@ def start_buckets(
 def rates_by_bucket(
     queue: str, limits: QueueLimits, partitions: Iterable[str | None], *, of_queue: bool
 ) -> list[tuple[str, Rate]]:
-    """Return the rate limits of these partitions, and that `of_queue`, each with its bucket."""
+    """Return a (bucket, rate limit) pair for each of the partitions, and for the queue if `of_queue`."""
     rates = [(queue_bucket(queue), limits.of_queue.rate)] if of_queue else []
     rates += [(partition_bucket(queue, name), limits.of_partition.rate) for name in partitions]
     return [(bucket, rate) for bucket, rate in rates if rate is not None]
@@ -217,7 +220,7 @@ def rates_by_bucket(
 
 MICROSECOND = timedelta(microseconds=1)
 Faults = dict[str, str]
-WITHIN = (  # pairs of limits: the first must not exceed the second
+WITHIN = (  # In each pair, the first limit must not exceed the second.
     ("worker_concurrency", "concurrency"),
     ("partition_concurrency", "concurrency"),
     ("partition_worker_concurrency", "concurrency"),
@@ -236,7 +239,7 @@ class Rate(NamedTuple):
         return f"{self.limit} in {in_words(self.period)}"
 
     def is_above(self, other: Rate) -> bool:
-        """Return whether this rate is higher; integers keep equal rates with different periods equal."""
+        """Return whether this rate is higher than the other. Integer arithmetic avoids rounding errors."""
         return self.limit * (other.period // MICROSECOND) > other.limit * (self.period // MICROSECOND)
 
 

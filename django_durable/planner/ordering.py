@@ -1,14 +1,16 @@
 """Decides which run is next, and finds the limits that stopped a claim.
 
-A subqueue holds the rows of one group at one rank, in queue order; in default order, each rank has only one.
-For each rank, the subqueues' first rows are kept sorted by (load before the claim, line). A sorted list is a
-heap, so a ranking starts from a shallow copy. Rows whose limits are full from the start are in no subqueue.
+A *subqueue* holds the rows of one group at one rank, in queue order. In default order, as opposed to fair
+order, each rank has only one subqueue. For each rank, the subqueues' first rows are kept sorted by (load
+before the claim, line). A sorted list is a heap, so a ranking starts from a shallow copy. Rows whose limits
+are full from the start are in no subqueue.
 
-Each turn goes to the highest priority that has a row with capacity under all its limits. There, the group
-with the lowest load takes its first such row; ties go to the group whose row stands first. A group's load is
-TURN for each of its runs in flight in the queue, and for each of its turns in this claim at this priority.
-HAD_ITS_TURN is added if an earlier claim served the group in the current round, so many small claims are as
-fair as one large claim. In default order every load is 0, which leaves the queue order.
+Each turn goes to the highest priority that has a row with capacity under all its limits. Within that
+priority, the group with the lowest load takes its first such row. Ties go to the group whose row comes first
+in the queue. A group's load is TURN for each of its runs in flight in the queue, and for each of its turns in
+this claim at this priority. HAD_ITS_TURN is added if an earlier claim served the group in the current round,
+so many small claims are as fair as one large claim. In default order every load is 0, which leaves the queue
+order.
 """
 
 from __future__ import annotations
@@ -40,7 +42,8 @@ HAD_ITS_TURN = 1  # breaks ties between groups with equally many runs in flight
 
 _by_line = attrgetter("line")
 
-NAMED = 5  # a message names this many partitions or keys, and counts the rest
+# A message names this many partitions or keys, and gives only a count for the rest.
+NAMED = 5
 
 _by_place = attrgetter("rank", "line")
 
@@ -63,10 +66,14 @@ class RankedLine:
     def __init__(
         self, capacity: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
     ) -> None:
-        """`busy` counts runs in flight by group; `served` lists the groups that had their turn."""
+        """Create an empty line.
+
+        `busy` counts the runs in flight by group. `served` lists the groups that have had their turn.
+        """
         self.is_fair = is_fair
         self._served = served
-        self.rows: dict[str, Candidate | None] = {}  # None marks a removed row, so a second read ignores it
+        # None marks a removed row, so that the row is ignored if it is read again.
+        self.rows: dict[str, Candidate | None] = {}
         self.capacity, self.busy, self.full = capacity, busy, FullAtStart.in_(capacity)
         self._arrange()
 
@@ -118,7 +125,7 @@ class RankedLine:
         self.loads = self._count_loads()
         self._subqueues: dict[tuple[int, str], Subqueue] = {}
         self._heads: dict[int, list[Head]] = {}
-        # subqueues that are not yet among the heads
+        # The subqueues that are not yet among the heads.
         self._opened: defaultdict[int, list[tuple[str, Subqueue]]] = defaultdict(list)
         self._stale: set[int] = set()  # ranks in which the first row of a subqueue may have changed
         self._position(row for row in self.rows.values() if row is not None)
@@ -159,7 +166,7 @@ class RankedLine:
             self._subqueues.pop(stand, None)
 
 
-# (rank, load before the turn, line): strictly growing from turn to turn, see `bounds`
+# A turn is (rank, load before the turn, line). Turns are strictly increasing, as `bounds` proves.
 Turn = tuple[int, int, int]
 
 
@@ -248,9 +255,10 @@ def _advance(heads: list[Head], load: int, subqueue: Subqueue, at: int) -> None:
 
 
 class StoppedBy(NamedTuple):
-    """The limits that stopped a plan; only `queue_ended` is set if it took every run with capacity to spare.
+    """The limits that stopped a plan.
 
-    `partitions` and `limit_keys` list the full ones that known rows are waiting for, in queue order.
+    If the plan took every run with capacity to spare, only `queue_ended` is set. `partitions` and
+    `limit_keys` list the full partitions and keys that known rows are waiting for, in queue order.
     """
 
     queue_ended: bool

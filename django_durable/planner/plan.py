@@ -1,4 +1,4 @@
-"""Plans a claim from a queue that is read in parts: which runs to take, and what to read next.
+"""Plans a claim while its queue is read in parts, deciding which runs to take and what to read next.
 
     planner = Planner(capacity, fair=queue.fair, busy=in_flight_by_group)
     while not planner.is_final:
@@ -14,10 +14,11 @@
             planner.taken(got), planner.held(held), planner.gone(gone)
     mark(planner.plan)
 
-The plan is exactly what a ranking of the whole queue would take (`bounds` proves it), given the free
-capacity, the busy groups and the rows found held or gone. It respects every limit, even before it is final.
-If rows have two keys (partition and limit key), a row found held or gone can push an already locked row out
-of the plan. So lock and mark in two statements, and mark only `plan`.
+The plan is exactly what a ranking of the whole queue would take (the proof is in `bounds`), given the free
+capacity, the busy groups and the rows that turned out to be *held* (locked by another transaction) or *gone*
+(no longer queued). It respects every limit, even before it is final. If rows have both a partition and a
+limit key, a held or gone row can push an already locked row out of the plan. The caller must therefore lock
+the rows and mark them as claimed in separate statements, and mark only those in `plan`.
 """
 
 from __future__ import annotations
@@ -71,7 +72,11 @@ class Planner:
         busy: Mapping[str, int] | None = None,
         served: Iterable[str] = (),
     ) -> None:
-        """`busy` counts runs in flight by group; `served` lists groups with a turn in earlier claims."""
+        """Start a plan with the given free capacity.
+
+        `busy` counts the runs in flight by group. `served` lists the groups that had a turn in earlier
+        claims.
+        """
         self._line = RankedLine(capacity, busy or {}, fair, served)
         self._reading = ReadProgress()
         self._reading.recount(self._line.full)
@@ -112,7 +117,7 @@ class Planner:
         self._ranking = None
 
     def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
-        """Replace the counts, after new keys were met or keys were recounted under their locks."""
+        """Replace the counts after new keys were found, or after keys were recounted under their locks."""
         line = self._line
         line.recount(capacity or line.capacity, line.busy if busy is None else busy)
         self._reading.recount(line.full)
@@ -120,11 +125,11 @@ class Planner:
         self._ranking = None
 
     def taken(self, ids: Iterable[str]) -> None:
-        """Note rows as locked by this claim."""
+        """Record that this claim has locked the rows."""
         self._taken.update(ids)
 
     def held(self, ids: Iterable[str]) -> None:
-        """Note rows as locked by another transaction: they keep their turn and are not planned."""
+        """Record that another transaction has locked the rows. They keep their turn but aren't planned."""
         self._held.update(ids)
         self._ranking = None
 
@@ -137,7 +142,7 @@ class Planner:
 
     @property
     def plan(self) -> list[Candidate]:
-        """The rows to claim among those read so far, in order; final once `is_final` is true."""
+        """The rows to claim among those read so far, in order. They can change until `is_final` is true."""
         return self._ranked().plan
 
     @property
@@ -153,9 +158,9 @@ class Planner:
 
     @property
     def cursor(self) -> Position:
-        """The position behind which the next window starts.
+        """The position after which the next window starts.
 
-        It moves back when rows left out must be read after all.
+        It moves back when rows that were excluded turn out to be needed.
         """
         self._ranked()
         self._requested_in_pass = self._reading.passes
@@ -163,7 +168,7 @@ class Planner:
 
     @property
     def window(self) -> int:
-        """How many rows to read next: each window is twice as large as the one before."""
+        """The number of rows to read next. Each window is twice as large as the one before."""
         return window_size(self._line.capacity.slots, self._windows)
 
     @property
@@ -187,7 +192,10 @@ class Planner:
 
     @property
     def next_groups(self) -> list[Seek]:
-        """The reads of groups that can still change the plan, best first; empty without a directory."""
+        """The reads for the groups that can still change the plan, best first.
+
+        The list is empty until the directory is complete.
+        """
         self._ranked()
         self._requested_in_pass = self._reading.passes
         unread = self._reading.unread or {}
@@ -196,7 +204,7 @@ class Planner:
 
     @property
     def stopped_by(self) -> StoppedBy:
-        """Every limit the plan ran into, as far as the queue was read."""
+        """The limits that stopped the plan, judging by the rows read so far."""
         ranking = self._ranked()
         reading = self._reading
         unread = [group for group, position in (reading.unread or {}).items() if position != END]
@@ -250,7 +258,10 @@ class Planner:
         return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:
-        """Return how many rows of a group to read: twice its share of slots, none too late for a turn."""
+        """Return how many rows of a group to read.
+
+        This is twice the group's share of the slots, but no more rows than could still get a turn.
+        """
         slots = max(self._line.capacity.slots, 1)
         share = min(slots, -(-2 * slots // groups))
         ranking = self._ranked()
