@@ -1,1 +1,1 @@
-"""How a worker takes waiting runs from its queues, and why a run is not taken."""
+"""Claims queued runs for a worker, within the limits of their queues, partitions and keys."""

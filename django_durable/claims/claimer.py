@@ -1,9 +1,9 @@
 """Polls for queues with work, and claims runs from them for a worker.
 
-Concurrent claims plan the same rows, so all but one waste their work: four in five, with ten workers on
-limited keys. After such contention, the next claims wait for their peers in order of arrival, before they
-read or lock anything (see `Contention`). No limit or row depends on this wait, and a claim whose wait times
-out continues without it.
+Concurrent claims (*peers*) plan the same rows, so all but one waste their work. With ten workers on limited
+keys, four claims in five are wasted. After such contention, the next claims therefore wait for their peers,
+in order of arrival, before they read or lock anything (see `Contention`). The wait is only an optimization:
+no limit or row depends on it, and a claim whose wait times out continues without it.
 """
 
 from __future__ import annotations
@@ -38,15 +38,20 @@ from django_durable.instrumentation import instrument
 from django_durable.planner.limits import QueueLimits
 from django_durable.planner.ordering import StoppedBy
 
-WAITS_FOR = 1.0  # seconds after contention; then one claim tries again without waiting
-PEER_TIMEOUT = 0.5  # seconds; a longer wait means that a peer hangs or the server is overloaded
+# Claims wait for their peers for this many seconds after contention. Then one tries again without waiting.
+WAITS_FOR = 1.0
+# The seconds that a claim waits for its peers. A longer wait means that a peer hangs or the server is
+# overloaded.
+PEER_TIMEOUT = 0.5
 
-LONG = 2.0  # seconds; a claim of another worker holds a limit for some milliseconds
+# Warn when a limit has been locked for this many seconds. A claim normally holds it for milliseconds.
+LONG = 2.0
 
 Held = tuple[str, str]  # "queue" or "limit key", and its name
 TABLES = {"queue": "durable_queue", "limit key": "durable_limit"}
 
-USUAL_CLAIM_SIZE = 20  # a larger claim's time is scaled down to so many runs, or it would seem a slow read
+# The duration of a larger claim is scaled down to this many runs. Otherwise it would look like a slow read.
+USUAL_CLAIM_SIZE = 20
 
 
 __all__ = ["ClaimResult", "Claimer"]
@@ -62,12 +67,12 @@ class Contention:
         self._hurries_until: dict[str, float] = {}
 
     def waits(self, queue: str) -> bool:
-        """Whether the next claim from this queue should wait for its peers."""
+        """Return whether the next claim from this queue should wait for its peers."""
         now = time.monotonic()
         return self._hurries_until.get(queue, 0.0) <= now < self._waits_until.get(queue, 0.0)
 
     def met_peers(self, queue: str) -> None:
-        """Note that a claim found rows or limits held by others."""
+        """Record that a claim found rows or limits locked by others."""
         self._waits_until[queue] = time.monotonic() + WAITS_FOR
 
     def wait_timed_out(self, queue: str) -> None:
@@ -82,7 +87,7 @@ class LongLocks:
         self._since: dict[str, dict[Held, float]] = {}
 
     def note(self, queue: str, claims: ClaimResult) -> None:
-        """Record the locks that a claim met, and warn once about each limit that stays locked."""
+        """Record the locks that a claim ran into, and warn once about each limit that stays locked."""
         held: Set[Held] = {("limit key", key) for key in claims.held_keys}
         if claims.peer_at_work and claims.planner is None:
             held = {("queue", queue)}
@@ -94,7 +99,8 @@ class LongLocks:
         self._since[queue] = since = {each: known.get(each, now) for each in held}
         long = [each for each in held if now - since[each] > LONG]
         if long:
-            since.update(dict.fromkeys(long, float("inf")))  # do not warn again until it is unlocked
+            # Don't warn again until the limit has been unlocked.
+            since.update(dict.fromkeys(long, float("inf")))
             for each in long:
                 self._warn(each)
 
@@ -135,7 +141,7 @@ class Claimer:
 
     @identity.setter
     def identity(self, identity: WorkerIdentity) -> None:
-        """Set the identity; drop the cursors if runs that they skipped may now be allowed to start."""
+        """Set the identity. Drop the cursors if this worker may now start runs that they have skipped."""
         if identity.ready != self._identity.ready:
             self.cursors.forget()
         self._identity = identity
@@ -157,7 +163,7 @@ class Claimer:
     def unlimited_claim(self, queue: str, slots: int) -> UnlimitedClaim | None:
         """Prepare a claim of up to `slots` runs that can share a transaction with other writes.
 
-        Returns None if the queue may need a plan; use `claim` then.
+        Return None if the queue may need a plan; use `claim` then.
         """
         known = self.hints.limits.get(queue)
         is_limited = queue in self.hints.keyed or (known is not None and not known.is_plain)
@@ -184,13 +190,14 @@ class Claimer:
         found = woken | answer.in_line.keys() | answer.after_cursors
         with_work = [queue for queue in queues if queue in found]
         if any(self.hints.counts(queue) for queue in with_work):
-            self.numbers.refresh()  # if a refresh is due, do it now instead of during a claim
+            # If a refresh is due, do it now instead of during a claim.
+            self.numbers.refresh()
         return with_work
 
     def seconds_to_next_start(self, queue: str, stopped: StoppedBy, ago: float) -> float | None:
         """Return the seconds until the rate limit that stopped a claim allows a start.
 
-        The claim began `ago` seconds ago. Returns None if no rate limit stopped it.
+        The claim began `ago` seconds ago. Return None if no rate limit stopped it.
         """
         limits = self.hints.limits.get(queue, QueueLimits())
         return seconds_to_next_start(queue, limits, stopped, ago, self.using)
@@ -221,7 +228,8 @@ class Claimer:
         )
         stopwatch = Stopwatch()
         claims = attempt.take(slots)
-        if attempt.peer_timeout is None:  # otherwise the time includes the wait for peers
+        # The time is meaningful only if it includes no wait for peers.
+        if attempt.peer_timeout is None:
             note = self.cursors.note_front_read if cursor_reader is None else self.cursors.note_cursor_read
             note(queue, stopwatch.seconds / max(1.0, len(claims.runs) / USUAL_CLAIM_SIZE))
         if cursor_reader is not None:

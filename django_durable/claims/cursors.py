@@ -1,9 +1,9 @@
 """Decides when a claim may start at a cursor, and keeps the cursors valid.
 
 While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
-front reads them all. Cursors skip them. With CURSORS "auto", a queue gets cursors after several reads in a
-row took more than a few milliseconds, unless its full pass shows that they have nothing to skip. The setting
-can also force or forbid cursors.
+front reads them all. Cursors skip them. With CURSORS "auto", a queue gets cursors once several consecutive
+reads have taken more than a few milliseconds, unless a *full pass* over the queue shows that there is nothing
+to skip. The setting can also force or forbid cursors.
 
 To find runs that have arrived before a cursor, a query compares the transaction that enqueued a row with the
 snapshot of the last poll. So the next poll finds a row of any priority, even if it was committed late. One
@@ -34,26 +34,44 @@ from django_durable.planner.cursors import WHOLE_QUEUE, Arrival, QueueCursors
 from django_durable.planner.limits import QueueLimits
 
 ResultSets = Sequence[list[tuple[Any, ...]]]
-EXPECTED_ARRIVALS = 1000  # per poll; so few are read in index order whatever the statistics say
+# The arrivals expected per poll. With a limit this low, PostgreSQL reads in index order whatever its
+# statistics say.
+EXPECTED_ARRIVALS = 1000
 NO_LIMIT = 2**31 - 1
-DUMMY_IDS = (0,)  # a dummy id: with an empty list, PostgreSQL could choose any partial index
+# With an empty list, PostgreSQL could choose any partial index, so a dummy id is sent instead.
+DUMMY_IDS = (0,)
 
-SLOW_READ = 0.003  # seconds; cursors are worth their upkeep when a read takes longer
-MOST_CURSORS = 20_000  # cursors per queue; with more, one full pass takes a third of a second
-SLOW_READS = 3  # in a row, because a single slow read may be due to a busy machine
-BACKOFF_IF_NO_GAIN = 60.0  # seconds of back-off before cursors are tried again where they did not help
-BACKOFF_IF_NO_DEAD_ROWS = 600.0  # seconds, where reads were slow without dead rows, as on a distant server
-BACKOFF_IF_REJECTED = 600.0  # seconds, where the server rejected a statement
-OVERHEAD = 0.03  # the most seconds of a poll and a claim that planning and the network explain
-CLEARLY_SLOWER = 1.5  # a read from the front that is so many times slower than cursors were ends the back-off
-POLL_MAX_AGE = 0.02  # seconds for which the first claim after a poll can reuse its result
-JITTER = 0.25  # keeps workers from reading in step; only shortens the interval, so that it stays a bound
-FULL_PASS_FACTOR = 30  # multiplies the interval of full passes: polls find all rows but those edited by hand
+# Cursors are worth maintaining when a read takes longer than this many seconds.
+SLOW_READ = 0.003
+# The maximum number of cursors per queue. With more, one full pass takes a third of a second.
+MOST_CURSORS = 20_000
+# This many consecutive reads must be slow, because a single slow read may be due to a busy machine.
+SLOW_READS = 3
+# The seconds to wait before trying cursors again on a queue where they did not help.
+BACKOFF_IF_NO_GAIN = 60.0
+# The seconds to wait if reads were slow although there were no dead rows, as with a distant server.
+BACKOFF_IF_NO_DEAD_ROWS = 600.0
+# The seconds to wait if the server rejected a statement.
+BACKOFF_IF_REJECTED = 600.0
+# Query planning and the network can account for at most this many seconds of a poll and a claim.
+OVERHEAD = 0.03
+# The back-off ends early if reads from the front become this many times slower than cursors were.
+CLEARLY_SLOWER = 1.5
+# The first claim after a poll can reuse the poll's result for this many seconds.
+POLL_MAX_AGE = 0.02
+# Jitter keeps workers from making their full passes at the same time. It only ever shortens the interval, so
+# the interval remains an upper bound.
+JITTER = 0.25
+# The interval between full passes is multiplied by this factor, because polls find all rows except those that
+# were edited by hand.
+FULL_PASS_FACTOR = 30
 LASTING_ERRORS = frozenset({ErrorKind.BAD_STATEMENT, ErrorKind.BAD_VALUE})
 
 T = TypeVar("T")
 
-LONGEST_GIL_WAIT = 0.03  # seconds; so a slow query is noticed even in a process that is never idle
+# At most this many seconds are attributed to waiting for the GIL, so that a slow query is noticed even in a
+# process that is never idle.
+LONGEST_GIL_WAIT = 0.03
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -80,7 +98,8 @@ class NewArrivals:
         self.using = using
         self._queues: set[str] = set()
         self._seen: Snapshot | None = None
-        self._since = ""  # the server has lost no committed transaction since then
+        # A marker that changes whenever the server may have lost committed transactions.
+        self._since = ""
 
     def start(self, queue: str) -> None:
         """Start tracking the queue; call this before its full pass."""
@@ -99,7 +118,7 @@ class NewArrivals:
     def take(self, answers: ResultSets) -> list[Arrival] | None:
         """Return at least all new rows, given the results of `queries`, and advance the snapshot.
 
-        Returns None if the cursors are no longer valid: a server that crashed behind a pooler may have lost
+        Return None if the cursors are no longer valid. A server that crashed behind a pooler may have lost
         committed claims, which puts their rows back in the queue.
         """
         rows = answers[0]
@@ -129,7 +148,7 @@ class Cursors:
         self._due: dict[str, float] = {}
         self._choice = CursorChoice()
         self._connection: object = None
-        # the time of the last poll, for queues whose next claim may reuse it
+        # The time of the last poll, for each queue whose next claim may reuse it.
         self._polled_at: dict[str, float] = {}
         self._has_warned = False
 
@@ -153,7 +172,10 @@ class Cursors:
         return result
 
     def is_used_for(self, queue: str) -> bool:
-        """Return whether to read the queue from cursors; never in atomic(), whose writes polls miss."""
+        """Return whether to read the queue from cursors.
+
+        Cursors are never used inside atomic(), because polls miss the writes of their own transaction.
+        """
         return not connections[self.using].in_atomic_block and self._choice.includes(queue)
 
     def knows(self, queue: str) -> bool:
@@ -176,7 +198,8 @@ class Cursors:
     def note_poll(self, answers: ResultSets) -> set[str]:
         """Apply the results of `queries`; return the queues that may have rows or need a full pass.
 
-        A queue's first claim reuses this poll if it starts at once, and leaves later arrivals to the next.
+        If a queue's next claim starts immediately, it reuses this poll and leaves later arrivals to the claim
+        after it.
         """
         if self._cursors:
             arrivals = self.arrivals.take(answers)
@@ -188,9 +211,9 @@ class Cursors:
         return {queue for queue, known in self._cursors.items() if len(known) or self._is_due(queue)}
 
     def of_queue(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
-        """Return the queue's cursors, after a full pass if one is due; None to read from the front.
+        """Return the queue's cursors, after a full pass if one is due.
 
-        A paused queue gets an empty set of cursors.
+        Return None if the queue should be read from the front. A paused queue gets an empty set of cursors.
         """
         self._poll_unless_fresh(queue)
         by_group = limits.any_keys or not limits.is_plain
@@ -223,20 +246,21 @@ class Cursors:
             self._polled_at.pop(queue, None)
 
     def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
-        """Rebuild the cursors by reading the whole queue; `planner.cursors` says what this can find."""
+        """Rebuild the cursors by reading the whole queue. See `planner.cursors` for when this is needed."""
         self.arrivals.start(queue)
         try:
             with instrument("claim.full_pass", queue=queue) as facts:
                 found, seconds = self._read_whole_queue(queue, by_group)
                 facts["places"] = len(found)
         except BaseException:
-            self.forget(queue)  # or polls would keep using the snapshot above, even on a new connection
+            # Otherwise polls would keep using the snapshot taken above, even on a new connection.
+            self.forget(queue)
             raise
         if len(found) > MOST_CURSORS:
             self._choice.refuse(queue)
             self.forget(queue)
             return None
-        # cursors of groups also skip the runs that limits hold back
+        # Per-group cursors also skip the runs that limits hold back.
         skips_only_dead_rows = not (by_group and found)
         if skips_only_dead_rows and self._choice.note_full_pass(queue, seconds):
             self.forget(queue)
@@ -248,7 +272,8 @@ class Cursors:
     def _interval(self) -> float:
         """Return the seconds until the next full pass.
 
-        It is shorter with APP_VERSION: a row skipped for its version may fit later, and no poll reports that.
+        The interval is shorter if APP_VERSION is set, because a row that was skipped for its version may
+        become eligible later, and no poll reports that.
         """
         spared = FULL_PASS_FACTOR if settings().app_version is None else 1
         return settings().full_discovery_interval * spared * (1 - random.random() * JITTER)
@@ -287,14 +312,17 @@ class CursorChoice:
     """Decides which queues use cursors: those that are slow to read from the front, and faster with them."""
 
     def __init__(self) -> None:
-        # Times of consecutive slow reads, by queue and kind.
+        # The durations of consecutive slow reads, by queue and kind of read.
         self._slow: dict[tuple[str, str], list[float]] = {}
-        self._last: dict[str, dict[str, float]] = {}  # the last time of each kind of read from the front
-        self._front_seconds: dict[str, float] = {}  # the sum of these times when cursors were turned on
+        # The latest duration of each kind of read from the front, by queue.
+        self._last: dict[str, dict[str, float]] = {}
+        # The sum of those durations at the time when cursors were turned on.
+        self._front_seconds: dict[str, float] = {}
         self._worse: dict[str, int] = {}
         self._refused_until: dict[str, float] = {}
-        # The time of a claim with cursors when they were given up as slower, or of the reads from the front
-        # when they had nothing to skip. Clearly slower reads end the back-off.
+        # Reads that are clearly slower than this end the back-off. If cursors were dropped for being slower,
+        # it is the duration of a claim that used them. If they had nothing to skip, it is the duration of the
+        # reads from the front.
         self._seconds_to_exceed: dict[str, float] = {}
 
     def includes(self, queue: str) -> bool:
@@ -307,7 +335,7 @@ class CursorChoice:
         self._last.setdefault(queue, {})[what] = seconds
         costly = SLOW_READ
         if time.monotonic() < self._refused_until.get(queue, 0.0):
-            # dead rows pile up during the back-off, so cursors that were slower may soon be much faster
+            # Dead rows pile up during the back-off, so cursors that were slower may soon be much faster.
             costly = CLEARLY_SLOWER * self._seconds_to_exceed.get(queue, math.inf)
         if seconds <= costly:
             self._slow.pop((queue, what), None)
@@ -319,7 +347,10 @@ class CursorChoice:
             self._front_seconds[queue] = sum(self._last[queue].values())
 
     def note_cursor_read(self, queue: str, seconds: float) -> bool:
-        """Record a claim's time; return True if cursors stay slower than a poll and claim without them."""
+        """Record the duration of a claim that used cursors.
+
+        Return True if such claims are consistently slower than a poll and a claim without cursors.
+        """
         if settings().cursors != "auto" or seconds <= self._front_seconds.get(queue, seconds):
             self._worse.pop(queue, None)
             return False
@@ -333,8 +364,8 @@ class CursorChoice:
     def note_full_pass(self, queue: str, seconds: float) -> bool:
         """Record the server's time for a full pass; return True if there are too few dead rows to skip.
 
-        The reads were slow for another reason then, such as planning or the network. Cursors would only add
-        a round trip to each claim.
+        In that case the reads were slow for another reason, such as planning or the network, and cursors
+        would only add a round trip to each claim.
         """
         front_seconds = self._front_seconds.get(queue, SLOW_READ)
         if settings().cursors != "auto" or seconds > SLOW_READ or front_seconds > OVERHEAD:
@@ -351,7 +382,7 @@ class CursorChoice:
 
 
 class Stopwatch:
-    """Times queries without the work of this process's other threads, which hold the GIL meanwhile."""
+    """Times queries, excluding the time for which other threads of this process hold the GIL."""
 
     def __init__(self) -> None:
         self._began = time.monotonic()

@@ -11,7 +11,8 @@ from uuid import UUID
 from django_durable.conf import settings
 from django_durable.models import AppVersion
 
-# A token must be unique, not secret. uuid4() releases the GIL, so each claim would wait behind all slots.
+# A token must be unique, but need not be secret. uuid4() releases the GIL, which would make each claim wait
+# behind the threads of all slots.
 _tokens = random.Random()
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_tokens.seed)
@@ -21,8 +22,9 @@ if hasattr(os, "register_at_fork"):
 class WorkerIdentity:
     """The executor id and application version under which a worker claims runs.
 
-    A worker without a version claims any run. Any other claims runs of its own version, and also unversioned
-    runs if its version is the newest. Queued runs of the `skipped` workflows are left to other workers.
+    A worker without a version claims any run. A worker with a version claims runs of that version, and also
+    unversioned runs if its version is the newest. Queued runs of the `skipped` workflows are left to other
+    workers.
     """
 
     executor: UUID
@@ -46,7 +48,7 @@ class WorkerIdentity:
         return {"version": self.version, "newest": self.is_newest, "skipped": list(self.skipped) or None}
 
     def may_start(self, app_version: str | None) -> bool:
-        """Return whether this worker may start a run of this version, as SQL decides with `ready`."""
+        """Return whether this worker may start a run of this version. SQL does the same with `ready`."""
         return self.version is None or app_version == self.version or (app_version is None and self.is_newest)
 
     def new_claim(self) -> dict[str, Any]:

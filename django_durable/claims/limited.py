@@ -1,4 +1,8 @@
-"""Claims from a queue with limits or fair turns: plans, locks, counts again, takes."""
+"""Claims runs from a queue that has limits or is fair.
+
+Such a claim makes a plan, locks the limits that the plan uses, recounts them under the locks, and then takes
+the planned runs.
+"""
 
 from __future__ import annotations
 
@@ -23,8 +27,9 @@ from django_durable.planner.plan import Planner, Seek
 class FirstRead:
     """The results of the first round trip of a claim.
 
-    `limits` is None if a peer has locked the queue's row or the queue does not exist. `in_flight` has rows by
-    group for a fair queue, else one row of totals. `first` has the results of the reader's first statements.
+    `limits` is None if a peer has locked the queue's row or the queue does not exist. `in_flight` has the
+    counts by group for a fair queue, and one row of totals otherwise. `first` has the results of the reader's
+    first statements.
     """
 
     limits: QueueLimits | None
@@ -44,8 +49,8 @@ def open_queue(
     """Read the queue's limits and counts, then run the reader's `first` statements, in one round trip.
 
     The `known` limits decide what to lock and count; `counted` has the SQL parameters of the count. With
-    `peer_timeout`, it first waits up to that many seconds for peers, and raises OperationalError 55P03 on
-    timeout.
+    `peer_timeout`, first wait up to that many seconds for peers, and raise OperationalError (SQLSTATE 55P03)
+    if the wait times out.
     """
     counts = (
         "select_running_by_group"
@@ -73,11 +78,11 @@ def open_queue(
 
 @dataclass(frozen=True, slots=True)
 class ClaimResult:
-    """The runs that one claim took, in rank order, and the contention that it met.
+    """The runs that one claim took, in rank order, and the contention that it ran into.
 
-    * `peer_at_work`: peers have locked limits that it needed, such as `held_keys`, or get their capacity
-      first.
-    * `met_peers`: peers have locked limits or rows that it wanted.
+    * `peer_at_work`: peers have locked limits that the claim needed, such as `held_keys`, or the capacity of
+      those limits is reserved for peers.
+    * `met_peers`: peers have locked limits or rows that the claim wanted.
     * `leaves_woken`: a woken run is due, but this worker may not claim it now, or a peer just did.
     """
 
@@ -190,7 +195,7 @@ class LimitedClaim:
         self.planner.read(*window)
 
     def _walk(self) -> bool:
-        """Continue listing the queue's groups between windows; return whether the list is complete."""
+        """List more of the queue's groups between two windows. Return whether the list is complete."""
         directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
         if directory is None or not directory.complete:
             return False

@@ -10,7 +10,8 @@ from django_durable.claims.usage import UrgentElsewhere
 from django_durable.database import statements
 from django_durable.planner.limits import QueueLimits
 
-MOST_GROUPS = 1000  # a round ends at this many groups, because each claim reads all that are remembered
+# A round ends at this many groups, because every claim has to go through all remembered groups.
+MOST_GROUPS = 1000
 
 
 class ServedGroups:
@@ -30,16 +31,18 @@ class ServedGroups:
 
 
 class QueueHints:
-    """Cached hints about queues; each claim rereads what its safety depends on in its own transaction."""
+    """Cached hints about queues. A claim rereads, in its own transaction, whatever it needs to be correct."""
 
     def __init__(self, using: str) -> None:
         self.using = using
         self.limits: dict[str, QueueLimits] = {}
         self.elsewhere = UrgentElsewhere()
         self.served: dict[str, ServedGroups] = {}
-        self.yielded: set[str] = set()  # queues left to peers by the last claim
-        self.keyed: set[str] = set()  # queues whose last claim met limited keys
-        self.woken: set[str] | None = None  # None before the first poll: each claim then tries woken runs
+        self.yielded: set[str] = set()  # queues that the last claim left to peers
+        self.keyed: set[str] = set()  # queues whose last claim saw keys that have a limit
+        # The queues that have woken runs. This is None until the first poll, and every claim then looks for
+        # woken runs.
+        self.woken: set[str] | None = None
         self.wakes: dict[str, float] = {}  # seconds until each queue's next run wakes, as of the last poll
 
     def of(self, queue: str) -> QueueLimits | None:
@@ -83,9 +86,11 @@ class QueueHints:
 class PollResult(NamedTuple):
     """The result of one poll, by queue.
 
-    * `wakes`: seconds until the first waiting run wakes (0 or less if due), and until the first not yet due.
+    * `wakes`: seconds until the first waiting run wakes (0 or less if it is due), and until the first run
+      that is not yet due wakes.
     * `in_line`: the limits of the queues that were read from the front and have queued runs.
-    * `after_cursors`: the queues whose cursors show that they may have runs, or are not built yet.
+    * `after_cursors`: the queues that may have runs according to their cursors, or whose cursors are not
+      built yet.
     """
 
     wakes: Mapping[str, tuple[float, float | None]]

@@ -1,6 +1,6 @@
-"""Computes when a rate limit allows the next start, and counts or takes back starts outside of a claim.
+"""Computes when a rate limit allows the next start, and records or deletes starts outside of a claim.
 
-A claim itself counts starts in `usage`, together with the runs in flight.
+During a claim, `claims.usage` counts the starts together with the runs in flight.
 """
 
 from __future__ import annotations
@@ -16,7 +16,9 @@ from django_durable.models import Limit
 from django_durable.planner.limits import SEPARATOR, QueueLimits, limit_bucket, rates_by_bucket
 from django_durable.planner.ordering import StoppedBy
 
-MOST_CHECKED = 100  # partitions and keys, in queue order; the rest wait for the queue's interval
+# Only this many partitions and keys are checked, in queue order. The rest wait for the queue's polling
+# interval.
+MOST_CHECKED = 100
 
 
 def seconds_to_next_start(
@@ -59,7 +61,7 @@ def take_start(key: str, using: str) -> float | None:
 
 
 def uncount_starts(fences: Sequence[Fence], using: str) -> None:
-    """Delete the starts counted for these claims; call it first in the transaction that undoes them."""
+    """Delete the starts counted for these claims. Call this first in the transaction that undoes them."""
     if fences:
         params = {
             "ids": [fence.workflow_id for fence in fences],

@@ -1,13 +1,14 @@
 """Reads queued runs without locking them, from the front or from the cursors.
 
-From the front, a claim alternates between windows, which scan a bounded number of rows, and a walk, which
+From the front, a claim alternates between *windows*, which scan a bounded number of rows, and a *walk*, which
 lists a bounded number of groups per step. Both bounds grow at the same rate. So a claim costs at most a few
 times as much as the cheaper of the two: skipping rows or listing all groups.
 
 With cursors and in default order, the first cursors give the next rows, window by window. Excluded groups
 cost nothing, because their cursors are skipped in memory. So the cost depends on the runs claimed and the
 groups met, not on the total number of groups. In fair order, a group further back may come first, so all
-groups are compared: at once if there are few, else after windows that cost as much as the comparison.
+groups must be compared. If there are few groups, this happens immediately. Otherwise it happens once the
+windows have cost as much as the comparison would.
 """
 
 from __future__ import annotations
@@ -26,16 +27,21 @@ from django_durable.planner.plan import Planner, Seek, window_size
 
 WINDOWS_BEFORE_DIRECTORY = 1
 STRETCH = 4000
-ROWS_A_GROUP = 8  # rows to scan per full group before a walk, because many full groups make the walk long
+# The rows to scan per full group before starting a walk. Many full groups make the walk long.
+ROWS_A_GROUP = 8
 GROUPS_A_STEP = 256
 MOST_GROUPS_AT_FIRST = 1000
+# Each window scans this many times more rows, groups or cursors than the one before.
 GROWTH = 4
 
-FEW_POSITIONS = 1200  # comparing this many cursors takes about a millisecond
-# each window reads from this many times more cursors
-DEPTH = 16  # a window that has grown this much reads more rows per group, since peers hold so many
-ROWS_PER_SLOT = 2  # rows read per slot, because peers may have locked half of them
-POSITIONS_A_CURSOR = 2  # comparing this many cursors takes as long as reading the rows after one
+# Comparing this many cursors takes about a millisecond.
+FEW_POSITIONS = 1200
+# Once a window has grown by this factor, it reads more rows per group, because peers evidently hold many.
+DEPTH = 16
+# The rows to read per slot. Peers may have locked half of them.
+ROWS_PER_SLOT = 2
+# Comparing this many cursors takes as long as reading the rows after one cursor.
+POSITIONS_A_CURSOR = 2
 
 _position = attrgetter("rank", "line")
 
@@ -52,7 +58,7 @@ class Window(NamedTuple):
 
 
 class GroupHeads(NamedTuple):
-    """The position of the first row of each group found so far; `complete` if all groups are found."""
+    """The position of the first row of each group found so far. `complete` means that all were found."""
 
     positions: Mapping[str, Position]
     complete: bool
@@ -116,17 +122,18 @@ class FrontReader:
         return [(seek, found.get(seek.group, [])) for seek in seeks]
 
     def walk(self, planner: Planner, busy: int) -> GroupHeads | None:
-        """List more groups after windows did not make the plan final, and return all found so far.
+        """List more groups, and return all that were found so far.
 
-        Groups without any capacity are skipped. `busy` is the number of groups with runs in flight; about as
-        many are likely to have queued runs.
+        Call this when the windows have not made the plan final. Groups without any capacity are skipped.
+        `busy` is the number of groups with runs in flight. About as many are likely to have queued runs.
         """
         if self._walk_ended or self._windows < WINDOWS_BEFORE_DIRECTORY:
             return None
         self._budget += max(self._grown(GROUPS_A_STEP), min(2 * busy + 1, MOST_GROUPS_AT_FIRST))
         full = planner.full_groups
         if self._walked_to is None and self._budget < len(full):
-            return None  # only a whole list is of use, and it likely includes the full groups
+            # Only a complete list is useful, and it probably includes the full groups.
+            return None
         groups, self._budget = self._budget, 0
         params = {**self.params, "after": self._walked_to, "groups": groups, "full": SEPARATOR.join(full)}
         found = statements.fetch("select_waiting_groups", params, self.using)
@@ -142,7 +149,10 @@ class FrontReader:
 
 
 def _keys(planner: Planner, seeks: Sequence[Seek]) -> str:
-    """Return the limit keys to exclude as a joined SQL parameter; only partitions mix keys."""
+    """Return the limit keys to exclude as a joined SQL parameter.
+
+    They matter only for partitions, because no other group has rows with different keys.
+    """
     has_partition = any(partition_of(seek.group) is not None for seek in seeks)
     return SEPARATOR.join(planner.exclusions.keys) if has_partition else ""
 
@@ -160,7 +170,8 @@ def left_out(planner: Planner) -> dict[str, Any]:
             key_groups.append(limit_key_of(group) or "")
     return {
         "keys": SEPARATOR.join(excluded.keys),
-        "partitions": text_array(partitions),  # the driver takes milliseconds for a list of thousands
+        # The driver would take milliseconds to adapt a list of thousands of names.
+        "partitions": text_array(partitions),
         "key_groups": text_array(key_groups),
     }
 
@@ -212,8 +223,8 @@ class CursorReader:
     def head_cursor(self, slots: int) -> Cursor | None:
         """Return the cursor before the first rows, or None if one statement cannot claim them.
 
-        The queue must have a single rank: peers may have locked all rows that are read, and the rows after
-        these come before those of the next rank.
+        The queue must have a single rank. Peers may have locked all the rows that the statement reads, and
+        the remaining rows of that rank must then be claimed before those of the next.
         """
         if self.queue_cursors.by_group:
             return None
@@ -221,7 +232,10 @@ class CursorReader:
         return cursors[0] if len(cursors) == 1 else None
 
     def saw(self, cursor: Cursor, rows: list[Candidate]) -> None:
-        """Record for `advance` the rows that other code read after a cursor, or the first unclaimed one."""
+        """Record the rows that other code read after a cursor, for use by `advance`.
+
+        It is enough to pass the first row that was not claimed, if there is one.
+        """
         self._seen[cursor] = rows
 
     def next_window(self, planner: Planner) -> Window:
@@ -298,7 +312,7 @@ class CursorReader:
         return rows
 
     def _keys(self, cursors: Sequence[Cursor], planner: Planner) -> list[str]:
-        """Return the limit keys to exclude; only cursors of a partition or a whole queue mix keys."""
+        """Return the limit keys to exclude. Only a partition or a whole queue can contain different keys."""
         if self.queue_cursors.by_group and all(partition_of(cursor.group) is None for cursor in cursors):
             return []
         return planner.exclusions.keys
@@ -319,7 +333,7 @@ class CursorReader:
 
 
 def _sizes(window: int, windows: int) -> tuple[int, int]:
-    """Return how many cursors the next window reads, and how many rows; a plan takes few per group."""
+    """Return how many cursors and how many rows the next window reads. A plan takes few rows per group."""
     first = window >> windows >> 2
     return first * GROWTH**windows, max(first, window // DEPTH)
 

@@ -4,15 +4,16 @@ A claim from a queue without limits or fairness needs no plan: it takes the firs
 checks its own preconditions. If the limits have just changed, it takes nothing, and the claim falls back to a
 plan.
 
-A planned claim takes its locks late and waits for none, so it cannot deadlock with another claim (a *peer*)
-or with a user who edits limits. It always locks in this order:
+A planned claim takes its locks as late as possible and never waits for one, so it cannot deadlock with
+another claim (a *peer*) or with a user who edits limits. It always locks in this order:
 
-* the queue's row, if it has a limit over all workers; if a peer holds it, the claim ends and is retried soon
-* the limit rows of the planned keys; a key that a peer holds is left to the next claim
-* the planned rows; a row that another transaction holds keeps its position and is left to that transaction
+* The queue's row, if the queue has a limit that all workers share. If a peer holds the row, the claim ends
+  and is retried soon.
+* The limit rows of the planned keys. A key that a peer holds is left to the next claim.
+* The planned rows. A row that another transaction holds keeps its position and is left to that transaction.
 
-What a lock protects is counted in a later statement, at READ COMMITTED, so the count sees every claim that
-held the lock before.
+The usage of a limit is counted after its lock is taken, in a separate statement at READ COMMITTED. The count
+therefore sees every claim that held the lock before.
 """
 
 from __future__ import annotations
@@ -49,7 +50,7 @@ REFUSED_FOR = "5 seconds"
 
 
 class UnlimitedClaim(NamedTuple):
-    """A claim that can share a transaction with other writes; call `take` with the results after commit."""
+    """A claim that can share a transaction with other writes. Pass the results to `take` after the commit."""
 
     queue: str
     slots: int
@@ -66,12 +67,15 @@ def commits_by_itself(using: str) -> bool:
 
 
 def take_head(queue: str, slots: int, mine: Mapping[str, Any], using: str) -> list[Run]:
-    """Claim the first unlocked runs of the queue; return none if the claim needs a plan."""
+    """Claim the first unlocked runs of the queue. Return an empty list if the claim needs a plan."""
     return in_rank_order(WorkflowStatus.objects.db_manager(using).claim_head(queue, slots, mine))
 
 
 def take_behind(reader: CursorReader, slots: int, mine: Mapping[str, Any]) -> list[Run]:
-    """Claim the first unlocked runs after the cursor, and update the reader; none if a plan is needed."""
+    """Claim the first unlocked runs after the cursor, and update the reader.
+
+    Return an empty list if the claim needs a plan.
+    """
     cursor = reader.head_cursor(slots)
     if cursor is None:
         return []
@@ -111,7 +115,8 @@ def from_cursor(
     def take(answers: Sequence[Rows]) -> list[Run]:
         runs = _taken_behind(cursor, reader, answers[-1])
         reader.advance(run.id for run in runs)
-        cursors.note_poll(answers[:-1])  # last, because new arrivals may stand before the advanced cursor
+        # This must come last, because new arrivals may lie before the cursor that was just advanced.
+        cursors.note_poll(answers[:-1])
         return runs
 
     return UnlimitedClaim(queue, slots, [*cursors.queries(), _behind(cursor, reader, slots, mine)], take)
@@ -128,7 +133,7 @@ def _taken_behind(cursor: Cursor, reader: CursorReader, rows: Rows) -> list[Run]
     rows.sort(key=_queue_order)
     runs = [Run(*row[3:]) for row in rows if row[3] is not None]
     if runs:
-        left = next((row for row in rows if row[3] is None), None)  # the cursor stops before it
+        left = next((row for row in rows if row[3] is None), None)  # The cursor stops before this row.
         reader.saw(cursor, [Candidate(*row[:3]) for row in (rows if left is None else [left])])
     return runs
 
@@ -169,7 +174,10 @@ class ClaimTransaction:
         return claims
 
     def _put_off(self, refused: Sequence[Run]) -> None:
-        """Undo the claim of refused runs and delay them, or every claim would take them again."""
+        """Undo the claim of runs that a signal receiver rejected, and delay them.
+
+        Without the delay, every claim would take the same runs again.
+        """
         uncount_starts([run.fence for run in refused], self.hints.using)
         for run in refused:
             params = {"id": run.id, "token": run.token, "delay": REFUSED_FOR, "keeps_position": True}
@@ -185,7 +193,8 @@ class ClaimTransaction:
         if len(woken) == slots:
             return ClaimResult(woken)
         if woken:
-            self.peer_timeout = None  # a claim that holds locks must not wait for peers
+            # A claim that holds locks must not wait for peers.
+            self.peer_timeout = None
             self.hints.forget_woken(self.queue)
         claims = self._take(slots - len(woken), tries_unplanned=True)
         leaves_woken = self.hints.woken is not None and not woken
@@ -213,7 +222,8 @@ class ClaimTransaction:
         first = [] if known.paused else reader.first_queries(slots)
         opening = self._open(known, first)
         limits = opening.limits
-        if limits is None:  # the queue is locked or deleted; the next claim reads it again to find out
+        # The queue is either locked or deleted. The next claim reads it again to find out which.
+        if limits is None:
             self.hints.limits.pop(self.queue, None)
             return ClaimResult([], peer_at_work=known.has_fleet_budget, met_peers=known.has_fleet_budget)
         self.hints.limits[self.queue] = limits

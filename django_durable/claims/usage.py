@@ -1,8 +1,9 @@
 """Counts how much of each limit is in use.
 
-A claim draws a number for each run from an increasing sequence. The run keeps the number exactly while it is
-in flight, which includes waiting while it holds its slot. A run that returns to the queue loses its number,
-and its next claim draws a new one. No statement changes the queue or the limit key of a run in flight.
+A claim draws a number for each run from an increasing sequence. The run keeps this *claim number* for exactly
+as long as it is in flight, which includes waiting while it holds its slot. A run that returns to the queue
+loses its number, and its next claim draws a new one. No statement changes the queue or the limit key of a run
+in flight.
 
 Each counted *bucket* (a queue or a limit key) has an *oldest* number: no run of the bucket with a lower
 number is in flight, or ever will be. Proof:
@@ -10,9 +11,9 @@ number is in flight, or ever will be. Proof:
 * A poll reads the last number drawn, L, and then which transactions hold the lock that a draw takes on the
   sequence. A transaction releases this lock only when it has ended and its writes are visible. When all of
   them have ended, the claims up to L are *over*: rolled back, or visible to every later statement.
-* A count that begins after that sees every run in flight with a number up to L. Let m be the lowest number it
-  finds. No run below min(m, L + 1) is in flight. None will be, because a run never gets its old number back
-  and later numbers are above L. So this is the bucket's next oldest number.
+* A count that begins after that point sees every run in flight with a number up to L. Let m be the lowest
+  number it finds. No run below min(m, L + 1) is in flight, and none ever will be, because a run never gets
+  its old number back and later numbers are above L. So this is the bucket's next oldest number.
 * By the same argument, the count can begin at the bucket's previous oldest number.
 
 The proof needs no lock on a bucket, and does not depend on which limits a claim knew. So a limit may be
@@ -20,8 +21,9 @@ created, changed, deleted and created again, and a fair queue is counted without
 a claim is valid even if the claim rolls back. Only decreasing numbers would break the proof, so the next poll
 detects a sequence that was set back, and a new connection starts with nothing remembered.
 
-Counting limits as their rows are read is fast if few are full. A claim that meets many full limits fetches
-the list of all of them, and then skips their rows and groups.
+A claim counts the usage of a limit when it first reads a run that is subject to it, which is fast if few
+limits are full. A claim that finds many full limits fetches the list of all of them instead, and then skips
+their rows and groups.
 """
 
 from __future__ import annotations
@@ -51,17 +53,26 @@ from django_durable.planner.limits import (
     queue_bucket,
 )
 
-LONGEST_RESERVATION = 0.5  # seconds; after that, assume that the other queue has no worker with a free slot
-BACKOFF_IF_UNUSED = 10.0  # seconds of back-off before reserving again after a reservation went unused
+# The seconds for which capacity is reserved. After that, assume that the other queue has no worker with a
+# free slot.
+LONGEST_RESERVATION = 0.5
+# The seconds to wait before reserving capacity again after a reservation went unused.
+BACKOFF_IF_UNUSED = 10.0
 
-POLL_INTERVAL = 1.0  # seconds between polls; a count reads only the dead rows that accumulate in this time
+# The seconds between polls. A count reads only the dead rows that accumulate in this time.
+POLL_INTERVAL = 1.0
 
-MANY_FULL = 20  # after this many full keys or partitions, there are likely more
-MOST_LIMITS = 2000  # the most limits that are checked; each takes about a microsecond
+# A claim that has seen this many full keys or partitions is likely to find more.
+MANY_FULL = 20
+# The maximum number of limits to check. Each takes about a microsecond.
+MOST_LIMITS = 2000
 
 
 class UrgentElsewhere:
-    """Tracks, for one claimer, since when runs of other queues have waited for each limit key."""
+    """Reserves capacity of limit keys for runs of higher priority in other queues.
+
+    Each claimer has one instance, which tracks how long such runs have been waiting for each key.
+    """
 
     def __init__(self) -> None:
         self._since: dict[str, float] = {}
@@ -83,7 +94,7 @@ class UrgentElsewhere:
 
 
 class ClaimNumbers:
-    """Polls the claim sequence to keep one claimer's `OldestInFlight` current; resets on a reconnect."""
+    """Polls the claim sequence to keep one claimer's `OldestInFlight` current. A reconnect resets it."""
 
     def __init__(self, using: str) -> None:
         self.using = using
@@ -105,7 +116,7 @@ class ClaimNumbers:
         return self._oldest
 
     def _poll(self) -> None:
-        """Read the last number drawn, then the open claims; the module's proof needs this order."""
+        """Read the last number drawn, then the open claims. The module docstring's proof needs this order."""
         ((last,),) = statements.fetch("select_last_claim_number", {}, self.using) or [(None,)]
         if last is None:
             self._oldest = OldestInFlight()
@@ -134,7 +145,8 @@ class OldestInFlight:
     def __init__(self) -> None:
         self._of: dict[str, int] = {}
         self._over = 0
-        self._last = 0  # claims up to this number are over when all of `_under_way` have ended
+        # The claims up to this number are over once all transactions in `_under_way` have ended.
+        self._last = 0
         self._under_way: AbstractSet[str] = frozenset()
 
     def note_poll(self, last: int, under_way: AbstractSet[str]) -> None:
@@ -164,7 +176,7 @@ class OldestInFlight:
 
 
 def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
-    """Return the limit keys that have no capacity left, over all queues."""
+    """Return the limit keys that have no capacity left, across all queues."""
     known = _likely_first(limited_keys(oldest.buckets))
     params = {
         "most": MOST_LIMITS,
@@ -182,7 +194,7 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
 
 
 def _likely_first(keys: list[str]) -> list[str]:
-    """Return at most MOST_LIMITS keys, the first by name; the others are counted from zero."""
+    """Return the first MOST_LIMITS keys by name. The counts of the others start at claim number zero."""
     return keys if len(keys) <= MOST_LIMITS else sorted(keys)[:MOST_LIMITS]
 
 
@@ -194,7 +206,8 @@ def full_partitions(limits: QueueLimits, counted: dict[str, Any], using: str) ->
     return [] if joined is None else [name or None for name in joined.split(SEPARATOR)]
 
 
-MANY_KEYS = 100  # with more new keys at once, it pays to check first whether only a few have a limit
+# With more new keys than this at once, it is faster to check first whether only a few keys have a limit.
+MANY_KEYS = 100
 FULL_KEY = KeyCapacity(0, False)
 
 
@@ -204,7 +217,7 @@ def counted_from(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str
 
 
 class UsageCounter:
-    """Counts limit usage for one claim: `read` counts new keys, `lock` recounts them under lock."""
+    """Counts the usage of limits for one claim. `read` counts new keys, and `lock` recounts them."""
 
     def __init__(
         self,
@@ -254,8 +267,8 @@ class UsageCounter:
         """Lock the limit rows of the keys that no peer holds, and recount these keys under the locks.
 
         `keys` maps each key to the rank of its first run in this queue. Capacity is briefly reserved for runs
-        of higher priority in other queues. Returns the locked keys, and whether any has less capacity than
-        before.
+        of higher priority in other queues. Return the locked keys, and whether any of them has less capacity
+        than before.
         """
         ranks = {"ranks": list(keys.values()), "below": max(keys.values()), "queue": self.queue}
         queries: list[statements.Statement] = [
@@ -285,7 +298,7 @@ class UsageCounter:
         return sum(self._is_full(key) for key in self._met) >= MANY_FULL
 
     def recount_groups(self) -> None:
-        """Recount the runs in flight after peers claimed rows, which adds to the load of groups."""
+        """Recount the runs in flight. Rows that peers have claimed add to the load of their groups."""
         self.usage.busy = {}
         self._count_queue()
         before = self.usage.partitions
@@ -362,7 +375,7 @@ class UsageCounter:
         return {"keys": SEPARATOR.join(keys), "oldest": SEPARATOR.join(from_each)}
 
     def _key_capacities(self, counted: Iterable[tuple[Any, ...]]) -> dict[str, KeyCapacity]:
-        """Return the capacity of each counted key; note its oldest run unless it limits only a rate."""
+        """Return each counted key's capacity, and record its oldest run unless it has only a rate limit."""
         found = {}
         for key, free, counts_starts, counts_runs, first in counted:
             found[key] = KeyCapacity(free, counts_starts)
@@ -402,7 +415,8 @@ class UsageCounter:
         if self._by_partition is not None or not self.limits.counts_in_flight:
             return self._by_partition or {}
         if self._knows_full_partitions and self._has_one_place_each:
-            return {}  # every partition with a run in flight is already known to be full
+            # Every partition with a run in flight is already known to be full.
+            return {}
         counted = self._fetch("select_running_by_partition", partitions=[name or "" for name in partitions])
         return {partition: ScopeUsage(fleet, here) for partition, fleet, here in counted}
 
