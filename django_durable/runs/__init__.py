@@ -1,1 +1,1 @@
-"""Changes the rows of runs, many at a time: enqueue, cancel, retry, save results, wake."""
+"""The operations that change stored runs, such as enqueueing, cancelling, retrying and saving results."""

@@ -1,7 +1,8 @@
-"""Checkpoints, the recorder that writes them, and those that a retry repeats.
+"""Defines checkpoints and the interface that writes them, and finds the checkpoints that a retry drops.
 
-A recorder returns a receipt for each checkpoint, to wait for its commit. `DirectRecorder` writes at once on
-the caller's connection; a worker's `ResultWriter` batches the writes of many slots.
+A *recorder* writes checkpoints. For each one it returns a *receipt*, with which the caller can wait for the
+commit. `DirectRecorder` writes immediately on the caller's connection, whereas a worker's `ResultWriter`
+batches the writes of many slots.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from django_durable.database.statements import plain_array, text_array, uuid_arr
 class StepNumber(int):
     """The position of a durable call among the calls of its run.
 
-    In a task or a `keyed()` block, a replay finds the checkpoint by `key`; otherwise by the number.
+    In a task or a `keyed()` block, a replay finds the checkpoint by `key`. Elsewhere it uses the number.
     """
 
     key: str | None = None
@@ -36,7 +37,7 @@ class StoredCheckpoint(NamedTuple):
     child: str | None
     completed_at: float  # Unix time, which is faster to read than a datetime
     key: str | None = None
-    fingerprints: str | None = None  # of an enqueue: identifies its arguments
+    fingerprints: str | None = None  # identifies the arguments of an enqueue
     later: Callable[[], StoredCheckpoint] | None = None  # loads the full row if a large output was left out
 
 
@@ -72,7 +73,7 @@ class Checkpoint(NamedTuple):
         attempts: int = 1,
         seconds: float = 0.0,
     ) -> Checkpoint:
-        """Build a checkpoint of this run. Every durable call does it here."""
+        """Build a checkpoint for this run. Every durable call uses this method."""
         tag = serialization or run.serialization
         return cls(run.id, run.token, step, name, output, error, tag, child, attempts, seconds)
 
@@ -120,34 +121,35 @@ class Receipt(Protocol):
     """Lets the caller wait for the commit of a checkpoint."""
 
     def wait(self) -> None:
-        """Wait for the commit; raises Superseded if this execution no longer owns the run."""
+        """Wait for the commit; raise Superseded if this execution no longer owns the run."""
 
     def then(self, function: Callable[[], object]) -> None:
         """Call `function` once `wait` would not block. It may be called twice, and on any thread."""
 
 
 class Recorder(Protocol):
-    blocks: bool  # whether `hand_over` writes before it returns, which an event loop must not wait for
+    # Whether `hand_over` writes before it returns. If so, it must not be called on an event loop.
+    blocks: bool
 
     def hand_over(self, checkpoint: Checkpoint) -> Receipt:
-        """Write the checkpoint, now or soon."""
+        """Write the checkpoint, either immediately or in the background."""
 
     def end(self, ending: Ending, then: Ended) -> None:
-        """Write the outcome, now or soon, but never before the execution's checkpoints.
+        """Write the outcome, immediately or in the background, after the execution's checkpoints.
 
-        `then` receives whether the execution still owned the run.
+        `then` is called with a boolean that says whether the execution still owned the run.
         """
 
 
 class FailureOrigin(NamedTuple):
-    """The checkpoints that a retry drops: those of `steps`, and all from `then` on."""
+    """The checkpoints that a retry drops: those numbered in `steps`, and all from step `then` onward."""
 
     steps: tuple[int, ...]
     then: int
 
     @classmethod
     def read(cls, data: Any) -> FailureOrigin | None:
-        """Parse the output of `written`. Returns None for anything else."""
+        """Parse the output of `written`. Return None for anything else."""
         try:
             return cls(tuple(int(step) for step in data["steps"]), int(data["then"]))
         except (KeyError, TypeError, ValueError):
@@ -158,7 +160,7 @@ class FailureOrigin(NamedTuple):
 
 
 class SeenFailure(NamedTuple):
-    """A recorded failure that the body saw; `reach` is the last step number taken by then.
+    """A recorded failure that the body saw. `reach` is the last step number assigned at that point.
 
     Calls up to `reach` did not depend on this failure, so a retry can keep them.
     """
@@ -174,7 +176,7 @@ class SeenFailure(NamedTuple):
 
 @dataclass(slots=True)
 class SeenFailures:
-    """The recorded failures that one execution of a body met."""
+    """The recorded failures that the body has seen during one execution."""
 
     _met: dict[int, SeenFailure] = field(default_factory=dict)
 
@@ -183,7 +185,11 @@ class SeenFailures:
             self._met[id(error)] = SeenFailure(error, steps, reach)
 
     def origin_of(self, error: BaseException, calls: int) -> FailureOrigin | None:
-        """Find the steps that caused `error`, else the failures after the last success, else None."""
+        """Return the steps that caused `error`.
+
+        If these are unknown, fall back to the failures after the last successful step. Return None if there
+        are none.
+        """
         led = self._behind(error) or self._trailing(calls)
         if not led:
             return None
@@ -198,7 +204,8 @@ class SeenFailures:
         """
         found: list[SeenFailure] = []
         seen: set[int] = set()
-        # Each error comes with the number of failures above which it is skipped.
+        # Each error is paired with a count, and is skipped if more failures than that have been found by its
+        # turn.
         waiting: list[tuple[BaseException | None, float]] = [(error, math.inf)]
         while waiting:
             each, enough = waiting.pop()

@@ -1,7 +1,7 @@
-"""Cancels, forks, deletes and edits the runs whose status allows it.
+"""Cancels, forks, deletes, postpones and edits runs.
 
-Each command takes many ids and changes them in one statement. It raises only if it was given a single id and
-could not change that run.
+Each command takes many ids and changes them in one statement. It skips runs that don't exist or whose status
+doesn't allow the change. It raises an exception for such a run only if that was the only id given.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ PARENT_CANCELLED = "its parent was cancelled"
 
 
 def check_step(name: str, value: object) -> int:
-    """Validate the number of the first step to drop; None drops nothing. Raises InvalidOption."""
+    """Return the number of the first step to drop, or raise InvalidOption. None means to drop nothing."""
     if value is None:
         return BEHIND_ALL
     if type(value) is not int or not 1 <= value < 2**31:
@@ -55,7 +55,7 @@ def change_status(
 
 
 def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
-    """Cancel those runs that have not ended, and wake the runs that wait for them. Needs a transaction."""
+    """Cancel the runs that have not ended, and wake their waiters. Call this in a transaction."""
     rows = changed_rows(
         "cancel", ids, {"error": error}, "update_cancelled", using=using, raises_if_refused=False
     )
@@ -96,8 +96,9 @@ def cancel(
 ) -> list[str]:
     """Cancel runs and return the changed ids. A running body stops at its next durable call.
 
-    `cascade` cancels all descendants in later transactions; after a crash, calling it again finishes the job.
-    `own` is the caller's run: if it is affected, its id is returned, but it is left to end itself.
+    With `cascade`, all descendants are cancelled too, in separate transactions. If a crash interrupts this, a
+    second call finishes the job. `own` is the id of the caller's own run. If that run is affected, its id is
+    returned, but the caller must end it.
     """
     changed = _cancel(ids, reason, using, own)
     met = set(ids)
@@ -110,7 +111,11 @@ def cancel(
 
 
 def _descendants(ids: Sequence[str], using: str) -> set[str]:
-    """Return the unfinished descendants. Cancelled runs start no more, so repeating this finds all."""
+    """Return the unfinished descendants of these runs.
+
+    A cancelled run cannot start children, so cancelling the result and repeating the call eventually finds
+    them all.
+    """
     return {
         found
         for (found,) in statements.fetch("select_unfinished_children", {"ids": storable_ids(ids)}, using)
@@ -133,7 +138,7 @@ def fork(
     app_version: str | None = None,
     using: str,
 ) -> list[str]:
-    """Start copies that go on from `from_step` with the results recorded before it; returns their ids."""
+    """Enqueue copies that keep the history before `from_step` and continue from there. Return their ids."""
     first = check_step("from_step", from_step)
     check_identifier("workflow id", new_id, optional=True)
     check_identifier("app version", app_version, optional=True)
@@ -150,7 +155,7 @@ def fork(
 
 
 def delete(ids: Sequence[str], *, using: str) -> list[str]:
-    """Delete ended runs and their related rows. Returns the deleted ids."""
+    """Delete ended runs and their related rows. Return the deleted ids."""
 
     def write() -> list[str]:
         held = change_status("delete", ids, {}, "lock_ended_runs", using=using)
@@ -161,7 +166,7 @@ def delete(ids: Sequence[str], *, using: str) -> list[str]:
 
 
 def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
-    """Let runs that have not started begin at another time: `delay` from now, or `run_at`."""
+    """Change the start time of runs that have not started, to `run_at` or to `delay` from now."""
     if options.delay is None and options.run_at is None:
         raise InvalidOption("give delay or run_at")
     times = {"delay": options.delay, "run_at": options.run_at}
@@ -174,7 +179,7 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
 
 
 def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, using: str) -> list[str]:
-    """Change the priority of runs under way, or the attributes (JSON) of any."""
+    """Change the priority of unfinished runs, or the attributes of any run. `attributes` is JSON."""
     verb = "reprioritise" if priority is not None else "annotate"
     columns = {"priority": priority, "attributes": attributes}
     changed = in_transaction(

@@ -1,4 +1,4 @@
-"""Enqueues runs in the caller's transaction, and handles ids that are taken."""
+"""Enqueues runs in the caller's transaction, and handles ids and deduplication ids that are in use."""
 
 from __future__ import annotations
 
@@ -38,8 +38,10 @@ from django_durable.runs.headers import capture
 from django_durable.runs.ids import free_ids, own_id, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
 
-DROPPED_ARGUMENTS = "durable.dropped_arguments"  # the topic of messages that nobody receives
-MOST_KEPT = 3  # sets of arguments kept per run; a repeated call adds none
+# Dropped arguments are stored as messages with this topic, which no run receives.
+DROPPED_ARGUMENTS = "durable.dropped_arguments"
+# The number of dropped argument sets to keep per run. Identical sets are stored once.
+MOST_KEPT = 3
 KEPT_CHARACTERS = 20_000
 OTHER_ARGUMENTS = (
     "workflow %r exists with other arguments, and keeps them; those of this call are dropped. Choose another "
@@ -52,7 +54,7 @@ NO_COLUMNS = dict.fromkeys(
 INSERT_TRIES = 3
 HOUR = timedelta(hours=1)
 
-Parent = tuple[str | None, int | None]  # its id and the number of the step that starts the child
+Parent = tuple[str | None, int | None]  # the parent's id, and the step that starts the child
 NO_PARENT: Parent = (None, None)
 NO_HEADERS: Mapping[str, Any] = {}
 
@@ -82,9 +84,9 @@ def find_existing(
     given: str,
     call_hash: str | None = None,
 ) -> str | None:
-    """Return the id of the run that an insert conflicted with, or raise if the options reject that.
+    """Return the id of the run that an insert conflicted with, or raise if the options forbid a conflict.
 
-    Returns None if that run has ended since the insert. `call_hash` is the new run's CALL_HEADER.
+    Return None if that run has ended since the insert. `call_hash` is the new run's CALL_HEADER.
     """
     runs = WorkflowStatus.objects.using(using)
     taken = runs.filter(pk=workflow_id).values_list("name", "input").first()
@@ -105,7 +107,7 @@ def find_existing(
 
 
 def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:
-    """Keep the runs that have a CALL_HEADER, and annotate them with it as `call_hash`."""
+    """Filter for the runs that have a CALL_HEADER, and annotate each with its value as `call_hash`."""
     call_hash = Cast(KeyTextTransform(CALL_HEADER, "headers"), TextField())
     return runs.filter(headers__has_key=CALL_HEADER).annotate(call_hash=call_hash)
 
@@ -118,7 +120,7 @@ def hold_until_commit(workflow_id: str, using: str) -> None:
     if connections[using].get_autocommit():
         return
     if statements.fetch("lock_unstarted_run", {"id": workflow_id}, using):
-        give_notice(using)  # workers skip the run while it is locked
+        give_notice(using)  # Workers skip the run while it is locked, so notify them after the commit.
 
 
 def _own_name(name: str) -> str:
@@ -134,7 +136,7 @@ def _check_same_id(name: str, taken: str, workflow_id: str, options: Options) ->
 
 
 def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
-    """Log that the run has other arguments, and keep these for the run's page in the admin."""
+    """Warn that the run has different arguments, and store the new ones for its page in the admin."""
     logger.warning(OTHER_ARGUMENTS, workflow_id)
     messages = Message.objects.using(using).filter(workflow_id=workflow_id, topic=DROPPED_ARGUMENTS)
     known = list(messages.values_list("payload", flat=True)[:MOST_KEPT])
@@ -155,7 +157,10 @@ class EnqueueResult(NamedTuple):
 
 
 class ScheduledRun(NamedTuple):
-    """A run of a schedule; `input` are its encoded arguments, `starts_at` is later than its occurrence."""
+    """A run of a schedule.
+
+    `input` holds its encoded arguments. `starts_at` is set if jitter delays the run past its occurrence.
+    """
 
     id: str
     input: str
@@ -169,8 +174,9 @@ def enqueue_child(
 ) -> EnqueueResult:
     """Enqueue a child. Its default id is made of the parent's id and the step number.
 
-    If an unrelated run or the child of a dropped call has that id, it is left alone and the next free id is
-    used. `restarts` is how often the parent has continued as new. `kept` goes to `enqueue_one`.
+    If an unrelated run or the child of a dropped call has that id, that run is left alone and the next free
+    id is used. `restarts` is the number of times that the parent has continued as new. `kept` is passed to
+    `enqueue_one`.
     """
     given = encoded(name, call)
     if options.id is not None:
@@ -195,8 +201,8 @@ def enqueue_one(
 ) -> EnqueueResult:
     """Insert one run, or find the run that has its id or deduplication id.
 
-    The options decide whether a taken id raises. `headers` are added to those of the caller's context.
-    `makes_queue` creates the queue if it is missing.
+    The options decide whether an id that is in use raises an exception. `headers` are added to those of the
+    caller's context. `makes_queue` creates the queue if it is missing.
     """
     using = using or routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_of_other_transaction(using)
@@ -227,7 +233,10 @@ def enqueue_one(
 
 
 def enqueue_many(name: str, options: Options, calls: Sequence[Call]) -> list[str]:
-    """Insert many runs, 1000 per statement. They share all options, so unique ones are refused."""
+    """Insert many runs, 1000 per statement.
+
+    The runs share all options, so raise InvalidOption if an id or a deduplication id is given.
+    """
     if options.id is not None or options.deduplication_id is not None:
         refuse_shared_identity()
     return insert_many(name, options, uuid7s(len(calls)), calls, NO_PARENT)
@@ -236,7 +245,7 @@ def enqueue_many(name: str, options: Options, calls: Sequence[Call]) -> list[str
 def enqueue_scheduled(
     name: str, options: Options, runs: Sequence[ScheduledRun], serialization: str, using: str
 ) -> list[str]:
-    """Enqueue runs of schedules in one statement; returns the ids of those that were not there yet."""
+    """Enqueue scheduled runs in one statement. Return the ids of those that didn't exist yet."""
     ids, inputs, schedules, occurrences, starts = map(list, zip(*runs, strict=True))
     marks = {"schedules": schedules, "occurrences": occurrences, "starts": starts}
     headers = workflows.get(name).headers if name in workflows else NO_HEADERS
@@ -248,21 +257,21 @@ def enqueue_scheduled(
 def enqueue_children(
     name: str, options: Options, calls: Sequence[Call], parent: tuple[str, int], *, restarts: int = 0
 ) -> list[str]:
-    """Enqueue many children. Returns their ids, made of the parent's id, the step number and an index."""
+    """Enqueue many children. Return their ids, made of the parent's id, the step number and an index."""
     using = routing.current()
     while True:
         ids = free_ids(parent, range(1, len(calls) + 1), using, restarts + 1)
         try:
             with transaction.atomic(using=using):
                 return insert_many(name, options, ids, calls, parent)
-        except WorkflowIDInUse:  # another transaction took an id since the check
+        except WorkflowIDInUse:  # Another transaction has taken one of the ids since the check.
             continue
 
 
 def insert_many(
     name: str, options: Options, ids: list[str], calls: Sequence[Call], parent: Parent
 ) -> list[str]:
-    """Insert runs with these ids, all or none; raises WorkflowIDInUse if a child's id is taken."""
+    """Insert runs with these ids, all or none; raise WorkflowIDInUse if a child's id is taken."""
     using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_of_other_transaction(using)
     _warn_of_early_expiry(name, options)
@@ -305,12 +314,13 @@ def refuse_shared_identity() -> NoReturn:
 def _insert(
     statement: str, params: dict[str, Any], using: str, *, makes_queue: bool = False
 ) -> dict[str, int]:
-    """Insert the runs whose ids are free. Returns their ids, with the time in microseconds since 1970."""
+    """Insert the runs whose ids are free. Map each id to its creation time in microseconds since 1970."""
     answer = fetch_and_notify(statement, params, using)
     inserted: dict[str, int] = {row[0]: row[1] for row in answer}
     queue_exists = not answer or answer[0][2]
     if not queue_exists and makes_queue:
-        make_missing(using)  # with its limits, if the settings declare it
+        # If the settings declare the queue, this creates it with its limits.
+        make_missing(using)
         Queue.objects.using(using).get_or_create(name=params["queue"])
     if inserted:
         _announce(list(inserted), params, queue_exists=queue_exists or makes_queue)
@@ -351,7 +361,7 @@ def run_params(
 
 
 def _in_seconds(length: timedelta | float | None) -> str | None:
-    """Write an interval without days, which would follow the clocks of the session's time zone."""
+    """Format a duration as an interval without days. A day's length depends on the session's time zone."""
     if length is None:
         return None
     length = given_duration("a duration", length)
@@ -363,7 +373,7 @@ def _json(values: Mapping[str, Any]) -> str:
 
 
 def attributes_text(options: Options) -> str:
-    """Serialize the attributes; raises PayloadTooLarge."""
+    """Serialize the attributes, or raise PayloadTooLarge."""
     text = _json(options.attributes)
     limit = settings().max_payload
     if len(text) > limit:
@@ -372,7 +382,7 @@ def attributes_text(options: Options) -> str:
 
 
 def _warn_of_early_expiry(name: str, options: Options) -> None:
-    """Warn if the run expires before it is due. This is no error, as `set_delay()` can still start it."""
+    """Warn if the run expires before it is due. It's not an error: `set_delay()` can still start it."""
     if options.expires_in is None and options.expires_at is None:
         return
     now = datetime.now(UTC)
@@ -383,7 +393,7 @@ def _warn_of_early_expiry(name: str, options: Options) -> None:
 
 
 def _warn_of_other_transaction(using: str) -> None:
-    """Warn if the caller's transaction is on another database, as its rollback would leave the run."""
+    """Warn if the caller's transaction is on another database, where a rollback wouldn't remove the run."""
     if len(connections.settings) == 1 or connections[using].in_atomic_block:
         return
     for other in connections.all(initialized_only=True):

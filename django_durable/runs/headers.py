@@ -1,4 +1,4 @@
-"""Carries language, time zone and the project's own context from the enqueue to the run."""
+"""Captures the language, time zone and custom context at enqueue, and restores them for the run."""
 
 from __future__ import annotations
 
@@ -30,13 +30,17 @@ _has_defaults: ContextVar[bool] = ContextVar("durable_has_default_surroundings",
 
 
 class ContextHook(Protocol):
-    """A class named in DURABLE['CONTEXT']; one object of it serves the whole process."""
+    """The interface of a class listed in DURABLE['CONTEXT']. One instance serves the whole process."""
 
     def capture(self) -> Any:
-        """Called at enqueue: a plain JSON value to take along, or None."""
+        """Return a plain JSON value to store with the run, or None. This is called at enqueue."""
 
     def restored(self, value: Any) -> AbstractContextManager[Any]:
-        """Entered around each execution of the body, and around an isolated step in its process."""
+        """Return a context manager that restores the captured value.
+
+        It is entered around each execution of the body, and around an isolated step in the step's own
+        process.
+        """
 
 
 def capture() -> dict[str, Any]:
@@ -58,7 +62,8 @@ def capture() -> dict[str, Any]:
 def default_context(using: str) -> Context:
     """Return a context for the runs of a database, with Django's default language and time zone.
 
-    `restored` then sets only what a run overrides: Django keeps both behind a lock that all threads share.
+    Django keeps the language and time zone behind a lock that all threads share. In this context, `restored`
+    can avoid that lock by setting only what a run overrides.
     """
     context = Context()
     context.run(_has_defaults.set, True)
@@ -70,7 +75,8 @@ def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContext
     """Activate the context that was captured at enqueue for a block, then restore the previous one."""
     has_defaults = _has_defaults.get()
     if has_defaults:
-        _has_defaults.set(False)  # the body may change them, and run once more in this context
+        # The body may change the defaults and then be executed again in this context.
+        _has_defaults.set(False)
         if headers == "{}" and not tenants.is_installed():
             return UNCHANGED
     given = json.loads(headers) if isinstance(headers, str) else headers
@@ -83,7 +89,7 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
         if not has_defaults or "language" in given:
             stack.enter_context(translation.override(_load_language(given.get("language"))))
         if not has_defaults or "timezone" in given:
-            # None selects the default zone; the override also undoes any zone that the body activates
+            # None selects the default zone. The override also undoes any zone that the body activates.
             stack.enter_context(timezone.override(_loaded_zone(given.get("timezone"), workflow_id)))
         if tenants.is_installed():
             stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
@@ -108,14 +114,17 @@ logger = logging.getLogger("django_durable.surroundings")
 
 
 def _load_language(stored: Any) -> str:
-    """Return the stored language code, or the default one if it is none. gettext builds a path from it."""
+    """Return the stored language code, or the default language if the value isn't a valid code.
+
+    The value must be checked because gettext builds a file path from it.
+    """
     is_code = isinstance(stored, str) and LANGUAGE_CODE.fullmatch(stored)
     return str(stored if is_code else django_settings.LANGUAGE_CODE)
 
 
 def _stored_zone(zone: tzinfo) -> Any:
     """Serialize a time zone for `_loaded_zone`."""
-    name = getattr(zone, "key", None) or getattr(zone, "zone", None)  # as zoneinfo and pytz call it
+    name = getattr(zone, "key", None) or getattr(zone, "zone", None)  # zoneinfo and pytz, respectively
     if name is not None:
         return name
     offset = zone.utcoffset(None)
@@ -125,7 +134,7 @@ def _stored_zone(zone: tzinfo) -> Any:
 
 
 def _loaded_zone(given: Any, workflow_id: str) -> tzinfo | None:
-    """Deserialize a time zone. Warns and returns None if this machine does not know it."""
+    """Deserialize a time zone. Log a warning and return None if this machine doesn't know it."""
     if given is None:
         return None
     try:

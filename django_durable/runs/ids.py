@@ -1,11 +1,15 @@
 """Generates the ids of new runs and of their children.
 
-A retry or rewind keeps the children of a dropped call, and the new call has the same step number. So the new
-children take the first free ids. The parent's checkpoint lists these ids and commits with the children, so an
-existing run that no checkpoint lists never belongs to this call.
+By default, the id of a top-level run is a UUIDv7, and a child's id is built from its parent's id and the
+number of the step that starts it.
 
-Step numbers also begin again after continue_as_new(), so the search starts at the number of the round. That
-skips the ids of earlier rounds without a query, and does not reuse those that retention has freed.
+When a retry or rewind drops such a step, the children remain, and the repeated call has the same step number.
+The new children therefore take the first free ids. The parent's checkpoint lists these ids and commits with
+the children, so an existing run that no checkpoint lists never belongs to this call.
+
+Step numbers also restart after continue_as_new(), so the search for free ids starts at the number of the
+current round. That skips the ids of earlier rounds without a query, and avoids reusing ids that retention has
+freed.
 """
 
 from __future__ import annotations
@@ -25,8 +29,8 @@ STEPS = 1 << 12  # fractions of a millisecond, stored in the 12 bits after the v
 IDS_PER_STAMP = 100
 VARIANTS = dict(zip("0123456789abcdef", "89ab" * 4, strict=True))  # a hex digit with its first two bits fixed
 
-# The highest stamp given out. `heappushpop` keeps the higher of two in one uninterruptible step; a lock would
-# have to survive forks and OS signals.
+# The highest timestamp used so far. `heappushpop` keeps the higher of two values in one atomic step. A lock
+# is avoided because it would have to survive forks and OS signals.
 _highest = [0]
 
 
@@ -36,7 +40,7 @@ def uuid7() -> str:
 
 
 def uuid7s(total: int) -> list[str]:
-    """Return ascending UUIDv7s. Up to 100 share a time stamp, and are ordered by their 62 random bits."""
+    """Return ascending UUIDv7s. Up to 100 share a timestamp, and are ordered by their 62 random bits."""
     sizes = (min(left, IDS_PER_STAMP) for left in range(total, 0, -IDS_PER_STAMP))
     return [each for size in sizes for each in _with_one_stamp(size)]
 
@@ -51,7 +55,8 @@ def _with_one_stamp(size: int) -> list[str]:
 def _next_stamp() -> int:
     milliseconds, rest = divmod(time.time_ns(), NANOSECONDS)
     stamp = milliseconds * STEPS + rest * STEPS // NANOSECONDS
-    while heappushpop(_highest, stamp) == stamp:  # not above the highest, so it was thrown out again
+    # `heappushpop` returns the new timestamp if it isn't higher than the stored one.
+    while heappushpop(_highest, stamp) == stamp:
         stamp = _highest[0] + 1
     return stamp
 
@@ -71,7 +76,7 @@ def own_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) 
 
 
 def free_ids(parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1) -> list[str]:
-    """Return an id for each index, with the lowest suffix from `time` on at which all of them are free."""
+    """Return an id for each index, using the lowest suffix from `time` upward that makes them all free."""
     while True:
         ids = [own_id(parent, index, time=time) for index in indexes]
         if not _taken(ids, using):

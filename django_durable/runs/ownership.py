@@ -1,12 +1,12 @@
-"""Checks that an execution still owns its run, and that its earlier commits exist.
+"""Checks that an execution still owns its run, and that its earlier commits have not been lost.
 
 After a failover to an asynchronous replica, a run's claim may still be valid although its latest writes are
-gone, and the body would continue from memory. The worker need not even notice the failover: a pooler hides
-it, and so does a connection that was opened afterwards.
+gone. The body would then continue with results that exist only in memory. The worker may not even notice the
+failover, because a pooler hides it, and so does a connection that was opened afterwards.
 
-So an execution remembers *witnesses* of its commits, and each of its writes checks them first, in the same
-transaction and round trip. If one is missing, the claim is revoked. The write then fails like that of any
-superseded execution, and the worker replays the run from the records that are left.
+An execution therefore remembers evidence of its commits, called *witnesses*, and each of its writes checks
+them first, in the same transaction and round trip. If one is missing, the claim is revoked. The write then
+fails like that of any superseded execution, and the worker replays the run from the records that are left.
 
 The witness of a checkpoint is its row. A write that leaves no checkpoint, such as an event that a step sets,
 is witnessed by the start time of the server that committed it. A plain restart changes that time too, so the
@@ -57,7 +57,8 @@ class Witnesses:
 
     def __init__(self) -> None:
         self._confirmed_at: OrderedDict[Witness, float] = OrderedDict()  # oldest first
-        self._checked_at: dict[int, float] = {}  # by the number of a checkpoint that is being written
+        # When the write of each unconfirmed checkpoint checked the witnesses, by step number.
+        self._checked_at: dict[int, float] = {}
         self._lock = threading.Lock()
 
     def begin_write(self, steps: Iterable[int]) -> list[tuple[Witness, float]]:
@@ -84,7 +85,7 @@ class Witnesses:
             self._add(Witness(server=server, xid=xid))
 
     def confirm_deletion(self, server: int) -> None:
-        """Add a committed write that deleted checkpoints, which therefore witness nothing any more."""
+        """Add a committed write that deleted checkpoints. The earlier witnesses no longer apply."""
         with self._lock:
             self._confirmed_at.clear()
             self._add(Witness(server=server))
@@ -110,7 +111,8 @@ def fetch_checked(
 ) -> list[Rows]:
     """Run statements that these claims guard, after revoking the claims whose commits were lost.
 
-    `steps` are the checkpoints that the statements write. Confirm each one once it is committed.
+    `steps` are the checkpoints that the statements write. The caller must confirm each one once it is
+    committed.
     """
     writes: dict[Fence, list[int]] = {fence: [] for fence in fences}
     for fence, step in steps:
@@ -124,7 +126,10 @@ def fetch_checked(
 
 
 def _build_mark(fences: Collection[Fence]) -> list[Statement]:
-    """Mark a transaction that outlasts this query, as it keeps its runs locked if the process freezes."""
+    """Build the statement that marks the open transaction as belonging to the executor of these claims.
+
+    If the process freezes, the transaction keeps its runs locked. The mark lets recovery find and end it.
+    """
     params = {
         "ids": text_array(fence.workflow_id for fence in fences),
         "tokens": uuid_array(fence.token for fence in fences),
@@ -171,7 +176,7 @@ def lock_own_run(fence: Fence, using: str) -> tuple[int, int]:
 
 
 def still_owned(fences: Set[Fence], using: str) -> Set[Fence]:
-    """Return the fences that still own their runs. Takes no lock."""
+    """Return the fences that still own their runs, without taking a lock."""
     if not fences:
         return set()
     ids = [fence.workflow_id for fence in fences]
@@ -179,9 +184,9 @@ def still_owned(fences: Set[Fence], using: str) -> Set[Fence]:
 
 
 def free_places(fences: Set[Fence], using: str) -> Set[Fence]:
-    """Free the limits that cancelled runs still count toward, now that their executions have ended.
+    """Stop counting cancelled runs toward their limits, now that their executions have ended.
 
-    Returns the fences whose rows are locked; the caller must try those again.
+    Return the fences whose rows are locked; the caller must try those again.
     """
     if not fences:
         return set()

@@ -1,7 +1,7 @@
-"""Restarts ended runs: resume after a cancel, retry from the failed step, rewind to an earlier step.
+"""Restarts runs: resumes a cancelled run, retries from the failed step, or rewinds to an earlier step.
 
-If a child's recorded failure is dropped, the child is retried from its own failed step, and so are its
-children. Cancelled and parked children are not restarted, as that is for a person to decide.
+If a restart drops the checkpoint of a child's failure, the child is retried from its own failed step, and so
+are its children. Cancelled and parked children are not restarted, because a person should make that decision.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ Origins = Mapping[str, FailureOrigin | None]
 
 
 def origin_in(error: str | None) -> FailureOrigin | None:
-    """Return the origin that is stored with a run's error, or None."""
+    """Return the `FailureOrigin` that is stored with a run's error, or None."""
     return None if error is None else FailureOrigin.read(beside(error).get("origin"))
 
 
@@ -58,11 +58,11 @@ def go_on(origins: Origins, using: str, *, delay: timedelta | None = None, is_re
                 extra = {"event": "dropped_steps", "workflow_id": workflow_id}
                 logger.warning(DROPPED_STEPS, workflow_id, ", ".join(dict.fromkeys(names)), extra=extra)
         origins = _enqueue_again([child for child, names in rows if names is None], delay, using)
-        is_rewind = False  # the descendants are retried
+        is_rewind = False  # Descendants are always retried, even during a rewind.
 
 
 def _parts(origins: Origins) -> Iterator[Origins]:
-    """Split the runs into batches that stay cheap even if the planner has no statistics."""
+    """Split the runs into batches that stay cheap even if PostgreSQL has no statistics."""
     left = iter(origins.items())
     while part := dict(islice(left, RUNS_A_STATEMENT)):
         yield part
@@ -95,7 +95,7 @@ def _enqueue_again(children: list[str], delay: timedelta | None, using: str) -> 
 def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> list[str]:
     """Enqueue cancelled, parked or queued runs again, and reset their counters and deadlines.
 
-    Raises Deduplicated, and changes nothing, if a run's deduplication id is taken in `queue`.
+    If a run's deduplication id is in use in `queue`, raise Deduplicated and change nothing.
     """
     check_identifier("queue name", queue, optional=True)
     if queue is not None:
@@ -119,7 +119,7 @@ def _refuse_duplicates(ids: Sequence[str], queue: str, using: str) -> None:
 
 
 def retry(ids: Sequence[str], *, using: str) -> list[str]:
-    """Enqueue failed runs to continue from the failed step, along with the children that caused it."""
+    """Enqueue failed runs to continue from the failed step, along with the children that made them fail."""
 
     def write() -> list[str]:
         ended = _requeue("retry", ids, None, using)
@@ -130,7 +130,7 @@ def retry(ids: Sequence[str], *, using: str) -> list[str]:
 
 
 def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
-    """Enqueue ended runs again and delete their history from `to_step` on, so that they repeat it."""
+    """Enqueue ended runs again, and delete their history from `to_step` on so that those steps repeat."""
     first = check_step("to_step", to_step)
 
     def write() -> list[str]:
@@ -142,7 +142,7 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
 
 
 def _requeue(verb: str, ids: Sequence[str], queue: str | None, using: str) -> dict[str, str | None]:
-    """Enqueue runs again. Returns the changed ids, each with its previous error."""
+    """Enqueue runs again. Return the changed ids, each with its previous error."""
     params = {"queue": queue, "of_parents": False}
     changed = dict(changed_rows(verb, ids, params, "update_enqueued_again", using=using))
     statements.fetch("update_delayed_until_free", {"ids": list(changed)}, using)

@@ -1,10 +1,10 @@
-"""Writes checkpoints and outcomes, singly or in batches.
+"""Writes checkpoints and outcomes, one at a time or in batches.
 
 Each write is guarded by the token of its own claim.
 
-A batch skips locked rows, so a row that its statement does not return is either superseded or locked. Its
-token is read afterwards to decide: if the execution still owns the run, the row was only locked, and is
-written later.
+A batch skips locked rows, so if its statement doesn't return a row, either the execution was superseded or
+the row is locked. The run's token is read afterwards to find out which. If the execution still owns the run,
+the row was only locked, and the write is retried later.
 """
 
 from __future__ import annotations
@@ -43,11 +43,13 @@ from django_durable.runs.waits import suspend_all, wake_waiters
 NOTHING: Mapping[Fence, int] = {}
 SUCCESS = Status.SUCCESS.value
 UNSUCCESSFUL: Mapping[type, str] = {Failed: Status.ERROR, Cancelled: Status.CANCELLED, Parked: PARKED}
-PAUSE = 0.05  # seconds, while another transaction holds the row of a run
+# The seconds between attempts while another transaction has locked the row of a run.
+PAUSE = 0.05
 
 WriteSome = Callable[[Sequence[Ending], str], set[Fence]]
 
-BRIEFLY = 2  # milliseconds that an ending waits for the row of a run that it wakes
+# The milliseconds for which the write of an outcome waits to lock a run that it wakes.
+BRIEFLY = 2
 
 logger = logging.getLogger("django_durable.outcomes")
 
@@ -86,7 +88,10 @@ class CommittedBefore(Exception):
 
 
 def write_checkpoint(checkpoint: Checkpoint, using: str) -> bool:
-    """Write a checkpoint. Returns False if an unconfirmed commit already wrote it; raises Superseded."""
+    """Write a checkpoint, or raise Superseded.
+
+    Return False if an earlier attempt already wrote it, although its commit was never confirmed.
+    """
     written = write_checkpoints([checkpoint], using)
     if not written:
         raise Superseded(checkpoint.fence)
@@ -96,8 +101,8 @@ def write_checkpoint(checkpoint: Checkpoint, using: str) -> bool:
 def write_checkpoints(checkpoints: Sequence[Checkpoint], using: str) -> dict[int, bool]:
     """Write checkpoints in one statement.
 
-    Returns a dict from index to whether the checkpoint is new, only for runs that are still owned.
-    A caller that has opened a transaction must confirm the new checkpoints after its commit.
+    Return a dict that maps the index of each checkpoint to whether it is new. Runs that are no longer owned
+    are omitted. A caller that has opened a transaction must confirm the new checkpoints after its commit.
     """
     steps = [(checkpoint.fence, checkpoint.step) for checkpoint in checkpoints]
     (rows,) = fetch_checked([("insert_steps", step_params(checkpoints))], (), using, steps)
@@ -110,7 +115,7 @@ def write_checkpoints(checkpoints: Sequence[Checkpoint], using: str) -> dict[int
 
 
 def write_ending(ending: Ending, using: str) -> bool:
-    """Write how an execution ended. Returns False if the run is no longer owned."""
+    """Write how an execution ended. Return False if the run is no longer owned."""
     match ending.outcome:
         case NoLongerOwned():
             return False
@@ -128,7 +133,10 @@ def write_ending(ending: Ending, using: str) -> bool:
 
 
 def settle_waking(endings: Sequence[Ending], statement: str, using: str) -> set[Fence]:
-    """Write outcomes, wake their waiters and send the signal, in the open transaction; raises Refused."""
+    """Write outcomes, wake their waiters and send the `transition` signal, in the open transaction.
+
+    Raise Refused if a signal receiver rejects the change.
+    """
     params = settle_params(endings) | {"wakes_waiters": True}
     (rows,) = fetch_checked([(statement, params)], [ending.fence for ending in endings], using)
     held = [endings[index].fence for index, _ in rows]
@@ -163,7 +171,7 @@ def _settlement(outcome: Outcome) -> tuple[str, str | None, str | None]:
 
 
 def defer(fence: Fence, outcome: Deferred, using: str) -> set[Fence]:
-    """Delay the run. Returns a set with its fence, or an empty set if the run is no longer owned."""
+    """Delay the run. Return a set with its fence, or an empty set if the run is no longer owned."""
     params = {
         "delay": f"{outcome.seconds:.6f} seconds",
         "failures": outcome.failures,
@@ -240,7 +248,10 @@ def suspend_or_defer(endings: Sequence[Ending], using: str) -> BatchResult:
 
 
 def _together(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchResult:
-    """Write outcomes in one transaction, or singly if a signal receiver or a lock could block them all."""
+    """Write outcomes in one transaction if possible.
+
+    If a signal receiver or a lock could block them all, write them one at a time.
+    """
     if len(endings) > 1 and not has_receivers():
         try:
             ended = write(endings, using)
@@ -265,7 +276,8 @@ def _singly(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchRes
         except Error as error:
             if not (ended or is_locked(error)):
                 raise
-            # earlier outcomes are committed and must be reported; the retry raises this error again
+            # Earlier outcomes are already committed and must be reported, so treat this run as locked. If the
+            # error persists, the retry raises it.
             locked.add(ending.fence)
     return BatchResult(ended=ended, locked=locked | still_owned(_fences(endings) - ended - locked, using))
 

@@ -1,7 +1,7 @@
-"""What the engine needs to know about the tasks of `django.tasks`, which a higher layer implements.
+"""The engine's interface to `django.tasks`, whose backend is implemented in a higher layer.
 
-Whoever stores the final status of a task sends `task_finished` after the commit. So the signal is sent once,
-and agrees with the stored result.
+The code that stores the final status of a task sends `task_finished` after the commit. This way the signal is
+sent only once, and it agrees with the stored result.
 """
 
 from __future__ import annotations
@@ -33,7 +33,10 @@ class BaseTaskDeclaration(WorkflowDeclaration, ABC):
 
     @abstractmethod
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
-        """Whether this outcome needs just `log_finished`, which neither blocks nor runs project code."""
+        """Return whether `log_finished` is enough for this outcome.
+
+        That method neither blocks nor runs any of the project's code.
+        """
 
     @abstractmethod
     def log_finished(self, run: Run) -> None:
@@ -45,13 +48,16 @@ class BaseTaskDeclaration(WorkflowDeclaration, ABC):
 
 
 def find_task(name: str) -> BaseTaskDeclaration | None:
-    """Return the declaration with this name, if it is that of a task."""
+    """Return the declaration of the task with this name, or None if there is no such task."""
     declaration = workflows.get(name) if workflows.knows(name) else None
     return declaration if isinstance(declaration, BaseTaskDeclaration) else None
 
 
 def send_finished_for_row(row: WorkflowStatus, cause: BaseException | None = None) -> None:
-    """Send `task_finished` if the run is a task that has ended. Errors are logged, as its end is stored."""
+    """Send `task_finished` if the run is a task that has ended.
+
+    Errors are logged instead of raised, because the outcome is already stored.
+    """
     try:
         if row.status in FINAL and (task := find_task(row.name)) is not None:
             task.send_finished(row, cause)

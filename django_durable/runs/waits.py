@@ -1,7 +1,7 @@
 """Suspends a run while it waits, and wakes it when the message, event or result arrives.
 
-A run locks its own row FOR UPDATE and checks once more before it suspends. So either the sender sees the run
-waiting, or the run sees what was sent. No wake-up is lost.
+Before a run is suspended, it locks its own row FOR UPDATE and checks once more whether its wait is over.
+Either the sender sees the run waiting, or the run sees what was sent, so no wake-up is lost.
 """
 
 from __future__ import annotations
@@ -25,12 +25,15 @@ class SuspendResult(Enum):
     """The result of an attempt to suspend a run."""
 
     WAITS = auto()
-    HAS_COME = auto()  # the wait is already over, so the run continues in its worker
+    HAS_COME = auto()  # The wait is already over, so the run continues in its worker.
     SUPERSEDED = auto()
 
 
 def suspend(fence: Fence, wait: Wait, using: str) -> SuspendResult:
-    """Suspend the run unless its wait is over. Locks it FOR UPDATE, then the awaited runs in id order."""
+    """Suspend the run unless its wait is already over.
+
+    The run is locked FOR UPDATE first, and then the awaited runs are locked in id order.
+    """
     with read_committed(using), transaction.atomic(using=using):
         if not fetch_as_owner(fence, "lock_run_before_wait", using):
             return SuspendResult.SUPERSEDED
@@ -41,7 +44,7 @@ def suspend(fence: Fence, wait: Wait, using: str) -> SuspendResult:
 
 
 def suspend_all(waits: Sequence[tuple[Fence, Wait]], using: str) -> set[Fence]:
-    """Suspend runs in one statement. Returns the fences that still owned their runs."""
+    """Suspend runs in one statement. Return the fences that still owned their runs."""
     if not waits:
         return set()
     params = {
