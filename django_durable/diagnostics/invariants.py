@@ -1,4 +1,4 @@
-"""Checks the rules that hold for the stored runs after every commit, and names the runs that break one."""
+"""Checks the invariants that stored runs must satisfy after every commit, and reports violations."""
 
 from __future__ import annotations
 
@@ -10,7 +10,9 @@ from django_durable.exceptions.messages import quoted
 from django_durable.registry import workflows
 
 MOST_NAMED = 20
-LEASES_TO_RECOVER = 3  # recovery waits up to one lease for a worker that may be alive, and runs in intervals
+# The lease periods that recovery may take. It waits up to one lease for a worker that may still be alive, and
+# it runs only periodically.
+LEASES_TO_RECOVER = 3
 INVARIANTS = {
     "lost_wake_up": "runs wait for something that has already happened or will never wake them",
     "lost_worker": "runs have not been recovered from a lost worker; a transaction may be locking their rows",
@@ -23,7 +25,7 @@ INVARIANTS = {
 
 
 class Violation(NamedTuple):
-    """A broken invariant, with the number of runs that break it and the first of their ids."""
+    """A violated invariant, with the number of runs that violate it and the first few of their ids."""
 
     invariant: str
     total: int
@@ -41,7 +43,7 @@ def violations(using: str) -> list[Violation]:
 
 
 def unrecovered_runs(using: str) -> list[Violation]:
-    """Check only that the runs of lost workers are recovered, which is cheap enough for a probe."""
+    """Check only that the runs of lost workers were recovered. This is cheap enough for a health probe."""
     rows = statements.fetch("select_unrecovered_runs", parameters(), using)
     return [Violation("lost_worker", *row) for row in rows]
 

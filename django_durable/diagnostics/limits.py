@@ -20,8 +20,9 @@ from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.planner.limits import ScopeLimits, ScopeUsage
 from django_durable.planner.ordering import StoppedBy
 
-MOST_HOLDERS = 5  # the most runs that a reason names as holding a limit
-MOST_EXAMINED = 200  # a limit with more holders is not checked for whether they block each other
+MOST_HOLDERS = 5  # the maximum number of runs that a reason lists as holding a limit
+# If more runs than this hold a limit, don't check whether they block each other.
+MOST_EXAMINED = 200
 MANY_SLOTS = 100
 NO_EXECUTOR = UUID(int=0)
 NOTHING_STOPPED = StoppedBy(queue_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
@@ -32,7 +33,7 @@ class Scope(NamedTuple):
 
     name: str
     limits: ScopeLimits
-    runs: QuerySet[Any]  # these count toward the limit while they are in flight
+    runs: QuerySet[Any]  # These count toward the limit while they are in flight.
     names: dict[str, Any]  # the name of the queue or the limit key, for a link
 
 
@@ -68,7 +69,7 @@ class FullLimits:
         return self._reasons[kind, name]
 
     def of_workers(self, run: Any, workers: Sequence[Executor]) -> Reason | None:
-        """Return a reason if each of the workers is at the per-worker limit of queue or partition."""
+        """Return a reason if every worker has reached the per-worker limit of the queue or the partition."""
         most, of_partition = self.limits.worker_concurrency, self.limits.partition_worker_concurrency
         if not workers or (most is None and of_partition is None):
             return None
@@ -106,7 +107,7 @@ class FullLimits:
 
     def _of_key(self, key: str, now: datetime) -> Iterator[Reason]:
         limit = self._limits_of_keys.get(key)
-        if limit is None:  # deleted meanwhile
+        if limit is None:  # The limit was deleted after it was counted.
             return
         runs = WorkflowStatus.objects.using(self.using).filter(limit_key=key)
         scope = Scope(_("limit key '%(key)s'") % {"key": key}, limit.as_limits, runs, {"limit_key": key})
@@ -182,7 +183,10 @@ def _longest(runs: QuerySet[Any]) -> tuple[str, ...]:
 
 
 def _blocks_itself(scope: Scope) -> bool:
-    """Return whether all holders of a limit wait only for runs that hold it too, or need it to start."""
+    """Return whether the runs that hold a limit's slots are deadlocked.
+
+    That is the case if each of them waits only for runs that also hold a slot, or that need one to start.
+    """
     running = scope.runs.filter(claim_seq__isnull=False)
     holders = list(running.values("pk", "status", "wake_at", "wait_topic")[: MOST_EXAMINED + 1])
     if not 0 < len(holders) <= MOST_EXAMINED:
@@ -202,7 +206,7 @@ def _blocks_itself(scope: Scope) -> bool:
 
 
 def _awaited(holder: dict[str, Any]) -> Q | None:
-    """Return a filter for the runs that the holder waits for, or None if it can go on without them."""
+    """Return a filter for the runs that the holder waits for, or None if it can continue without them."""
     if holder["status"] != Status.WAITING or holder["wake_at"] is not None:
         return None
     kind, _space, workflow_id = (holder["wait_topic"] or "").partition(" ")

@@ -1,4 +1,4 @@
-"""The reasons why a run is not running, and the workers that could run it."""
+"""Defines the reasons why a run is not running, and finds the workers that could execute it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 
-NAMED = 3  # the most versions that a message names
+NAMED = 3  # the maximum number of versions that a message lists
 
 
 class Cause(StrEnum):
@@ -99,7 +99,7 @@ BY_OTHERS = frozenset({Cause.MESSAGE, Cause.EVENT, Cause.RUN})
 
 
 def in_full(instant: datetime) -> str:
-    """The time of day, with the date unless that is today, in the current time zone."""
+    """Format a time in the current time zone. Include the date unless it is today."""
     local = localtime(instant) if is_aware(instant) else instant
     if local.date() == (localtime() if is_aware(instant) else datetime.now()).date():
         return f"{local:%H:%M:%S}"

@@ -1,4 +1,4 @@
-"""Warns when parents hold all places of a limit while they wait for children that need one."""
+"""Warns when parents hold all slots of a limit while they wait for children that need one."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from django_durable.diagnostics.waiting import why_waiting
 from django_durable.models import Queue, WorkflowStatus
 
 logger = logging.getLogger("django_durable.enqueue")
-_logged: set[tuple[str, str]] = set()  # the database and the limit
+_logged: set[tuple[str, str]] = set()  # the (database, limit) pairs that were already reported
 
 
 def warn_of_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
-    """Warn, once per limit, if a run holds a place in a limit while it waits for runs that need one."""
+    """Warn, once per limit, if a run holds a slot of a limit while it waits for runs that need one."""
     if awaited:
         _warn_of_queue(run.queue, awaited, using)
         _warn_of_limit(run, awaited, using)
@@ -41,7 +41,10 @@ def _warn_of_limit(run: Run, awaited: Sequence[str], using: str) -> None:
 
 
 def _warn_of_queue(queue: str, awaited: Sequence[str], using: str) -> None:
-    """Warn of a wait within a queue that counts waiting runs: enough such parents deadlock it."""
+    """Warn if a run waits for another in its own queue, and waiting runs count toward the concurrency.
+
+    Enough such runs would deadlock the queue.
+    """
     if (using, f"queue {queue}") in _logged:
         return
     concurrency = _counting_those_that_wait(queue, using)

@@ -8,13 +8,17 @@ from typing import NamedTuple
 from django_durable.database import statements
 
 MOST_QUEUES = 1000
-MOST_COUNTED = 100_000  # runs counted per queue, so that the query stays cheap
+# Counting stops at this many runs per queue, so that the query stays cheap.
+MOST_COUNTED = 100_000
 
 HOUR = timedelta(hours=1)
 
 
 class QueueAtWork(NamedTuple):
-    """The load of a queue. `first` is the id of its next run, `oldest` of the longest-waiting run."""
+    """The load of a queue.
+
+    `first` is the id of its next run, and `oldest` is the id of the run that has waited longest.
+    """
 
     name: str
     concurrency: int | None

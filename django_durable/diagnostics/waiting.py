@@ -28,14 +28,15 @@ from django_durable.payloads.errors import summary
 from django_durable.planner.limits import QueueLimits
 
 NO_CODE = ("UnknownWorkflow", "UnknownSerialization")
-MISSED_HEARTBEATS = 2  # after this many, a worker is reported as silent
-MOST_RUNS = 5  # the most awaited runs that a reason names
-MOST_SPACES = 20  # bounds the spaces that are tried when a run id is parsed from a topic
+MISSED_HEARTBEATS = 2  # A worker that has missed this many heartbeats is reported as silent.
+MOST_RUNS = 5  # the maximum number of awaited runs that a reason lists
+# A run id may contain spaces. This limits how many are tried when the id is parsed from a topic.
+MOST_SPACES = 20
 
 IDLE_WORKER = WorkerIdentity(UUID(int=0))  # an imaginary idle worker that may start any version
 SLOTS = 100
-MOST_AHEAD = 10_000  # the most runs that are counted ahead of a run
-MOST_LEFT = 10_000  # the most rows that `left_behind` reads
+MOST_AHEAD = 10_000  # the maximum number of runs to count ahead of a queued run
+MOST_LEFT = 10_000  # the maximum number of rows that `left_behind` reads
 DEEPEST = 5  # how far to follow a chain of runs that wait for other runs
 NOT_READ = ("input", "output", "attributes", "headers")
 
@@ -94,7 +95,7 @@ def silent_worker(run: Any, workers: AbleWorkers) -> Reason | None:
 
 
 def _event(rest: str, run: Any, using: str) -> Reason:
-    """Explain a wait for an event; `rest` is the publisher's run id and the key, which may have spaces."""
+    """Explain a wait for an event. `rest` has the publisher's id and the key, which may contain spaces."""
     words = rest.split(" ")
     ids = [" ".join(words[:count]) for count in range(1, min(len(words), MOST_SPACES))]
     found = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("pk", flat=True).first()
@@ -126,7 +127,10 @@ def _runs(kind: str, rest: str, run: Any, using: str) -> Reason:
 
 
 def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
-    """Return why a run is waiting, reasons that need a person first; empty if it runs or has ended."""
+    """Return the reasons why a run is waiting, starting with those that need a person to act.
+
+    The result is empty if the run is executing normally or has ended.
+    """
     run = _readable(WorkflowStatus.objects.using(using).filter(pk=workflow_id)).first()
     if run is None:
         raise WorkflowNotFound(workflow_id)
@@ -141,7 +145,7 @@ def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
 
 
 def reasons_in_brief(ids: Sequence[str], using: str) -> dict[str, tuple[Reason, ...]]:
-    """Return why each of these runs is waiting, for lists: without positions in the queue."""
+    """Return why each of these runs is waiting, in brief, for lists. Queue positions are omitted."""
     runs = list(_readable(WorkflowStatus.objects.using(using).filter(pk__in=ids)))
     why = WhyWaiting(runs, using, in_brief=True)
     return {run.pk: why.of(run) for run in runs}
@@ -166,7 +170,7 @@ class WhyWaiting:
     """
 
     def __init__(self, runs: Sequence[Any], using: str, *, in_brief: bool = False, depth: int = 0) -> None:
-        """With `in_brief`, for lists, skip positions in the queue and the reasons of awaited runs."""
+        """Prepare to explain the runs. `in_brief` omits queue positions and the reasons of awaited runs."""
         self.runs = [run for run in runs if run.status not in FINAL]
         self.using = using
         self.in_brief = in_brief
@@ -274,7 +278,7 @@ class WhyWaiting:
 
 
 def left_behind(queue: str, using: str) -> Counter[str]:
-    """Count by version the suspended runs that hold limit capacity and whose version no worker has."""
+    """Count, by version, the suspended runs that hold a slot of a limit but that no worker can continue."""
     waiting = WorkflowStatus.objects.using(using).filter(
         queue=queue, status=Status.WAITING, claim_seq__isnull=False, app_version__isnull=False
     )
