@@ -1,4 +1,4 @@
-"""Reads the database's clock, by which runs sleep, and makes its datetimes aware."""
+"""Reads the database's clock, which determines when sleeping runs wake, and makes datetimes aware."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ CACHE_SECONDS = 1.0  # seconds until the database's clock is read again
 
 
 class ClockReading(NamedTuple):
-    ahead: float  # seconds by which it is ahead of the monotonic clock
-    taken_at: float  # monotonic
+    ahead: float  # seconds by which the database's clock is ahead of the monotonic clock
+    taken_at: float  # on the monotonic clock
 
     @property
     def is_old(self) -> bool:
@@ -27,11 +27,11 @@ class ClockReading(NamedTuple):
 
 NEVER = ClockReading(0.0, -math.inf)
 _readings: dict[str, ClockReading] = {}
-_lock = threading.Lock()  # runs that go to sleep at the same time share one query
+_lock = threading.Lock()  # Runs that go to sleep at the same time share one query.
 
 
 def now(using: str) -> float:
-    """Return the database's Unix time. It errs on the late side, so that no sleep is set too short."""
+    """Estimate the database's Unix time. The estimate errs on the late side, so no sleep is too short."""
     reading = _readings.get(using, NEVER)
     if reading.is_old:
         with _lock:

@@ -1,7 +1,7 @@
 """Classifies PostgreSQL's error codes, for example as a lost connection or a bad statement.
 
-The first two characters of a code are its class. KINDS lists each class with its usual meaning, and single
-codes that differ from their class.
+The first two characters of a code are its class. KINDS lists each class with its usual meaning, and the
+individual codes that differ from their class.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from django.db import Error, connections
 
 
 class ErrorKind(Enum):
-    """What to do after an error. The first two are outages: the same work succeeds later, unchanged."""
+    """A category of database error. The first two are outages, after which the same work succeeds."""
 
     CONNECTION_LOST = "the server ended or refused the connection"
     SERVER_FULL = "the server lacks disk, memory or connections at the moment"
@@ -34,14 +34,14 @@ KINDS = {
     "08": ErrorKind.CONNECTION_LOST,
     "09": ErrorKind.BAD_VALUE,  # a trigger failed
     "0A": ErrorKind.BAD_VALUE,  # not supported
-    "0B": ErrorKind.BAD_STATEMENT,  # a transaction begun in the wrong place
+    "0B": ErrorKind.BAD_STATEMENT,  # invalid transaction initiation
     "0F": ErrorKind.BAD_STATEMENT,  # locators
     "0L": ErrorKind.BAD_STATEMENT,  # grantors
     "0P": ErrorKind.BAD_STATEMENT,  # roles
     "0Z": ErrorKind.BAD_STATEMENT,  # diagnostics in PL/pgSQL
     "10": ErrorKind.BAD_VALUE,  # XQuery
     "20": ErrorKind.BAD_VALUE,  # no case of a CASE matched, in PL/pgSQL
-    "21": ErrorKind.BAD_VALUE,  # more rows than one
+    "21": ErrorKind.BAD_VALUE,  # cardinality violation
     "22": ErrorKind.BAD_VALUE,  # data
     "23": ErrorKind.BAD_VALUE,  # constraints
     "24": ErrorKind.BAD_STATEMENT,  # cursors
@@ -53,7 +53,7 @@ KINDS = {
     "27": ErrorKind.BAD_VALUE,  # a trigger changed the same row
     "28": ErrorKind.BAD_STATEMENT,  # passwords
     "2B": ErrorKind.BAD_STATEMENT,  # other objects depend on it
-    "2D": ErrorKind.BAD_STATEMENT,  # a transaction ended in the wrong place
+    "2D": ErrorKind.BAD_STATEMENT,  # invalid transaction termination
     "2F": ErrorKind.BAD_VALUE,  # SQL functions
     "34": ErrorKind.BAD_STATEMENT,  # names of cursors
     "38": ErrorKind.BAD_VALUE,  # external functions
@@ -63,7 +63,7 @@ KINDS = {
     "3F": ErrorKind.BAD_STATEMENT,  # no such schema
     "40": ErrorKind.CONFLICT,
     "40002": ErrorKind.BAD_VALUE,  # a constraint, checked at the commit
-    "40003": ErrorKind.CONNECTION_LOST,  # nobody knows whether it was done
+    "40003": ErrorKind.CONNECTION_LOST,  # statement completion unknown
     "42": ErrorKind.BAD_STATEMENT,  # syntax, missing tables and columns, missing rights
     "44": ErrorKind.BAD_VALUE,  # WITH CHECK OPTION
     "53": ErrorKind.SERVER_FULL,
@@ -72,12 +72,12 @@ KINDS = {
     "54": ErrorKind.BAD_VALUE,  # too large or too complex
     "55": ErrorKind.BAD_STATEMENT,  # an object in use, or not in the right state
     "55P03": ErrorKind.TIME_LIMIT,  # lock_timeout, or NOWAIT
-    "57": ErrorKind.CONNECTION_LOST,  # the server stops, starts or crashed; idle_session_timeout
+    "57": ErrorKind.CONNECTION_LOST,  # shutdown, startup or crash; idle_session_timeout
     "57014": ErrorKind.TIME_LIMIT,  # statement_timeout, or pg_cancel_backend()
     "58": ErrorKind.SERVER_FULL,  # the disk or the system failed
     "58P01": ErrorKind.BAD_STATEMENT,  # a file that the statement names is missing
-    "58P02": ErrorKind.BAD_STATEMENT,  # or exists already
-    "58P03": ErrorKind.BAD_STATEMENT,  # or has too long a name
+    "58P02": ErrorKind.BAD_STATEMENT,  # a file that the statement names already exists
+    "58P03": ErrorKind.BAD_STATEMENT,  # a file name is too long
     "72": ErrorKind.CONFLICT,  # the snapshot is too old
     "F0": ErrorKind.BAD_STATEMENT,  # configuration files
     "HV": ErrorKind.BAD_VALUE,  # foreign tables
@@ -93,8 +93,8 @@ def code_of(error: BaseException) -> str | None:
 
 
 def kind_of(error: BaseException) -> ErrorKind | None:
-    """Classify a database error. Returns None if it did not come from a Django connection."""
-    import psycopg  # here, so that its absence can be reported
+    """Classify a database error. Return None if it did not come from a Django connection."""
+    import psycopg  # Imported here so that a missing psycopg can be reported.
 
     raised = error.__cause__
     if not (isinstance(error, Error) and isinstance(raised, psycopg.Error)):
@@ -102,23 +102,26 @@ def kind_of(error: BaseException) -> ErrorKind | None:
     code = raised.sqlstate
     if code is not None:
         return KINDS.get(code) or KINDS.get(code[:2], ErrorKind.BAD_STATEMENT)
-    # the driver itself noticed it: there is no connection, or a value that it cannot send
+    # The error comes from the driver itself, which either has no connection or cannot send a value.
     is_lost = isinstance(raised, psycopg.OperationalError | psycopg.InterfaceError)
     return ErrorKind.CONNECTION_LOST if is_lost else ErrorKind.BAD_VALUE
 
 
 def is_connection_lost(error: BaseException) -> bool:
-    """Whether the error says that a connection, to our database or to another one, is lost or was refused."""
+    """Return whether the error says that a connection to any database was lost or refused."""
     return kind_of(error) is ErrorKind.CONNECTION_LOST
 
 
 def is_read_only(error: BaseException) -> bool:
-    """Whether a write failed because the transaction, session or server is read-only."""
+    """Return whether a write failed because the transaction, session or server is read-only."""
     return kind_of(error) is ErrorKind.READ_ONLY
 
 
 def succeeds_later(error: BaseException) -> bool:
-    """Whether the database is down, full or read-only. Meant for threads that run no user queries."""
+    """Return whether the error says that the database is down, full or read-only.
+
+    This is meant for threads that run no user queries.
+    """
     return kind_of(error) in {*OUTAGES, ErrorKind.READ_ONLY}
 
 
@@ -144,7 +147,7 @@ def marks_own_errors() -> Iterator[None]:
 
 
 def took_too_long(error: BaseException) -> bool:
-    """Whether one of the package's statements timed out or was cancelled, and so can be retried.
+    """Return whether one of the package's statements timed out or was cancelled, and can be retried.
 
     A timeout in a user's statement is an ordinary error.
     """

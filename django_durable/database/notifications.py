@@ -5,8 +5,8 @@ the wait for the disk and for replicas. If all transactions notified, they would
 notification is normally sent after the commit, in a transaction of its own that has nothing to flush.
 
 An enqueue saves that round trip by notifying in its own statement, provided that it gets an advisory lock.
-Only one such transaction is open at a time, so none waits for another. The others notify after their commit
-and never rely on the lock's holder, which may be slow or roll back.
+Only one such transaction is open at a time, so none waits for another. Enqueues that don't get the lock
+notify after their commit and never rely on the lock's holder, which may be slow or roll back.
 
 A process sends about PER_SECOND notifications a second and drops the rest. It decides at the commit, so a
 dropped notification always follows closely on a burst of delivered ones. Listeners measure the same rate,
@@ -28,8 +28,8 @@ from django_durable.conf import settings
 from django_durable.database import statements
 
 PER_SECOND = 10
-# Notifications are dropped below this many permits. It is more than the one permit that an enqueue needs,
-# so that a permit which is refilled during an enqueue goes to the next enqueue and costs no round trip.
+# Notifications are dropped when fewer than this many permits are left. An enqueue needs only one, so a permit
+# that is refilled during an enqueue is saved for the next enqueue, which uses it without a round trip.
 RESERVE = 2
 LONGEST_SILENCE = (RESERVE + 1) / PER_SECOND  # seconds after a burst in which notifications may be dropped
 
@@ -74,7 +74,7 @@ def fetch_and_notify(name: str, params: Mapping[str, Any], using: str) -> statem
 
 
 class _AfterCommit(NamedTuple):
-    """Counts the notification that a transaction has delivered, or else sends one."""
+    """A commit hook that sends a notification, or only counts it if the transaction already sent one."""
 
     using: str
     is_sent: bool
@@ -109,6 +109,6 @@ def _send(using: str) -> None:
 
 
 def _runs_commit_hooks(connection: Any) -> bool:
-    """Whether atomic() will commit the open transaction, and not the caller or a TestCase."""
+    """Return whether atomic(), rather than the caller or a TestCase, will end the open transaction."""
     blocks = connection.atomic_blocks
     return bool(blocks) and connection.commit_on_exit and not blocks[0]._from_testcase

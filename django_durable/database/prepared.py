@@ -1,12 +1,13 @@
 """Prepares the statements that a connection sends repeatedly, so that PostgreSQL keeps their plans.
 
-For a few rows, planning takes as long as executing. So a statement that is repeated within a few seconds is
-prepared with a generic plan: each statement in sql/ has one suitable index, whatever its parameters. Plans
-expire after those seconds, as tables grow. They never use a sequential scan, as the table may have been
-nearly empty when they were made.
+For a few rows, planning takes as long as executing. A statement that is repeated within a few seconds is
+therefore prepared with a generic plan. This works because each statement in sql/ has one suitable index,
+whatever its parameters. Plans expire after a few seconds, because tables grow. They never use a sequential
+scan, because the table may have been nearly empty when they were made.
 
-Nothing is prepared if the next transaction may get a session without the plan: behind a pooler (detected
-because it reports another process id than the server does), or in a psycopg pool that resets its sessions.
+Nothing is prepared if the next transaction may get a session without the plan. That can happen behind a
+pooler, or in a psycopg pool that resets its sessions. A pooler is detected because it reports a different
+process id than the server does.
 """
 
 from __future__ import annotations
@@ -24,12 +25,13 @@ from django_durable import sql
 from django_durable.database.errors import code_of
 
 if TYPE_CHECKING:
-    from psycopg import Connection  # models must load without psycopg, to report that it is missing
+    # The models must load without psycopg, so that its absence can be reported.
+    from psycopg import Connection
 
-GONE = "26000"  # there is no plan of that name
+GONE = "26000"  # The prepared statement does not exist.
 LOST = frozenset({GONE, "0A000", "42P05"})  # missing, changed result type, or duplicate name
 LIFETIME = 5.0  # seconds
-# their plans suit a table of any size, and a caller or a run waits for each of them
+# The plans of these statements suit a table of any size, and a caller or a run waits for each execution.
 NEVER_EXPIRE = frozenset({"insert_run", "update_claimed_from_front"})
 IDLE, IN_ERROR = 0, 3  # transaction states of libpq
 NOT_PLANNED = frozenset({"listen"})
@@ -70,8 +72,9 @@ class PreparedStatements:
     """Tracks the prepared statements of one connection."""
 
     def __init__(self, raw: Connection[Any], *, may_keep: bool = True) -> None:
-        """`may_keep` is False if a connection pool resets the session."""
-        self._raw: Connection[Any] = proxy(raw)  # or `_of` would keep every connection alive
+        """Track the connection `raw`. `may_keep` is False if a connection pool resets its session."""
+        # With a strong reference, `_of` would keep every connection alive.
+        self._raw: Connection[Any] = proxy(raw)
         self._since: dict[str, float] = {}  # when each statement was first sent, or its plan was made
         self._made: dict[str, str] = {}  # the SQL of each prepared statement
         self._left: list[str] = []  # pending DEALLOCATEs of unusable plans
@@ -85,17 +88,21 @@ class PreparedStatements:
         """Return the SQL to send for these statements, after preparing any that are due."""
         if (
             self._raw.pgconn.transaction_status == IN_ERROR
-        ):  # a failed transaction also refuses PREPARE and DEALLOCATE
+        ):  # A failed transaction also rejects PREPARE and DEALLOCATE.
             return unplanned(names)
         now = time.monotonic()
         texts = tuple(self._text(name, now) for name in names)
         if self._made.keys().isdisjoint(names):
             return unplanned(names)
-        needs_none = names == ("insert_run",) and not self._has_time_limits  # it has only one possible plan
+        # insert_run has only one possible plan, so it needs the settings only if the session has time limits.
+        needs_none = names == ("insert_run",) and not self._has_time_limits
         return StatementTexts(texts, () if needs_none else self._settings, uses_plans=True)
 
     def forget_all(self, error: Error) -> bool:
-        """Forget all plans after one was lost. Returns whether to resend: no transaction is open."""
+        """Forget all plans after one was lost.
+
+        Return whether the query can be sent again, which is the case if no transaction is open.
+        """
         is_gone = code_of(error) == GONE
         self._left = [] if is_gone else [*self._left, *(self._prepared(name).drop for name in self._made)]
         self._since.clear()
@@ -124,7 +131,7 @@ class PreparedStatements:
             left, self._left = self._left, []
             try:
                 self._raw.execute(";\n".join([*left, *(self._prepared(one).make for one in new)]))
-            except BaseException:  # what was not made must not be used
+            except BaseException:  # Statements that failed to be prepared must not be used.
                 for one in new:
                     del self._made[one]
                 raise
@@ -159,7 +166,7 @@ def plans(connection: BaseDatabaseWrapper) -> PreparedStatements:
 
 
 def is_behind_pooler(connection: BaseDatabaseWrapper) -> bool:
-    """Whether a pooler, in any mode, stands between this connection and the server."""
+    """Return whether this connection goes through a pooler, in any pooling mode."""
     return bool(server_process(connection) != connection.connection.info.backend_pid)
 
 
@@ -171,11 +178,11 @@ def server_process(connection: BaseDatabaseWrapper) -> int:
 
 
 def _resets_sessions(connection: BaseDatabaseWrapper) -> bool:
-    """Whether a psycopg pool calls a `reset` function on returned connections."""
+    """Return whether a psycopg pool calls a `reset` function on returned connections."""
     pool = connection.settings_dict.get("OPTIONS", {}).get("pool")
     return isinstance(pool, dict) and pool.get("reset") is not None
 
 
 def says_lost(error: Error) -> bool:
-    """Whether the error says that a prepared statement is missing or unusable."""
+    """Return whether the error says that a prepared statement is missing or unusable."""
     return code_of(error) in LOST

@@ -75,8 +75,11 @@ class Conflicts:
         self.count = 0
 
     def pause(self, error: BaseException) -> float | None:
-        """Return a random back-off in seconds; None if the error is no conflict or the retries are spent."""
-        if took_too_long(error):  # it waited for a lock, which will be released eventually
+        """Return the seconds to wait before a retry, or None if the transaction should not be retried.
+
+        Timeouts are always retried. Conflicts are retried a limited number of times, after a random back-off.
+        """
+        if took_too_long(error):  # The statement waited for a lock, which will be released eventually.
             extra = {"event": "time_limit", "sqlstate": code_of(error)}
             logger.warning("a statement took too long and is tried again: %s", error, extra=extra)
             return SHORTEST_CONFLICT_PAUSE
@@ -103,12 +106,12 @@ class Conflicts:
 
 
 def is_conflict(error: BaseException) -> bool:
-    """Whether PostgreSQL asks for the transaction to be tried again."""
+    """Return whether PostgreSQL asks for the transaction to be tried again."""
     return kind_of(error) is ErrorKind.CONFLICT
 
 
 def is_locked(error: BaseException) -> bool:
-    """Whether a time limit ended the wait for a lock that another transaction holds."""
+    """Return whether a time limit ended the wait for a lock that another transaction holds."""
     return kind_of(error) is ErrorKind.TIME_LIMIT
 
 
@@ -132,7 +135,7 @@ def through_conflicts(transact: Callable[[], R], using: str, *, waits_for_locks:
 
 
 def in_transaction(write: Callable[[], R], using: str) -> R:
-    """Call `write` in a transaction. Retries on conflicts, unless it is inside the caller's transaction."""
+    """Call `write` in a transaction. Retry on conflicts, unless the caller has a transaction open."""
 
     def attempt() -> R:
         with read_committed(using), transaction.atomic(using=using):
@@ -142,7 +145,8 @@ def in_transaction(write: Callable[[], R], using: str) -> R:
 
 
 STATEMENT_TIMEOUT = 30_000  # milliseconds
-FROZEN = 60_000  # milliseconds without a statement, after which the process is taken to be stopped or gone
+# After this many milliseconds without a statement, the process is assumed to be frozen or dead.
+FROZEN = 60_000
 
 
 @contextmanager
@@ -174,12 +178,14 @@ def note_connection(using: str) -> None:
 
 
 def is_outage(error: BaseException, using: str) -> bool:
-    """Whether the server is full or read-only, or this thread lost its connection to `using`.
+    """Return whether the server is full or read-only, or this thread lost its connection to `using`.
 
-    An error that user code built, or that was replayed, has no driver error as its cause and does not count.
-    Django reconnects when an atomic block loses its connection, so a replaced connection counts as lost.
+    An error that user code created, or that was replayed, has no driver error as its cause and does not
+    count. Django reconnects when an atomic block loses its connection, so a replaced connection counts as
+    lost.
     """
-    noted = _noted.get(error) if isinstance(error, Error) else None  # built-ins allow no weak reference
+    # Built-in exceptions don't support weak references.
+    noted = _noted.get(error) if isinstance(error, Error) else None
     if noted is not None:
         return noted
     match kind_of(error):
@@ -200,20 +206,21 @@ def _lost_its_connection(error: BaseException, using: str) -> bool:
 
 
 def note_outage(error: BaseException, using: str) -> None:
-    """Cache `is_outage` for this error, as it may move on to a thread with another connection."""
+    """Cache `is_outage` for this error, which may be passed to a thread that has another connection."""
     if succeeds_later(error):
         _noted[error] = is_outage(error, using)
 
 
 def _is_of_another_server(error: BaseException, connection: BaseDatabaseWrapper) -> bool:
-    """Whether the error comes from an attempt to connect to another server or database."""
+    """Return whether the error comes from an attempt to connect to another server or database."""
     pgconn = getattr(error.__cause__, "pgconn", None)
     if pgconn is None:
         return False
     ours = connection.get_connection_params()
     tried = {"host": pgconn.host, "port": pgconn.port, "dbname": pgconn.db}
     return any(
-        value and name in ours and value.decode() not in str(ours[name]).split(",")  # several hosts, maybe
+        # A parameter may be a comma-separated list, for several hosts.
+        value and name in ours and value.decode() not in str(ours[name]).split(",")
         for name, value in tried.items()
     )
 
@@ -238,12 +245,15 @@ def _is_alive(connection: BaseDatabaseWrapper) -> bool:
     raw = connection.connection
     if raw is None:
         return False
-    # a failed transaction refuses queries, but its connection is alive
+    # A failed transaction rejects queries, but its connection is alive.
     return raw.info.transaction_status == TransactionStatus.INERROR or connection.is_usable()
 
 
 def _refuses_writes(using: str) -> bool:
-    """Whether the server is read-only, or was when this session began. Always False in a transaction."""
+    """Return whether the server is read-only, or was when this session began.
+
+    Inside a transaction, always return False.
+    """
     if connections[using].in_atomic_block:
         return False
     try:
@@ -254,7 +264,7 @@ def _refuses_writes(using: str) -> bool:
 
 
 def await_database(using: str) -> bool:
-    """Reconnect until the database accepts writes. Returns whether it had to wait."""
+    """Reconnect until the database accepts writes. Return whether it had to wait."""
     pause = SHORTEST_PAUSE
     hang_up(using)
     was_away = not is_reachable(using)
@@ -268,7 +278,7 @@ def await_database(using: str) -> bool:
 
 
 def note_disruption(using: str) -> None:
-    """Note that a connection failed which runs no code of the project, so that no step is to blame."""
+    """Record the failure of a connection that runs no project code, and that no step can have broken."""
     _disrupted_at[using] = time.monotonic()
 
 
@@ -277,7 +287,10 @@ def was_disrupted_since(instant: float, using: str) -> bool:
 
 
 def is_connection_wanted() -> bool:
-    """Whether something in this process waits for a connection, so that threads should close idle ones."""
+    """Return whether anything in this process is waiting for a connection.
+
+    If so, threads should close their idle connections.
+    """
     return bool(_waiting)
 
 
@@ -292,12 +305,13 @@ def wanting_connection() -> Iterator[None]:
 
 
 def is_reachable(using: str) -> bool:
-    """Whether this thread gets a connection that accepts writes."""
+    """Return whether this thread can get a connection that accepts writes."""
     try:
         ((refuses,),) = statements.fetch("select_is_read_only", {}, using)
     except Error as error:
         logger.warning("database %r is away: %s", using, error)
-        hang_up(using)  # a connection that was ended right after it opened never works again
+        # A connection that was terminated right after it was opened never works again.
+        hang_up(using)
         return False
     if refuses:
         logger.warning("database %r takes no writes", using)
@@ -306,9 +320,9 @@ def is_reachable(using: str) -> bool:
 
 
 def through_outages(action: Callable[[], R], using: str) -> R:
-    """Call `action`, which must be a whole transaction, and retry it through outages and conflicts.
+    """Call `action`, which must be a whole transaction, and retry it after outages and conflicts.
 
-    Raises the error if the conflicts exceed their limit.
+    Raise the error if the conflicts exceed their limit.
     """
     conflicts = Conflicts()
     pause = 0.0
@@ -318,7 +332,8 @@ def through_outages(action: Callable[[], R], using: str) -> R:
         except Error as error:
             if is_outage(error, using):
                 await_database(using)
-                time.sleep(pause)  # the database answers, and yet the action may fail again and again
+                # Back off, because the action may keep failing even though the database responds.
+                time.sleep(pause)
                 pause = min(max(pause * 2, SHORTEST_PAUSE), LONGEST_PAUSE)
             elif (rest := conflicts.pause(error)) is not None:
                 time.sleep(rest)

@@ -40,56 +40,56 @@ class DatabaseScope:
 
 
 def has_several() -> bool:
-    """Whether the project has queues in more than one database."""
+    """Return whether the project has queues in more than one database."""
     return bool(settings().extra_databases)
 
 
 def main() -> str:
-    """The database of every queue that no router sends elsewhere."""
+    """Return the main database, which holds every queue that no router sends elsewhere."""
     return settings().database or router.db_for_write(apps.get_model("durable", "WorkflowStatus"))
 
 
 def aliases() -> list[str]:
-    """All databases that hold queues, the main one first."""
+    """Return the aliases of all databases that hold queues, the main one first."""
     return list(dict.fromkeys((main(), *settings().extra_databases)))
 
 
 def for_listening(using: str) -> str:
-    """The alias on which a worker of this database listens: LISTEN_DATABASE belongs to the main one."""
+    """Return the alias on which this database's workers listen. LISTEN_DATABASE applies to the main one."""
     return using if using in aliases()[1:] else settings().listen_database or using
 
 
 def current() -> str:
-    """The database of the surrounding scope, or else the main one."""
+    """Return the database of the surrounding scope, or else the main one."""
     scope = _scope.get()
     return main() if scope is None else scope.alias
 
 
 def pinned() -> str | None:
-    """The one database out of several that the caller has chosen, if any."""
+    """Return the database that the caller has pinned, or None if none is pinned or there is only one."""
     scope = _scope.get()
     return scope.alias if scope is not None and scope.pinned and has_several() else None
 
 
 def is_executing_in(alias: str) -> bool:
-    """Whether the caller is part of a run in this database."""
+    """Return whether the caller is part of a run in this database."""
     scope = _scope.get()
     return scope is not None and not scope.pinned and scope.alias == alias
 
 
 def visible() -> list[str]:
-    """The databases that a lookup searches, the current one first."""
+    """Return the databases that a lookup searches, the current one first."""
     if not has_several() or pinned():
         return [current()]
     return list(dict.fromkeys((current(), *aliases())))
 
 
 def routed(queue: str | None) -> str | None:
-    """The database that the routers choose for a queue; None if the project has only one."""
+    """Return the database that the routers choose for a queue; None if the project has only one."""
     if not has_several():
         return None
     name, model = queue or "default", apps.get_model("durable", "WorkflowStatus")
-    # Django's own loop falls back on "default", which need not be the main database
+    # Django's router.db_for_write() falls back to "default", which may not be the main database.
     for each in router.routers:
         if hasattr(each, "db_for_write") and (alias := each.db_for_write(model, queue=name)):
             if alias not in aliases():
@@ -102,14 +102,17 @@ def routed(queue: str | None) -> str | None:
 
 
 def for_enqueue(queue: str | None, *, from_body: bool = False) -> str:
-    """The database for new runs of a queue; raises WrongDatabase if a body asks for another than its own."""
+    """Return the database for new runs of a queue.
+
+    Raise WrongDatabase if a workflow body enqueues into a database other than its own.
+    """
     if from_body:
         require_queue_in(current(), queue, NO_CHILDREN)
     return routed(queue) or current()
 
 
 def holds_queue(using: str, queue: str | None) -> bool:
-    """Whether the queue belongs in this database."""
+    """Return whether the queue belongs in this database."""
     return routed(queue) in (None, using)
 
 
@@ -120,7 +123,7 @@ def require_queue_in(using: str, queue: str | None, advice: str) -> None:
 
 
 def find_rows(model: type[models.Model], keys: Iterable[str], among: Iterable[str]) -> dict[str, str]:
-    """The first database that has each primary key; keys that none has are left out."""
+    """Map each primary key to the first database that has it. Omit keys that no database has."""
     found: dict[str, str] = {}
     missing = set(keys)
     for alias in among:

@@ -1,6 +1,6 @@
 """Sets up database sessions, and recognizes SQL that changes one.
 
-Only the text of a statement is read, so a change that a stored function or procedure makes is not seen.
+Only the text of a statement is read, so changes made by a stored function or procedure are not detected.
 """
 
 from __future__ import annotations
@@ -85,7 +85,7 @@ def _write_intervals_plainly(connection: Any, **_: object) -> None:
         with connection.cursor() as cursor:
             cursor.execute(sql.load("set_interval_style"))
         if not connection.get_autocommit():
-            connection.commit()  # or a rollback would undo it
+            connection.commit()  # Otherwise a rollback would undo the setting.
 
 
 def _style(connection: Any) -> str | None:

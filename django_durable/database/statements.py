@@ -1,11 +1,12 @@
 """Sends the statements of sql/ and returns their rows.
 
-Statements in UNSORTED must read in index order, so they run with sorts disabled. Before the first ANALYZE,
-or while an old snapshot holds back vacuum, statistics may show a queue or table as empty. The planner then
-rates a full scan and sort as cheap as reading a few rows from the index, and could choose either.
+Statements in UNSORTED must read in index order, so they run with sorts disabled. Before the first ANALYZE, or
+while an old snapshot holds back vacuum, statistics may show a queue or table as empty. The planner then
+estimates that a full scan and a sort cost as little as reading a few rows from the index, and could choose
+either.
 
-Many rows are sent as array literals. The driver would inspect the type of each element, which takes most of a
-batch's time.
+Batches of rows are sent as array literals. Given a list, the driver would inspect the type of each element,
+which would take most of a batch's time.
 """
 
 from __future__ import annotations
@@ -30,14 +31,14 @@ Rows = list[tuple[Any, ...]]
 
 
 class ClockTimestamp(models.Func):
-    """The database's clock at this moment; unlike `Now` it moves within a transaction."""
+    """The database's current time. Unlike `Now`, it advances during a statement."""
 
     template = "clock_timestamp()"
     output_field = models.DateTimeField()
 
 
 class Seconds(models.Func):
-    """Converts an interval to plain seconds, as days would vary with daylight saving time."""
+    """Converts an interval to seconds, because the length of a day varies with daylight saving time."""
 
     template = "make_interval(secs => extract(epoch FROM %(expressions)s)::float8)"
     arity = 1
@@ -45,7 +46,7 @@ class Seconds(models.Func):
 
 
 def is_storable(text: str) -> bool:
-    """Whether a text column can hold this string. If not, no row can have it as its id."""
+    """Return whether a text column can hold this string. If not, no row can have it as its id."""
     try:
         return b"\0" not in text.encode("utf-8")
     except UnicodeEncodeError:  # a lone surrogate
@@ -83,7 +84,7 @@ def change(name: str, params: Mapping[str, Any], using: str) -> int:
 
 @contextmanager
 def setting_once(using: str) -> Iterator[None]:
-    """Send the planner settings only once, in a transaction that runs no query of the project."""
+    """Send the planner settings only once in the block. Its transaction must not run project queries."""
     known = plans(connections[using])
     known.keeps_settings = True
     try:
@@ -93,7 +94,7 @@ def setting_once(using: str) -> Iterator[None]:
 
 
 def _send(queries: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper) -> tuple[int, ...]:
-    """Send statements as one query, prepared if possible. Returns the indexes of their result sets."""
+    """Send statements as one query, prepared if possible. Return the indexes of their result sets."""
     known = plans(connection)
     names = tuple(name for name, _ in queries)
     params = parameters([params for _, params in queries])
@@ -118,7 +119,7 @@ def _send(queries: Sequence[Statement], cursor: Any, connection: BaseDatabaseWra
 def _send_one_by_one(
     queries: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper
 ) -> list[tuple[Rows, int]]:
-    """Return each statement's rows and row count. Uses a transaction, which the planner settings need."""
+    """Return each statement's rows and row count. The planner settings require a transaction."""
     is_within = connection.in_atomic_block
     with _synchronized(connection), nullcontext() if is_within else transaction.atomic(connection.alias):
         cursor.execute(sql.load("set_plans_and_timeouts"))
@@ -143,14 +144,17 @@ def _send_alone(
 
 @contextmanager
 def _synchronized(connection: BaseDatabaseWrapper) -> Iterator[None]:
-    """In psycopg's pipeline mode, wait for all results before and after the block. A nested pipeline does."""
+    """In psycopg's pipeline mode, wait for all results before and after the block.
+
+    Entering and leaving a nested pipeline has that effect.
+    """
     pipeline = connection.connection.pipeline() if _is_in_pipeline(connection) else nullcontext()
     with connection.wrap_database_errors, pipeline:
         yield
 
 
 def _rows(cursor: Any, answers: Sequence[int]) -> Iterator[Rows]:
-    """Yield the chosen result sets. All have arrived, so the driver's cursor is read directly."""
+    """Yield the chosen result sets. They have all arrived, so the driver's cursor can be read directly."""
     for index in range(answers[-1] + 1):
         if index:
             cursor.nextset()
@@ -159,12 +163,15 @@ def _rows(cursor: Any, answers: Sequence[int]) -> Iterator[Rows]:
 
 
 def sends_together(using: str) -> bool:
-    """Whether several statements go in one query, which in autocommit mode is one transaction."""
+    """Return whether statements are sent as one query, which is one transaction in autocommit mode."""
     return _takes_several_statements(connections[using])
 
 
 def _takes_several_statements(connection: BaseDatabaseWrapper) -> bool:
-    """Whether a query may have several statements, which server-side binding and pipeline mode forbid."""
+    """Return whether a query may have several statements.
+
+    Server-side binding and pipeline mode both forbid that.
+    """
     if _is_in_pipeline(connection):
         return False
     options = connection.settings_dict.get("OPTIONS", {})
@@ -179,7 +186,7 @@ def _is_in_pipeline(connection: BaseDatabaseWrapper) -> bool:
 
 
 def refuse_undone(what: str, using: str) -> None:
-    """Raise if a receiver of `transition` broke the transaction; COMMIT would roll back silently."""
+    """Raise if a receiver of `transition` broke the transaction, as COMMIT would silently roll back."""
     connection = connections[using]
     is_broken = connection.connection.info.transaction_status.name == "INERROR"
     if connection.needs_rollback or is_broken:
@@ -221,7 +228,8 @@ def compose(
 ) -> Batch:
     """Join statements into one query, with placeholders renamed to match `parameters`.
 
-    It `sets` the planner settings first. In an open transaction it restores them, unless it `keeps` them.
+    If `sets` is true, the query begins by applying the planner settings. In an open transaction, it restores
+    the previous settings at the end, unless `keeps` is true.
     """
     if not texts.settings:
         return Batch(texts.statements[0], (0,))
@@ -248,7 +256,7 @@ def parameters(given: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
 
 
 def text_array(values: Iterable[str | None]) -> str:
-    """The literal of a text[]."""
+    """Return the values as a text[] literal."""
     quoted = [
         _NULL if value is None else '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
         for value in values
@@ -257,23 +265,27 @@ def text_array(values: Iterable[str | None]) -> str:
 
 
 def uuid_array(values: Iterable[UUID]) -> str:
-    """The literal of a uuid[]."""
+    """Return the values as a uuid[] literal."""
     return "{" + ",".join([value.int.to_bytes(16).hex() for value in values]) + "}"
 
 
 def plain_array(values: Iterable[object]) -> str:
-    """The literal of an array of numbers, which need no quotes."""
+    """Return an array literal of numbers, which need no quotes."""
     return "{" + ",".join([_NULL if value is None else str(value) for value in values]) + "}"
 
 
 _NULL = "NULL"
 ROWS_A_STATEMENT = 1000
-# a character may take four bytes in the statement, and PostgreSQL disconnects above 1 GiB
+# A character may take four bytes in the statement, and PostgreSQL closes the connection if a statement
+# exceeds 1 GiB.
 CHARACTERS_A_STATEMENT = 4 * 1024 * 1024
 
 
 def batch_slices(sizes: Sequence[int]) -> Iterator[slice]:
-    """Split rows of so many characters into batches, in order. A batch's last row may exceed the limit."""
+    """Split rows into batches, in order, given the size of each row in characters.
+
+    The last row of a batch may take it over the limit.
+    """
     start = characters = 0
     for end, size in enumerate(sizes, 1):
         characters += size

@@ -107,7 +107,7 @@ class TenantThreadPool(ThreadPoolExecutor):
 
 
 class _ParentThread(Executor):
-    """Does the same for the thread that waits in `async_to_sync`."""
+    """Like `TenantThreadPool`, but calls each function on the thread that waits in `async_to_sync`."""
 
     def __init__(self, executor: Executor) -> None:
         self._executor = executor
@@ -145,7 +145,7 @@ def _is_under_async_to_sync() -> bool:
 
 @contextmanager
 def _carry_to_parent_thread() -> Iterator[None]:
-    """Bind the blocking calls of async code that runs outside a worker, as in `drain()` and `start()`."""
+    """Pass tenants to the blocking calls of async code outside a worker, as in `drain()` or `start()`."""
     loop = asyncio.get_running_loop()
     if loop in AsyncToSync.loop_thread_executors:  # The loop was created for this call alone.
         loop.set_default_executor(TenantThreadPool())
