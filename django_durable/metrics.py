@@ -14,7 +14,7 @@ from prometheus_client.registry import Collector
 
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
 from django_durable.database import routing
-from django_durable.database.clock import aware
+from django_durable.database.statements import aware
 from django_durable.diagnostics.stats import MOST_COUNTED, queues_at_work
 from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Limit, WorkflowStatus

@@ -1,4 +1,4 @@
-"""Reads the database's clock, which determines when sleeping runs wake, and makes datetimes aware."""
+"""Reads the database's clock, which determines when sleeping runs wake."""
 
 from __future__ import annotations
 
@@ -7,8 +7,6 @@ import threading
 import time
 from datetime import datetime
 from typing import NamedTuple
-
-from django.utils import timezone
 
 from django_durable.database import statements
 from django_durable.database.retry import through_outages
@@ -50,10 +48,3 @@ def read(using: str) -> float:
 def _take_reading(using: str) -> ClockReading:
     began = time.monotonic()
     return ClockReading(read(using) - began, began)
-
-
-def aware(instant: datetime) -> datetime:
-    """Attach the project's time zone to a naive datetime."""
-    if timezone.is_aware(instant):
-        return instant
-    return timezone.make_aware(instant, timezone.get_default_timezone())

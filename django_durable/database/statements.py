@@ -14,6 +14,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
+from datetime import datetime
 from functools import lru_cache, partial
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -21,6 +22,7 @@ from uuid import UUID
 from django.db import Error, connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.transaction import TransactionManagementError
+from django.utils import timezone
 
 from django_durable import sql
 from django_durable.database.errors import marks_own_errors
@@ -43,6 +45,13 @@ class Seconds(models.Func):
     template = "make_interval(secs => extract(epoch FROM %(expressions)s)::float8)"
     arity = 1
     output_field = models.DurationField()
+
+
+def aware(instant: datetime) -> datetime:
+    """Attach the project's time zone to a naive datetime."""
+    if timezone.is_aware(instant):
+        return instant
+    return timezone.make_aware(instant, timezone.get_default_timezone())
 
 
 def is_storable(text: str) -> bool:

@@ -15,7 +15,7 @@ from django.utils.dateparse import parse_date, parse_datetime
 
 from django_durable.core.durations import LARGEST_FIRST, is_written_as_length, read
 from django_durable.core.states import LABELS, Status, sources
-from django_durable.database.clock import aware
+from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models import WorkflowStatus

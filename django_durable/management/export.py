@@ -16,7 +16,7 @@ from django.utils import timezone
 from django_durable.core.durations import LONGEST_DURATION
 from django_durable.core.states import FINAL, Status
 from django_durable.core.validators import check_identifier
-from django_durable.database.clock import aware
+from django_durable.database.statements import aware
 from django_durable.exceptions.messages import first_line, quoted
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
 

@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from django_durable.core.cron import Times, time_zone, times_of
 from django_durable.core.options import EARLIEST, LATEST, Options, duration
 from django_durable.core.validators import check_identifier
-from django_durable.database.clock import aware
+from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable

@@ -20,7 +20,7 @@ from django.db import transaction
 from django.utils.timezone import get_default_timezone
 
 from django_durable.database import routing
-from django_durable.database.clock import aware
+from django_durable.database.statements import aware
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.models.schedule import Schedule
 from django_durable.registry import Call, workflows

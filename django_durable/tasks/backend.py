@@ -14,7 +14,7 @@ from django.db.models import Func
 from django.utils.module_loading import import_string
 
 from django_durable.core.options import Options
-from django_durable.database.clock import aware
+from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean
 from django_durable.tasks.contract import (

@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from types import FrameType
 from typing import Any, NamedTuple
 
-from django_durable.worker.services.base import Wakeup
+from django_durable.worker.wakeups import Wakeup
 
 STOPS = ("SIGTERM", "SIGINT", "SIGHUP")
 STACKS = "SIGQUIT"

@@ -27,10 +27,11 @@ from django_durable.database import routing
 from django_durable.database.notifications import give_notice
 from django_durable.database.retry import note_disruption
 from django_durable.maintenance.retention import Pruner
+from django_durable.worker.budget import connections_needed
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.pool.suspects import Suspects
-from django_durable.worker.services.base import LONGEST_PAUSE, Job, JobThread, OutageLog, Wakeup
+from django_durable.worker.services.base import LONGEST_PAUSE, Job, JobThread, OutageLog
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.listener import CapacityNotices, Listener
 from django_durable.worker.services.maintenance import (
@@ -52,7 +53,7 @@ from django_durable.worker.services.poller import AdoptStrayRuns, Poller, WriteA
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import Releaser, ResultWriter
 from django_durable.worker.signals import ExitStatus, StopRequests, fork_signals, log_stacks
-from django_durable.worker.startup import connections_needed
+from django_durable.worker.wakeups import Wakeup
 
 WAIT_FOR_MAINTENANCE = 5.0  # seconds that claims wait for the first maintenance pass
 PAUSES_PER_LEASE = 6

@@ -15,8 +15,8 @@ from django.db import Error, connections, transaction
 from django_durable.core.run import Run, microseconds
 from django_durable.core.states import Status
 from django_durable.database import statements
-from django_durable.database.clock import aware
 from django_durable.database.errors import is_read_only
+from django_durable.database.statements import aware
 from django_durable.exceptions import (
     StepFailed,
     UnexpectedStep,

@@ -16,7 +16,7 @@ from django_durable.decorators import Enqueuer
 from django_durable.exceptions.messages import escape_controls_in_json
 from django_durable.management.arguments import length, plain
 from django_durable.management.base import DurableCommand
-from django_durable.management.output import failure
+from django_durable.management.details import failure
 from django_durable.registry import WorkflowDeclaration, workflows
 from django_durable.workflows.calls.handle import Handle
 

@@ -13,8 +13,9 @@ from django_durable.core.states import LABELS, Status
 from django_durable.exceptions import TransitionRefused
 from django_durable.management.arguments import SelectedRuns, add_filters, ago, filters
 from django_durable.management.base import DurableCommand, add_database_option
+from django_durable.management.details import describe, facts
 from django_durable.management.export import read_document, run_document, write_run
-from django_durable.management.output import ProgressBar, describe, facts, printable
+from django_durable.management.output import ProgressBar, printable
 from django_durable.models import WorkflowStatus
 from django_durable.workflows.calls.base import database_of, find
 

@@ -10,7 +10,7 @@ from django.core.management.base import CommandError, CommandParser
 
 from django_durable import schedules
 from django_durable.core.cron import time_zone
-from django_durable.database.clock import aware
+from django_durable.database.statements import aware
 from django_durable.management.arguments import instant, shown
 from django_durable.management.base import DurableCommand, add_database_option
 from django_durable.management.output import ProgressBar, printable

@@ -11,7 +11,7 @@ from typing import Any
 from django.core.management.base import CommandParser
 from django.db.models import Count
 
-from django_durable.database.clock import aware
+from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import AbleWorkers
 from django_durable.diagnostics.stats import queues_at_work, recent_failures
 from django_durable.management.arguments import ago, shown

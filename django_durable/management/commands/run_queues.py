@@ -99,7 +99,7 @@ class Command(BaseCommand):
 
     def _worker(self, options: dict[str, Any]) -> ExitStatus:
         # These imports need the database driver, which has been checked by now.
-        from django_durable.worker.startup import TooFewConnections, within_budget
+        from django_durable.worker.budget import TooFewConnections, within_budget
         from django_durable.worker.worker import Worker
 
         parsed = _parse_options(options)

@@ -19,6 +19,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django_durable.database.errors import ErrorKind, code_of, hang_up, kind_of, succeeds_later
 from django_durable.database.retry import is_connection_wanted
 from django_durable.exceptions.messages import first_line
+from django_durable.worker.wakeups import Wakeup
 
 LOST = "lost the database %r; all work waits for it: %s"
 CAUSES: dict[ErrorKind | None, str] = {
@@ -105,31 +106,6 @@ class OutageLog:
             seconds = time.monotonic() - self._since
         extra = {"event": "outage_over", "database": alias, "seconds": seconds}
         logger.info("the database %r is back after %.1f s", alias, seconds, extra=extra)
-
-
-class Wakeup:
-    """An event that resets itself. Any number of `set()` calls end a single wait, the current or next one."""
-
-    def __init__(self) -> None:
-        self._closed = threading.Lock()
-        self._closed.acquire()
-
-    def set(self) -> None:
-        with suppress(RuntimeError):  # already set
-            self._closed.release()
-
-    @property
-    def is_set(self) -> bool:
-        """Whether the next wait will return immediately."""
-        return not self._closed.locked()
-
-    def wait(self, seconds: float = math.inf) -> bool:
-        """Wait up to `seconds` for a wake-up, and return whether one came."""
-        if seconds <= 0:
-            return self._closed.acquire(blocking=False)
-        if seconds == math.inf:
-            return self._closed.acquire()  # without a timer
-        return self._closed.acquire(timeout=min(seconds, threading.TIMEOUT_MAX))
 
 
 def cut(raw: psycopg.Connection[Any]) -> None:

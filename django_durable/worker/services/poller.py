@@ -30,7 +30,7 @@ from django_durable.database import statements
 from django_durable.database.errors import code_of, is_connection_lost, succeeds_later
 from django_durable.database.statements import text_array, uuid_array
 from django_durable.worker.pool.slots import ClaimAhead, Slots
-from django_durable.worker.services.base import Job, Wakeup
+from django_durable.worker.services.base import Job
 from django_durable.worker.services.heartbeat import Heartbeat
 from django_durable.worker.services.timing import (
     FOLLOW_UP,
@@ -42,6 +42,7 @@ from django_durable.worker.services.timing import (
     jitter,
 )
 from django_durable.worker.services.writer import ResultWriter
+from django_durable.worker.wakeups import Wakeup
 
 LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
 VERSION_HOLDS = 10.0  # seconds between checks of whether this app version is the newest

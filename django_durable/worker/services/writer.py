@@ -31,7 +31,8 @@ from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt
 from django_durable.runs.ownership import free_places, still_owned
 from django_durable.runs.results import BatchResult, record_and_settle, settle_awaited, suspend_or_defer
-from django_durable.worker.services.base import Job, Wakeup
+from django_durable.worker.services.base import Job
+from django_durable.worker.wakeups import Wakeup
 
 LAST_RESORT = 60.0  # seconds before retrying a run whose outcome couldn't be stored in any form
 PAUSE_AT_THE_END = 0.1
