@@ -26,7 +26,7 @@ FORMER = [
     ("django_durable.find_runs", "Filters"),
     ("django_durable.options", "Options"),
     ("django_durable.statuses", "Status"),
-    ("django_durable.workflow_function", "WorkflowFunction"),
+    ("django_durable.workflow_function", "Workflow"),
     ("django_durable.workflows.handle", "Handle"),
     ("django_durable.workflows.recorded_steps", "RecordedStep"),
     ("django_durable.workflows.step_context", "StepContext"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator
 from types import SimpleNamespace
 from uuid import uuid4
@@ -46,7 +47,9 @@ class Poll:
 def poll(monkeypatch: pytest.MonkeyPatch) -> Iterator[Poll]:
     with override_settings(DURABLE={"CURSORS": "always"}):
         polls = Poll()
-        monkeypatch.setattr(cursors, "time", SimpleNamespace(monotonic=lambda: polls.clock))
+        monkeypatch.setattr(
+            cursors, "time", SimpleNamespace(**vars(time) | {"monotonic": lambda: polls.clock})
+        )
         yield polls
 
 

@@ -5,6 +5,7 @@ Each twice, as claims read from the head of the line and as they read behind pos
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -201,7 +202,7 @@ def test_a_version_that_becomes_the_newest_takes_what_it_had_passed_over(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Which of two versions takes unversioned rows may change while they stand in line."""
-    clock = SimpleNamespace(monotonic=lambda: 1000.0)
+    clock = SimpleNamespace(**vars(time) | {"monotonic": lambda: 1000.0})
     monkeypatch.setattr(cursors, "time", clock)
     mode = settings().cursors
     with override_settings(DURABLE={"CURSORS": mode, "APP_VERSION": "a"}):

@@ -231,8 +231,7 @@ def test_a_value_nested_too_deeply_for_the_remaining_stack_is_refused():
 
 
 def test_a_value_whose_shared_parts_expand_to_too_many_items_is_refused(monkeypatch):
-    for module in ("json_fast_path", "json_values"):
-        monkeypatch.setattr(f"django_durable.payloads.{module}.MAX_VALUES", 20_000)
+    monkeypatch.setattr("django_durable.payloads.values.MAX_VALUES", 20_000)
     tangle: list[object] = []
     for _ in range(60):
         tangle = [tangle, tangle]

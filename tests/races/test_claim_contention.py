@@ -34,7 +34,7 @@ def keyed_line(transactional_db) -> None:
 
 @pytest.fixture(autouse=True)
 def _no_wait_ends_by_itself(monkeypatch) -> None:
-    StillClock(monkeypatch, "claims.contention")
+    StillClock(monkeypatch, "claims.claimer")
     monkeypatch.setattr(claiming, "PEER_TIMEOUT", 30.0)
 
 

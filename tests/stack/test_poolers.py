@@ -43,7 +43,7 @@ def test_listen_is_sent_only_if_the_pooler_keeps_the_session(
     project.environment["DATABASE_URL"] = start_pgbouncer(pool_mode=mode).url()
 
     output = project.python("""
-        from django_durable.worker.listener import Listener
+        from django_durable.worker.services.listener import Listener
 
         listener = Listener("default")
         listener.tick()

@@ -159,7 +159,7 @@ def test_a_failing_job_does_not_block_other_jobs_on_its_thread():
 
 
 def test_a_wake_does_not_shorten_the_pause_after_a_failure(monkeypatch):
-    clock = StillClock(monkeypatch, "worker.background_loop")
+    clock = StillClock(monkeypatch, "worker.services.base")
     failures = threading.Semaphore(0)
 
     class Failing(Job):

@@ -83,7 +83,7 @@ def test_each_child_has_a_core_of_its_own():
 
 def test_a_process_that_is_kept_on_a_core_starts_its_threads_there():
     code = (
-        "import threading; from django_durable.worker.cpu_cores import cores, pin_to_core; own = cores(); "
+        "import threading; from django_durable.worker.options import cores, pin_to_core; own = cores(); "
         "pin_to_core(len(own) + 1); seen = []; "
         "thread = threading.Thread(target=lambda: seen.append(cores())); thread.start(); thread.join(); "
         "print(seen == [[own[1 % len(own)]]])"

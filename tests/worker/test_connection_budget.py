@@ -8,14 +8,14 @@ import pytest
 from django.db import connections
 
 from django_durable import step, workflow
-from django_durable.worker.options import WorkerOptions
-from django_durable.worker.startup import (
+from django_durable.worker.budget import (
     LEAST,
     WITH_NOTICES,
     TooFewConnections,
     connections_needed,
     within_budget,
 )
+from django_durable.worker.options import WorkerOptions
 
 pytestmark = pytest.mark.django_db
 OPTIONS = WorkerOptions(using="default", slots=4)
@@ -56,7 +56,7 @@ def test_a_pool_that_leaves_no_connection_for_a_run_is_refused(pool):
 
 def test_the_processes_of_isolated_steps_are_counted_once_such_a_step_is_declared(monkeypatch):
     declared: set[str] = set()
-    for module in ("registry", "worker.connection_budget"):
+    for module in ("registry", "worker.budget"):
         monkeypatch.setattr(f"django_durable.{module}.isolated_steps", declared)
 
     @workflow

@@ -22,7 +22,7 @@ HALF = 0.5
 def clock(monkeypatch) -> StillClock:
     """For the timer no time passes: neither here, nor in the database while a transaction lasts."""
     in_sql("select_next_due_times", "statement_timestamp()", "transaction_timestamp()")(monkeypatch)
-    return StillClock(monkeypatch, "worker.maintenance_timer")
+    return StillClock(monkeypatch, "worker.services.maintenance")
 
 
 def delayed(seconds: float, **more: object) -> WorkflowStatus:

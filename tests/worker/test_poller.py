@@ -26,7 +26,7 @@ from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
 LONGEST = 30
-POLLING = ("worker.poller", "worker.poll_intervals", "worker.write_and_claim")
+POLLING = ("worker.services.poller", "worker.services.timing")
 
 
 @pytest.fixture(autouse=True)

@@ -12,8 +12,8 @@ import pytest
 
 from django_durable.exceptions import Superseded
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.worker.services.base import Wakeup
 from django_durable.worker.services.writer import UnwrittenCheckpoint
+from django_durable.worker.wakeups import Wakeup
 
 PATIENCE = 10
 

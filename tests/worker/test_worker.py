@@ -211,7 +211,7 @@ def test_a_job_thread_that_died_is_started_again(caplog):
 
 
 def test_a_worker_logs_its_options_at_the_start_and_its_counts_at_the_end(caplog, monkeypatch):
-    monkeypatch.setattr("django_durable.worker.startup.isolated_steps", set())
+    monkeypatch.setattr("django_durable.worker.budget.isolated_steps", set())
     echo.enqueue(1)
     with caplog.at_level(logging.INFO, "django_durable"):
         burst("--queue=default")

@@ -14,8 +14,8 @@ from django.db import connection
 from django_durable import Status, step, workflow, workflow_id
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.models import StepOutput
-from django_durable.workflows.calls import sleep
 from django_durable.workflows.runtime import context as lost_connections
+from django_durable.workflows.steps import call
 from django_durable.workflows.steps.attempts import KEPT_ERRORS
 from tests.crashes import die
 from tests.worker_jobs import claim_ready, execute_claimed, recover_all
@@ -43,7 +43,7 @@ def test_another_worker_continues_the_count_of_attempts(drain, monkeypatch, atom
     run = body.enqueue()
     for _ in range(3):
         with monkeypatch.context() as patched:
-            patched.setattr(sleep, "Pause", die)
+            patched.setattr(call, "Pause", die)
             execute_claimed(*claim_ready())
         recover_all()
     drain()

@@ -189,7 +189,7 @@ def test_a_step_learns_that_its_run_was_cancelled(run):
 
 
 def test_progress_fractions_are_throttled_but_the_last_one_is_always_written(run, monkeypatch):
-    StillClock(monkeypatch, "workflows.progress")
+    StillClock(monkeypatch, "workflows.calls.events")
 
     @step
     def long():
