@@ -128,6 +128,10 @@ class Model:
             self._loosest = after.limits
         return [] if after is before else list(_changes(before, after))
 
+    def remember_workers(self) -> None:
+        """Note who is registered. A worker keeps its id for a while if a failover drops its row."""
+        self._workers |= State(self.control.ask("EXECUTE state")).workers
+
     def fail_over(self) -> None:
         """Accept the promoted replica's state as it is."""
         self.state = State(self.control.ask("EXECUTE state"))

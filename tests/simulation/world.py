@@ -373,6 +373,7 @@ class World(logging.Handler):
             self.scheduler.log("FAULT: the replica is promoted")
             self.network.cut(self.network.connections)
             self.network.down_until = self.scheduler.now + self.rng.choice([0, 0, 0.2, LEASE])
+            self.model.remember_workers()
             self.server.promote(replica)
             self.model.fail_over()
             self._promised = [each for each in self._promised if self._is_stored(each)]
