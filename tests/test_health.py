@@ -8,9 +8,21 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection
 
-from django_durable import control, gather, get_event, recv, retrieve, send, set_event, sleep, step, workflow
+from django_durable import (
+    control,
+    gather,
+    get_event,
+    recv,
+    retrieve,
+    send,
+    set_event,
+    sleep,
+    sql,
+    step,
+    workflow,
+)
 from django_durable.claims.claimer import Claimer
-from django_durable.diagnostics.invariants import violations
+from django_durable.diagnostics.invariants import parameters, violations
 from django_durable.health import problems
 from django_durable.models import Limit, Queue
 from django_durable.testing import drain, shift
@@ -165,3 +177,13 @@ def test_a_run_that_is_overdue_is_reported_unless_its_queue_is_paused(execute, d
     assert "late" in problem
     control.pause("default")
     assert problems(HOUR) == []
+
+
+@pytest.mark.usefixtures("_runs")
+def test_a_run_that_is_woken_just_as_the_check_begins_has_not_lost_its_wake_up():
+    """Statements that are sent together share a timestamp, so the wake-up is later than the check's."""
+    wake = "SELECT durable_send('receiver', '1', 'second')"
+    with connection.cursor() as cursor:
+        cursor.execute(f"{wake}; {sql.load('select_broken_invariants')}", parameters())
+        cursor.nextset()
+        assert cursor.fetchall() == []

@@ -6,7 +6,8 @@
 WITH asleep AS MATERIALIZED (
     SELECT w.id, w.wake_at, w.wait_topic, w.wait_topics
     FROM durable_workflow_status AS w
-    WHERE w.status = 'WAITING' AND (w.wake_at IS NULL OR w.wake_at > statement_timestamp())
+    -- A wake-up can commit after the statement's timestamp and before its snapshot, so this reads the current time.
+    WHERE w.status = 'WAITING' AND (w.wake_at IS NULL OR w.wake_at > clock_timestamp())
 ), topics AS MATERIALIZED (
     SELECT asleep.id, topic
     FROM asleep
