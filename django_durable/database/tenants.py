@@ -11,11 +11,14 @@ from collections.abc import Awaitable, Callable, Iterator, Mapping
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
 from contextvars import Context, copy_context
+from functools import cache
 from typing import Any, NamedTuple, ParamSpec, TypeVar
 
 from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
 from django.conf import settings
+from django.core.signals import setting_changed
 from django.db import connections
+from django.dispatch import receiver
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -31,8 +34,15 @@ class ActiveTenant(NamedTuple):
 Tenants = Mapping[str, ActiveTenant]  # by database alias
 
 
+@cache
 def is_installed() -> bool:
+    """Return whether the project uses django-tenants. A missing setting is slow to look up."""
     return hasattr(settings, "TENANT_MODEL")
+
+
+@receiver(setting_changed)
+def _clear_cache(**kwargs: Any) -> None:
+    is_installed.cache_clear()
 
 
 def has_tenants(connection: object) -> bool:
