@@ -84,7 +84,8 @@ class Connection(psycopg.Connection):
         self.network.disconnect(self)
 
     def wait(self, gen, *args: Any, **kwargs: Any) -> Any:
-        if all(other is self or other.session.is_idle for other in self.network.connections):
+        is_alone = all(other is self or other.session.is_idle for other in self.network.connections)
+        if is_alone or self.closed:  # psycopg raises OperationalError for a closed connection here
             return super().wait(gen, *args, **kwargs)
         try:
             wanted = next(gen)
