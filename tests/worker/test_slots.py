@@ -23,6 +23,7 @@ from django_durable.worker.pool import connections as pool_connections
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.writer import Releaser, ResultWriter
+from tests.lifecycle.workers import until
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready
@@ -164,10 +165,10 @@ def test_threads_start_when_they_are_needed_and_no_more_than_slots():
     house = House(4)
     try:
         before = set(threading.enumerate())
-        house.run(lambda: None)
+        for _ in range(6):
+            house.run(lambda: None)
+            until(lambda: house.pool._threads._sleeping)  # A run that arrives sooner starts another thread.
         assert len(set(threading.enumerate()) - before) == 1
-        house.run(*[lambda: None] * 6)  # a run that arrives before the thread sleeps may start another
-        assert len(set(threading.enumerate()) - before) <= 4
     finally:
         house.close()
 
