@@ -58,7 +58,7 @@ class Throttle:
 _throttle = Throttle(PER_SECOND)
 
 
-def give_notice(using: str) -> None:
+def notify_workers(using: str) -> None:
     """Notify the workers when the caller's transaction commits, or now if there is none."""
     if settings().notify:
         _notify_on_commit(using, is_sent=False)

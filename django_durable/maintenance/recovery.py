@@ -28,7 +28,7 @@ from django_durable.core.run import Run
 from django_durable.core.states import PARKED
 from django_durable.database import statements
 from django_durable.database.errors import ErrorKind, kind_of
-from django_durable.database.notifications import give_notice
+from django_durable.database.notifications import notify_workers
 from django_durable.database.statements import uuid_array
 from django_durable.models import Executor
 from django_durable.models.transitions import announce, skipping_refused_runs
@@ -192,7 +192,7 @@ def requeue_runs_of(
     send_finished_on_commit(parked, using)
     announce("recover", returned, using)
     if returned:
-        give_notice(using)
+        notify_workers(using)
     return rows
 
 
@@ -224,5 +224,5 @@ def _release(
     released = {workflow_id for (workflow_id,) in statements.fetch("update_released", params, using)}
     announce("release", released, using)
     if released:
-        give_notice(using)
+        notify_workers(using)
     return released

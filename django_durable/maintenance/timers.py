@@ -6,7 +6,7 @@ from collections import Counter
 from dataclasses import dataclass
 
 from django_durable.database import statements
-from django_durable.database.notifications import give_notice
+from django_durable.database.notifications import notify_workers
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.models.transitions import announce, skipping_refused_runs
 from django_durable.payloads.errors import describe
@@ -32,7 +32,7 @@ def cancel_overdue(using: str, batch: int = BATCH) -> OverdueRuns:
     """Cancel one batch of timed-out runs and one batch of expired runs, most overdue first."""
     timed_out = _cancel("time_out", "update_past_deadline", "deadline", using, batch)
     if timed_out:
-        give_notice(using)  # A waiting run may have counted toward a concurrency limit.
+        notify_workers(using)  # A waiting run may have counted toward a concurrency limit.
     return OverdueRuns(timed_out, _cancel("expire", "update_expired", "expired", using, batch))
 
 
@@ -74,7 +74,7 @@ def _enqueue(verb: str, statement: str, using: str, batch: int) -> Counter[str]:
         rows = statements.fetch(statement, {"batch": batch, "refused": refused}, using)
         announce(verb, [workflow_id for workflow_id, _ in rows], using)
         if rows:
-            give_notice(using)
+            notify_workers(using)
         return rows
 
     return Counter(queue for _, queue in skipping_refused_runs(move, using))

@@ -16,7 +16,7 @@ from django.db.models.functions import Coalesce
 from django_durable.core.durations import LONGEST_DURATION
 from django_durable.core.options import duration
 from django_durable.database import routing
-from django_durable.database.notifications import give_notice
+from django_durable.database.notifications import notify_workers
 from django_durable.exceptions import InvalidLimit, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 
@@ -36,12 +36,12 @@ class Settable(models.Model):
     def save(self, *, using: str | None = None, **options: Any) -> None:
         using = using or self._state.db or routing.current()
         super().save(using=using, **options)
-        give_notice(using)
+        notify_workers(using)
 
     def delete(self, using: str | None = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
         using = using or self._state.db or routing.current()
         deleted = super().delete(using, keep_parents)
-        give_notice(using)
+        notify_workers(using)
         return deleted
 
 
@@ -60,7 +60,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
     def update(self, **values: Any) -> int:
         changed = super().update(**values)
         if changed:
-            give_notice(self.db)
+            notify_workers(self.db)
         return changed
 
     update.alters_data = True  # type: ignore[attr-defined]
@@ -68,7 +68,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
     def delete(self) -> tuple[int, dict[str, int]]:
         deleted = super().delete()
         if deleted[0]:
-            give_notice(self.db)
+            notify_workers(self.db)
         return deleted
 
     delete.queryset_only = True  # type: ignore[attr-defined] # as Django's own: no manager deletes all

@@ -21,7 +21,7 @@ from django.db.models.signals import post_save
 from django_durable.conf import settings
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing, statements
-from django_durable.database.notifications import give_notice
+from django_durable.database.notifications import notify_workers
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 from django_durable.models import DEFAULT_QUEUE, Queue
@@ -62,7 +62,7 @@ def make_missing(using: str) -> None:
         missing.append(Queue(name=DEFAULT_QUEUE))
     Queue.objects.using(using).bulk_create(missing, ignore_conflicts=True)
     if missing:
-        give_notice(using)
+        notify_workers(using)
 
 
 def not_as_declared(using: str) -> Iterator[str]:
@@ -154,4 +154,4 @@ def take_over(using: str) -> None:
     """Advance the sequences past the loaded runs, update their transaction ids and notify the workers."""
     statements.fetch("select_raised_sequences", {}, using)
     statements.change("update_enqueued_xids", {}, using)
-    give_notice(using)
+    notify_workers(using)

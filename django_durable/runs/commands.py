@@ -14,7 +14,7 @@ from django_durable.core.options import Options
 from django_durable.core.states import TRANSITIONS, sources
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
-from django_durable.database.notifications import give_notice
+from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import in_transaction
 from django_durable.exceptions import (
     InvalidOption,
@@ -62,7 +62,7 @@ def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
     ended = [row[0] for row in rows]
     wake_waiters(ended, using)
     if ended:
-        give_notice(using)  # A waiting run may have held a slot of a limit.
+        notify_workers(using)  # A waiting run may have held a slot of a limit.
     return ended
 
 
@@ -150,7 +150,7 @@ def fork(
     made = [copy for (copy,) in statements.fetch("insert_forks", given, using)]
     if len(ids) == 1 and not made:
         raise _refused_fork(ids[0], new_id, using)
-    give_notice(using)
+    notify_workers(using)
     return made
 
 
@@ -174,7 +174,7 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
         lambda: change_status("postpone", ids, times, "update_start_time", using=using), using
     )
     if changed:
-        give_notice(using)
+        notify_workers(using)
     return changed
 
 
@@ -186,7 +186,7 @@ def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, us
         lambda: change_status(verb, ids, columns, "update_priority_or_attributes", using=using), using
     )
     if priority is not None and changed:
-        give_notice(using)
+        notify_workers(using)
     return changed
 
 

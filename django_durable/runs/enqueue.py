@@ -19,7 +19,7 @@ from django_durable.core.options import Options, given_duration
 from django_durable.core.run import from_microseconds
 from django_durable.core.states import ACTIVE
 from django_durable.database import routing, statements
-from django_durable.database.notifications import fetch_and_notify, give_notice
+from django_durable.database.notifications import fetch_and_notify, notify_workers
 from django_durable.database.statements import ClockTimestamp, batch_slices, text_array
 from django_durable.exceptions import (
     ConflictingWorkflow,
@@ -120,7 +120,7 @@ def hold_until_commit(workflow_id: str, using: str) -> None:
     if connections[using].get_autocommit():
         return
     if statements.fetch("lock_unstarted_run", {"id": workflow_id}, using):
-        give_notice(using)  # Workers skip the run while it is locked, so notify them after the commit.
+        notify_workers(using)  # Workers skip the run while it is locked, so notify them after the commit.
 
 
 def _own_name(name: str) -> str:

@@ -30,7 +30,7 @@ from django.db import connections
 
 from django_durable.core.run import Fence
 from django_durable.database import statements
-from django_durable.database.notifications import give_notice
+from django_durable.database.notifications import notify_workers
 from django_durable.database.statements import Rows, Statement, plain_array, text_array, uuid_array
 from django_durable.exceptions import Superseded
 
@@ -195,5 +195,5 @@ def free_places(fences: Set[Fence], using: str) -> Set[Fence]:
         "tokens": [fence.token for fence in fences],
     }
     held = {Fence(*row) for row in statements.fetch("update_places_freed", params, using)}
-    give_notice(using)
+    notify_workers(using)
     return held

@@ -16,7 +16,7 @@ from django.db import IntegrityError
 from django_durable.core.states import sources
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing, statements
-from django_durable.database.notifications import give_notice
+from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import in_transaction
 from django_durable.exceptions import Deduplicated
 from django_durable.models.transitions import announce
@@ -146,5 +146,5 @@ def _requeue(verb: str, ids: Sequence[str], queue: str | None, using: str) -> di
     params = {"queue": queue, "of_parents": False}
     changed = dict(changed_rows(verb, ids, params, "update_enqueued_again", using=using))
     statements.fetch("update_delayed_until_free", {"ids": list(changed)}, using)
-    give_notice(using)
+    notify_workers(using)
     return changed

@@ -14,7 +14,7 @@ from django.db import transaction
 
 from django_durable.core.run import Fence, Wait
 from django_durable.database import statements
-from django_durable.database.notifications import give_notice
+from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import read_committed
 from django_durable.database.statements import text_array, uuid_array
 from django_durable.models.transitions import announce, together
@@ -79,16 +79,16 @@ def _has_come(fence: Fence, wait: Wait, using: str) -> bool:
 def wake_waiters(settled: Sequence[str], using: str) -> None:
     """Wake the runs that wait for these runs, which ended in the open transaction."""
     if settled and statements.fetch("update_woken_by_result", {"ids": list(settled)}, using):
-        give_notice(using)
+        notify_workers(using)
 
 
 def wake_for_event(workflow_id: str, key: str, using: str) -> None:
     """Wake the runs that wait for this event, which was set in the open transaction."""
     if statements.fetch("update_woken_by_event", {"topic": f"event {workflow_id} {key}"}, using):
-        give_notice(using)
+        notify_workers(using)
 
 
 def wake_for_message(workflow_id: str, topic: str, using: str) -> None:
     """Wake the receiver of a message, which was sent in the open transaction."""
     if statements.fetch("update_woken_by_message", {"id": workflow_id, "topic": topic}, using):
-        give_notice(using)
+        notify_workers(using)

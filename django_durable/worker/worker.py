@@ -24,7 +24,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django_durable.conf import Settings, settings
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
-from django_durable.database.notifications import give_notice
+from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import note_disruption
 from django_durable.maintenance.retention import Pruner
 from django_durable.worker.budget import connections_needed
@@ -277,7 +277,7 @@ class WorkerThreads:
         if lengths and self.options.maintains:
             self.maintenance_timer.expect(min(lengths) / 1_000_000)
         elif lengths:
-            give_notice(self.using)
+            notify_workers(self.using)
 
     def _noticed(self) -> None:
         self.poller.notice()
