@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from asgiref.sync import sync_to_async
 from django.db.models import Q
@@ -38,7 +38,13 @@ from django_durable.workflows.runtime.context import current, refuse_inside
 from django_durable.workflows.runtime.driver import perform, twin
 
 if TYPE_CHECKING:
+    import typing_extensions
     from django.db.models import QuerySet
+
+    # The default makes a bare `Handle` mean `Handle[Any]`. `typing` supports it only from Python 3.13.
+    R = typing_extensions.TypeVar("R", default=Any)
+else:
+    R = TypeVar("R")
 
 STATUS = "durable.status"
 
@@ -119,8 +125,8 @@ def each_of(kind: str, given: Any) -> list[Any]:
     return list(given)
 
 
-class Handle:
-    """A reference to one run. It queries on each access, and caches only the database alias."""
+class Handle(Generic[R]):
+    """A reference to a run with a result of type `R`. It queries on each access and caches only the alias."""
 
     def __init__(self, id: str | Handle, using: str | None = None) -> None:
         self.id = id_of(id)
@@ -159,7 +165,7 @@ class Handle:
     async def astatus(self) -> Status:
         return Status(await twin(self._observe)())
 
-    def result(self, timeout: float | timedelta | None = None) -> Any:
+    def result(self, timeout: float | timedelta | None = None) -> R:
         """Wait for the run to end, and return its body's value or raise its error.
 
         Raise ResultTimeout after `timeout` seconds, which doesn't stop the run. Raise WorkflowCancelled or
@@ -176,7 +182,7 @@ class Handle:
         return results.poll_from_outside(self.id, lambda: self.using, self._ended, seconds)
 
     @property
-    def result_now(self) -> Any:
+    def result_now(self) -> R | None:
         """The body's return value if the run has succeeded, otherwise None.
 
         This is meant for templates, which can't wait for a result.
@@ -185,7 +191,7 @@ class Handle:
         ended = self._ended()
         return ended.outcome() if ended is not None and ended.status == Status.SUCCESS else None
 
-    async def aresult_now(self) -> Any:
+    async def aresult_now(self) -> R | None:
         return await sync_to_async(lambda: self.result_now)()
 
     def _ended(self) -> results.EndedRun | None:
@@ -223,7 +229,7 @@ class Handle:
 
     def fork(
         self, from_step: int | None = 1, *, new_id: str | None = None, app_version: str | None = None
-    ) -> Handle:
+    ) -> Handle[R]:
         """Start a copy that keeps the results before `from_step`, or all results if that is None."""
         fork = partial(commands.fork, from_step=from_step, new_id=new_id, app_version=app_version)
         return calls.as_step(
