@@ -13,10 +13,10 @@ BENCHMARKS = (
     "agents",
     "claim",
     "load",
-    "peers",
     "pinned",
     "schedules",
     "servers",
+    "shapes",
     "sleepers",
     "workflows",
 )
@@ -26,8 +26,12 @@ ROOT = Path(__file__).resolve().parents[2]
 def main() -> None:
     given = arguments()
     sys.path.insert(0, str(ROOT / "example_project"))
-    from tests.benchmarks import server
+    from tests.benchmarks import server, shapes
 
+    if given.benchmark == "shapes":
+        options = {name: getattr(given, name) for name in ("against", "scale", "rounds", "postgres")}
+        shapes.run(given.only, path=given.json, **options)
+        return
     os.environ["DATABASE_URL"] = server.start(given.postgres)
     os.environ["DJANGO_SETTINGS_MODULE"] = "tests.settings"
     if given.benchmark == "servers":
@@ -48,17 +52,33 @@ def main() -> None:
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tests.benchmarks", description=__doc__)
     parser.add_argument("benchmark", choices=BENCHMARKS)
-    parser.add_argument("only", nargs="*", help="names of data sets or shapes; all of them if none is given")
+    parser.add_argument("only", nargs="*", help="names of data sets or loads; all of them if none is given")
     parser.add_argument("--quick", action="store_true", help="small sizes, few rounds: minutes, not an hour")
     parser.add_argument(
-        "--rows", type=int, help="claim and schedules alone: this many instead of the usual sizes"
+        "--rows", type=int, help="claim and schedules only: this many instead of the usual sizes"
     )
-    parser.add_argument("--seconds", type=int, help="schedules alone: for so long instead of a minute")
-    parser.add_argument("--runs", type=int, help="admin alone: beside this many runs")
-    parser.add_argument("--scripted", action="store_true", help="agents alone: agents of pydantic-ai")
+    parser.add_argument("--seconds", type=int, help="schedules only: run this long instead of a minute")
+    parser.add_argument("--runs", type=int, help="admin only: beside this many runs")
+    parser.add_argument("--scripted", action="store_true", help="agents only: agents of pydantic-ai")
+    parser.add_argument(
+        "--against",
+        action="append",
+        default=[],
+        metavar="BASELINE",
+        help="shapes only: compare with a commit, dbos or pgqueuer; can be repeated",
+    )
+    parser.add_argument(
+        "--scale", type=float, default=1.0, help="shapes only: multiply the sizes of the loads"
+    )
+    parser.add_argument("--rounds", type=int, default=3, help="shapes only: report the median of this many")
     parser.add_argument("--json", metavar="FILE")
     parser.add_argument("--postgres", choices=("embedded", "system"), default="embedded")
-    return parser.parse_args()
+    given = parser.parse_intermixed_args()
+    if given.scale <= 0 or given.rounds < 1:
+        parser.error("--scale and --rounds must be positive")
+    if given.against and given.benchmark != "shapes":
+        parser.error("only shapes takes --against")
+    return given
 
 
 def set_up() -> None:

@@ -1,0 +1,88 @@
+"""The ways to measure that all products share."""
+
+from __future__ import annotations
+
+import multiprocessing
+import os
+import random
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from statistics import median, quantiles
+from typing import Any
+
+import psycopg
+
+from tests.benchmarks.crew import rest
+
+STEPS = 5
+BATCH = 1_000  # jobs in one transaction of a bulk enqueue
+
+Result = dict[str, float]
+forking = multiprocessing.get_context("fork")
+delays = forking.SimpleQueue()
+_start: list[tuple[float, float]] = []
+
+
+def execute(statement: str) -> Any:
+    """Run a statement on a connection of its own, and return the first value, if any."""
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as connection:
+        cursor = connection.execute(statement)
+        return cursor.fetchone()[0] if cursor.description else None
+
+
+def settle_database() -> None:
+    execute("VACUUM ANALYZE")
+    execute("CHECKPOINT")
+
+
+def start_clock() -> None:
+    """Start measuring, unless that has begun. Jobs call this, so a worker's start-up is not measured."""
+    if not _start:
+        _start.append((time.time(), time.process_time()))
+
+
+def stop_clock(count: int, ended_at: float | None = None) -> Result:
+    """Return the rate since start_clock(), and the CPU time of this process for each of `count` items."""
+    started_at, cpu = _start[0]
+    seconds = (time.time() if ended_at is None else ended_at) - started_at
+    return {"per_s": count / seconds, "cpu_us": (time.process_time() - cpu) / count * 1e6}
+
+
+@contextmanager
+def fork_workers(work: Callable[[], object], count: int = 1) -> Iterator[None]:
+    """Run `work` in other processes during the block. The caller must have no open connection."""
+    workers = [forking.Process(target=work) for _ in range(count)]
+    for worker in workers:
+        worker.start()
+    try:
+        yield
+        assert all(worker.is_alive() for worker in workers), "a worker has exited"
+    finally:
+        for worker in workers:
+            worker.kill()
+            worker.join()
+
+
+def report_delay(since: float) -> None:
+    delays.put(time.time() - since)
+
+
+def summarize_delays(seconds: Sequence[float]) -> Result:
+    return {
+        "p50_ms": median(seconds) * 1000,
+        "p95_ms": quantiles(seconds, n=20, method="inclusive")[-1] * 1000,
+    }
+
+
+def measure_pickup(enqueue: Callable[[float], object], count: int) -> Result:
+    """Time from an enqueue to the job on an idle worker. The job passes its argument to report_delay()."""
+    enqueue(time.time())
+    delays.get()  # The worker has started.
+    rest(1)
+    pauses, seconds = random.Random(7), []
+    for _ in range(count):
+        rest(pauses.uniform(0.02, 0.2))
+        enqueue(time.time())
+        seconds.append(delays.get())
+    return summarize_delays(seconds)
