@@ -63,6 +63,10 @@ class QueueHints:
     def may_have_woken(self, queue: str) -> bool:
         return self.woken is None or queue in self.woken
 
+    def expect_woken(self, queue: str) -> None:
+        if self.woken is not None:
+            self.woken.add(queue)
+
     def forget_woken(self, queue: str) -> None:
         if self.woken is not None:
             self.woken.discard(queue)

@@ -58,6 +58,12 @@ class UnlimitedClaim(NamedTuple):
     take: Callable[[Sequence[Rows]], list[Run]]
     only_woken: bool = False
 
+    def send(self, batch: Sequence[statements.Statement], using: str) -> tuple[list[Rows], list[Run]]:
+        """Run the batch and then the claim in one transaction. Return the batch's rows and the runs."""
+        claim = [("set_commit_noted", {}), *self.queries, ("set_commit_as_noted", {})]
+        answers = statements.fetch_all([*batch, *claim], using)
+        return answers[: len(batch)], self.take(answers[len(batch) + 1 : -1])
+
 
 def commits_by_itself(using: str) -> bool:
     """Return whether a statement sent now is its own transaction, with no signal receiver taking part."""

@@ -22,7 +22,7 @@ import logging
 import threading
 import time
 from collections import OrderedDict
-from collections.abc import Collection, Iterable, Mapping, Sequence, Set
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence, Set
 from typing import NamedTuple
 from weakref import WeakValueDictionary
 
@@ -38,6 +38,9 @@ REVOKED = (
     "The database has failed over or restarted, and recent writes of workflow %r may be lost. "
     "The run will be replayed from its remaining records."
 )
+
+# Runs statements in one transaction, and returns their rows once it has committed.
+Send = Callable[[Sequence[Statement]], list[Rows]]
 
 logger = logging.getLogger("django_durable.outages")
 
@@ -107,7 +110,11 @@ def track(fence: Fence) -> Witnesses:
 
 
 def fetch_checked(
-    queries: Sequence[Statement], fences: Iterable[Fence], using: str, steps: Iterable[tuple[Fence, int]] = ()
+    queries: Sequence[Statement],
+    fences: Iterable[Fence],
+    using: str,
+    steps: Iterable[tuple[Fence, int]] = (),
+    send: Send | None = None,
 ) -> list[Rows]:
     """Run statements that these claims guard, after revoking the claims whose commits were lost.
 
@@ -119,7 +126,8 @@ def fetch_checked(
         writes.setdefault(fence, []).append(step)
     mark = _build_mark(writes.keys()) if connections[using].in_atomic_block else []
     check = _build_check(writes)
-    answers = statements.fetch_all([*mark, *check, *queries], using)
+    batch = [*mark, *check, *queries]
+    answers = statements.fetch_all(batch, using) if send is None else send(batch)
     for (workflow_id,) in answers[len(mark)] if check else ():
         logger.warning(REVOKED, workflow_id, extra={"event": "commits_lost", "workflow_id": workflow_id})
     return answers[len(mark) + len(check) :]

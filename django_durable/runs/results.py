@@ -17,7 +17,6 @@ from typing import Any, NamedTuple
 from django.db import Error, OperationalError, connections, transaction
 
 from django_durable.claims.rates import uncount_starts
-from django_durable.claims.transaction import UnlimitedClaim
 from django_durable.core.run import (
     Cancelled,
     Completed,
@@ -27,7 +26,6 @@ from django_durable.core.run import (
     NoLongerOwned,
     Outcome,
     Parked,
-    Run,
     Waiting,
 )
 from django_durable.core.states import PARKED, Status
@@ -37,7 +35,7 @@ from django_durable.database.statements import plain_array, text_array, uuid_arr
 from django_durable.exceptions import Refused, Superseded
 from django_durable.models.transitions import SETTLE, announce, has_receivers, together
 from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt, step_params
-from django_durable.runs.ownership import fetch_as_owner, fetch_checked, free_places, still_owned, track
+from django_durable.runs.ownership import Send, fetch_as_owner, fetch_checked, free_places, still_owned, track
 from django_durable.runs.waits import suspend_all, wake_waiters
 
 NOTHING: Mapping[Fence, int] = {}
@@ -197,16 +195,15 @@ class BatchResult(NamedTuple):
     ended: Set[Fence] = frozenset()
     awaited: Set[Fence] = frozenset()  # endings that are left for `settle_awaited`
     locked: Set[Fence] = frozenset()
-    claimed: list[Run] | None = None  # None if no claim was sent with the batch
 
 
 def record_and_settle(
     checkpoints: Sequence[Checkpoint],
     endings: Sequence[Ending],
     using: str,
-    claim: UnlimitedClaim | None = None,
+    send: Send | None = None,
 ) -> BatchResult:
-    """Write checkpoints and outcomes, then run `claim`, in one transaction and one round trip.
+    """Write checkpoints and outcomes in one transaction and one round trip, or with `send`.
 
     If an execution has both in the batch, its outcome is written only if its checkpoint is.
     """
@@ -218,11 +215,8 @@ def record_and_settle(
         queries.append(
             ("update_outcomes_without_waiting", settle_params(endings, behind) | {"wakes_waiters": False})
         )
-    along = [] if claim is None else [("set_commit_noted", {}), *claim.queries, ("set_commit_as_noted", {})]
     recording = [(each.fence, each.step) for each in checkpoints]
-    answers = fetch_checked([*queries, *along], _fences(endings), using, recording)
-    claimed = None if claim is None else claim.take(answers[len(queries) + 1 : -1])
-    del answers[len(queries) :]
+    answers = fetch_checked(queries, _fences(endings), using, recording, send)
     steps: dict[int, bool] = dict(answers[0]) if checkpoints else {}
     for index in steps:
         fence, step = recording[index]
@@ -231,10 +225,10 @@ def record_and_settle(
     ended = {endings[index].fence for index, is_left in settled if not is_left}
     awaited = {endings[index].fence for index, is_left in settled if is_left}
     if len(steps) + len(settled) == len(checkpoints) + len(endings):
-        return BatchResult(steps, ended, awaited, claimed=claimed)
+        return BatchResult(steps, ended, awaited)
     missing = {each.fence for index, each in enumerate(checkpoints) if index not in steps}
     missing |= {ending.fence for ending in endings} - ended - awaited
-    return BatchResult(steps, ended, awaited, still_owned(missing, using), claimed)
+    return BatchResult(steps, ended, awaited, still_owned(missing, using))
 
 
 def settle_awaited(endings: Sequence[Ending], using: str) -> BatchResult:

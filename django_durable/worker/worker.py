@@ -96,6 +96,7 @@ class WorkerThreads:
             admit=self.suspects.admit,
             on_claimed=self._claimed,
             on_lost_answer=lambda: self.stray_runs.search_soon(),
+            on_ready=self.capacity_notices.queue_freed,
             may_begin=self._may_begin,
         )
         self.stray_runs: AdoptStrayRuns = AdoptStrayRuns(

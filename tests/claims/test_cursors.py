@@ -24,7 +24,6 @@ from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.planner import cursors as cursor_positions
 from django_durable.planner import plan
 from django_durable.planner.capacity import Candidate, FreeCapacity
-from django_durable.runs.results import record_and_settle
 from tests import oracle
 from tests.sizes import size
 
@@ -240,7 +239,7 @@ class PlainHistory(History):
         claim = self.claimer_at_work().unlimited_claim(self.queue.name, self.dice.randint(1, 6))
         self.dice.choice([self.enqueue, self.enqueue_openly, self.end_a_peer, self.requeue, self.hold])()
         if claim is not None:
-            record_and_settle([], [], "default", claim)
+            claim.send([], "default")
 
     def edit_limits(self) -> None:
         """The first limit of any key ends this kind of claim, and the last one that goes begins it again."""

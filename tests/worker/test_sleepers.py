@@ -13,7 +13,6 @@ from django_durable import Status, asleep, sleep, step, workflow
 from django_durable.claims.claimer import Claimer
 from django_durable.database import statements
 from django_durable.models import Limit, Queue, StepOutput
-from django_durable.runs.results import record_and_settle
 from django_durable.testing import shift
 from django_durable.workflows.replay.history import FEW_STEPS, SMALL
 from tests.testapp.workflows import echo
@@ -98,7 +97,7 @@ def test_woken_runs_are_claimed_ahead_only_where_no_limit_keeps_their_place(limi
     claimer.queues_with_work(["default"])
     claim = claimer.unlimited_claim("default", 5)
     limit()
-    assert len(record_and_settle([], [], "default", claim).claimed) == taken
+    assert len(claim.send([], "default")[1]) == taken
 
 
 def test_runs_go_on_if_their_histories_cannot_be_read_together(monkeypatch, caplog):

@@ -28,7 +28,7 @@ from django_durable.claims.transaction import UnlimitedClaim
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.errors import code_of, is_connection_lost, succeeds_later
-from django_durable.database.statements import text_array, uuid_array
+from django_durable.database.statements import Rows, Statement, text_array, uuid_array
 from django_durable.worker.pool.slots import ClaimAhead, Slots
 from django_durable.worker.services.base import Job
 from django_durable.worker.services.heartbeat import Heartbeat
@@ -76,6 +76,7 @@ class Poller:
         admit: Callable[[list[Run]], list[Run]] = lambda runs: runs,
         on_claimed: Callable[[list[Run]], None] = lambda runs: None,
         on_lost_answer: Callable[[], None] = lambda: None,
+        on_ready: Callable[[str], None] = lambda queue: None,
         may_begin: Callable[[], bool] = lambda: True,
     ) -> None:
         self.served_queues = served_queues
@@ -85,6 +86,7 @@ class Poller:
         self.admit = admit
         self.on_claimed = on_claimed
         self.on_lost_answer = on_lost_answer
+        self.on_ready = on_ready
         self.may_begin = may_begin
         self.timer = PollTimer()
         self.last_full_poll = FullPoll(0, True)
@@ -105,6 +107,21 @@ class Poller:
         if self._is_short_of_slots:
             self._is_short_of_slots = False
             self.wake()
+
+    def expect_work(self, queue: str, ready: int = 0) -> None:
+        """Claim from a queue without a poll, because this worker is making runs of it ready.
+
+        Call this on the poller's thread. Before a batch, it lets the claim that is sent with the batch take
+        these runs. After the commit, `ready` is their number. The other workers are then notified, unless
+        this worker claims as many runs at once.
+        """
+        for _ in range(ready):
+            self.on_ready(queue)
+        state = self._queues.get(queue)
+        if state is None or self._claimer is None:
+            return
+        state.has_backlog = True
+        self._claimer.hints.expect_woken(queue)
 
     def run_ended(self, queue: str, limit_key: str | None) -> None:
         """Claim again from the queues that were held back by a limit that this run counted toward."""
@@ -386,23 +403,32 @@ class WriteAndClaim(Job):
         """Write the results, with a claim if possible. Return whether that claim was filled."""
         self._ahead.throughput.note(self.slots.ended, time.monotonic())
         ahead = self._ahead.count
-        claim = None if self._goes_apart else self.poller.unlimited_claim(ahead)
-        if claim is None:
-            self.writer.write()
-            self._goes_apart = False
-            return False
-        self._goes_apart = True
+        sent: list[tuple[list[Run], UnlimitedClaim]] = []
+
+        def send(batch: Sequence[Statement]) -> list[Rows]:
+            claim = self.poller.unlimited_claim(ahead)
+            if claim is None:
+                return statements.fetch_all(batch, self.writer.using)
+            answers, runs = claim.send(batch, self.writer.using)
+            sent.append((runs, claim))
+            return answers
+
+        goes_apart, self._goes_apart = self._goes_apart, True
         try:
-            runs = self.writer.write(claim)
+            self.writer.write(None if goes_apart else send)
         except BaseException:
-            self.poller.on_lost_answer()
+            if not goes_apart:
+                self.poller.on_lost_answer()
             raise
         self._goes_apart = False
+        if not sent:
+            return False
+        runs, claim = sent[0]
         if runs:
             self.poller.took(runs, claim)
             if ahead:
                 self._ahead.claimed_at = time.monotonic()
-        return runs is not None and len(runs) == claim.slots
+        return len(runs) == claim.slots
 
 
 class AdoptStrayRuns(Job):

@@ -19,7 +19,6 @@ from typing import Generic, TypeVar
 
 from django.db import Error, InterfaceError, OperationalError
 
-from django_durable.claims.transaction import UnlimitedClaim
 from django_durable.core.run import Completed, Deferred, Failed, Fence, NoLongerOwned, Run, Waiting
 from django_durable.database.errors import ErrorKind, hang_up, kind_of
 from django_durable.database.retry import is_conflict
@@ -29,7 +28,7 @@ from django_durable.maintenance.recovery import release
 from django_durable.models.transitions import has_receivers
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt
-from django_durable.runs.ownership import free_places, still_owned
+from django_durable.runs.ownership import Send, free_places, still_owned
 from django_durable.runs.results import BatchResult, record_and_settle, settle_awaited, suspend_or_defer
 from django_durable.worker.services.base import Job
 from django_durable.worker.wakeups import Wakeup
@@ -289,8 +288,7 @@ class ResultWriter(Job):
         self._pid = os.getpid()
         self._give_up_at = math.inf
         self._is_closed = False
-        self._claim: UnlimitedClaim | None = None
-        self._claimed: list[Run] | None = None
+        self._send: Send | None = None
 
     def hand_over(self, checkpoint: Checkpoint) -> Receipt:
         """Queue a checkpoint for the next batch. Raise Superseded if the writer is closed."""
@@ -326,15 +324,14 @@ class ResultWriter(Job):
         """Seconds until there is something to write."""
         return 0.0 if self._writes else self._locked.due_in(time.monotonic())
 
-    def write(self, claim: UnlimitedClaim | None = None) -> list[Run] | None:
-        """Write all pending results, and send `claim` with the first batch.
-
-        Return the claimed runs, or None if the claim was not sent or found nothing.
-        """
+    def write(self, send: Send | None = None) -> None:
+        """Write all pending results. If `send` is given, it sends the first batch."""
         self._is_closed = self.is_waited_for = False
-        self._claim, self._claimed = claim, None
-        self._flush()
-        return self._claimed
+        self._send = send
+        try:
+            self._flush()
+        finally:
+            self._send = None
 
     def give_up_at(self, instant: float) -> None:
         """Set the monotonic time at which `finish` stops retrying writes."""
@@ -379,10 +376,9 @@ class ResultWriter(Job):
         if self._unstorable:
             self._fail_unstorable(some)
         behind = [write for write in some if self._locked.holds(write.fence)] if self._locked else []
-        claim, self._claim = self._claim, None
+        send, self._send = self._send, None
         first = [write for write in some if write not in behind] if behind else some
-        left, claimed = send(first, self._locked, self.using, claim)
-        self._claimed = claimed or self._claimed
+        left = write_group(first, self._locked, self.using, send)
         for write in behind:
             self._locked.put(write.fence, write, time.monotonic())
         return left
@@ -419,35 +415,33 @@ class ResultWriter(Job):
     def _write_instead(self, write: UnwrittenOutcome) -> None:
         left: Sequence[Write] = [write]
         while left:
-            left, _ = send(left, self._locked, self.using)
+            left = write_group(left, self._locked, self.using)
 
 
-def send(
-    some: Sequence[Write], locked: LockedWrites[Write], using: str, claim: UnlimitedClaim | None = None
-) -> tuple[Sequence[Write], list[Run] | None]:
+def write_group(
+    some: Sequence[Write], locked: LockedWrites[Write], using: str, send: Send | None = None
+) -> Sequence[Write]:
     """Write the first group of results in one transaction, and set aside writes to locked rows.
 
-    Return the remaining writes, and the claimed runs if the claim was sent.
+    Return the remaining writes.
     """
     checkpoints = [write for write in some if isinstance(write, UnwrittenCheckpoint)]
     plain, awaited, leaving = _by_kind([write for write in some if isinstance(write, UnwrittenOutcome)])
     if checkpoints or plain:
-        written = record_and_settle(
-            [write.checkpoint for write in checkpoints], _endings(plain), using, claim
-        )
+        written = record_and_settle([write.checkpoint for write in checkpoints], _endings(plain), using, send)
         if len(written.steps) + len(written.ended) == len(some) and not locked:
             for each in some:
                 each.answer(True)
-            return [], written.claimed
+            return []
         for index, write in enumerate(checkpoints):
             _answer(write, index in written.steps, written, locked)
-        return [*_answer_endings(plain, written, locked), *awaited, *leaving], written.claimed
+        return [*_answer_endings(plain, written, locked), *awaited, *leaving]
     if awaited:
         _answer_endings(awaited, settle_awaited(_endings(awaited), using), locked)
-        return leaving, None
+        return leaving
     if leaving:
         _answer_endings(leaving, suspend_or_defer(_endings(leaving), using), locked)
-    return [], None
+    return []
 
 
 def _by_kind(
