@@ -13,7 +13,7 @@ from weakref import WeakKeyDictionary
 from pydantic_ai.usage import RunUsage
 
 from django_durable.database import statements
-from django_durable.database.retry import through_outages
+from django_durable.database.retry import retry_on_outage
 from django_durable.workflows.replay.numbering import Numbering
 from django_durable.workflows.runtime.context import WorkflowContext, current
 from django_durable.workflows.runtime.threads import in_thread
@@ -73,6 +73,6 @@ async def record_tool_usage(call_tool: Callable[[Any], Awaitable[Any]], params: 
 
 def _write(workflow: WorkflowContext, usage: str) -> None:
     params = {"id": workflow.run.id, "token": workflow.run.token, "usage": usage}
-    through_outages(
+    retry_on_outage(
         lambda: statements.change("update_used_by_agents", params, workflow.using), workflow.using
     )

@@ -27,7 +27,7 @@ from django.db import Error, connections
 
 from django_durable.conf import settings
 from django_durable.database import statements
-from django_durable.database.errors import ErrorKind, code_of, kind_of
+from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.exceptions.messages import first_line
 from django_durable.instrumentation import instrument
 from django_durable.planner.cursors import WHOLE_QUEUE, Arrival, QueueCursors
@@ -158,7 +158,7 @@ class Cursors:
         try:
             return read()
         except Error as error:
-            if not with_cursors or code_of(error) is None or kind_of(error) not in LASTING_ERRORS:
+            if not with_cursors or get_sqlstate(error) is None or classify_error(error) not in LASTING_ERRORS:
                 raise
             reason = first_line(error)
         for queue in with_cursors:

@@ -7,11 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from django.db import transaction
-
 from django_durable.core.run import Fence
 from django_durable.database import statements
-from django_durable.database.retry import read_committed
+from django_durable.database.retry import transaction
 from django_durable.models import Limit
 from django_durable.planner.limits import SEPARATOR, QueueLimits, limit_bucket, rates_by_bucket
 from django_durable.planner.ordering import StoppedBy
@@ -49,7 +47,7 @@ def take_start(key: str, using: str) -> float | None:
     If the limit is full, return the seconds until it allows a start. If the key has no rate limit, return
     None.
     """
-    with read_committed(using), transaction.atomic(using=using):
+    with transaction(using):
         limit = Limit.objects.using(using).with_rate().select_for_update(no_key=True).filter(pk=key).first()
         if limit is None:
             return None

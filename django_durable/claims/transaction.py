@@ -24,7 +24,7 @@ from dataclasses import dataclass, replace
 from operator import attrgetter, itemgetter
 from typing import Any, NamedTuple
 
-from django.db import connections, transaction
+from django.db import connections
 
 from django_durable.claims.cursors import Cursors
 from django_durable.claims.identity import WorkerIdentity
@@ -35,7 +35,7 @@ from django_durable.claims.readers import CursorReader, FrontReader
 from django_durable.claims.usage import OldestInFlight, UsageCounter, counted_from
 from django_durable.core.run import Run
 from django_durable.database import statements
-from django_durable.database.retry import read_committed
+from django_durable.database.retry import transaction
 from django_durable.database.statements import Rows
 from django_durable.models import WorkflowStatus
 from django_durable.models.transitions import announce_claims, has_claim_receivers
@@ -170,7 +170,7 @@ class ClaimTransaction:
         runs = self._take_unplanned(slots) if is_alone else []
         if runs:
             return ClaimResult(runs)
-        with read_committed(using), transaction.atomic(using=using, durable=True):
+        with transaction(using, durable=True):
             with statements.setting_once(using) if is_own else nullcontext():
                 claims = self._take_woken_first(slots, tries_unplanned=not is_alone)
             refused = announce_claims(claims.runs, using)

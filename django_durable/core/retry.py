@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import timedelta
 from random import random as chance
-from typing import Any, TypeGuard
+from typing import Any, NamedTuple, TypeGuard
 
 from django_durable.exceptions import InvalidOption
 
@@ -19,6 +19,21 @@ MOST_ATTEMPTS = 1_000_000
 # This is small enough that adding it to any of a run's timestamps gives a value that can be stored.
 LONGEST_INTERVAL = 365 * 24 * 3600.0
 FACTOR = 2.0
+
+
+class Backoff(NamedTuple):
+    """Delays that double from `first` to `longest` seconds. `jitter` shortens each by up to that fraction."""
+
+    first: float
+    longest: float
+    jitter: float = 0.0
+
+    def delay(self, failures: int) -> float:
+        """Return the delay after this many consecutive failures, which is zero if there were none."""
+        if failures < 1:
+            return 0.0
+        delay = min(self.first * 2.0 ** min(failures - 1, 64), self.longest)
+        return delay * (1 - self.jitter * chance()) if self.jitter else delay
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

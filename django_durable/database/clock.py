@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from django_durable.database import statements
-from django_durable.database.retry import through_outages
+from django_durable.database.retry import retry_on_outage
 
 CACHE_SECONDS = 1.0  # seconds until the database's clock is read again
 
@@ -35,7 +35,7 @@ def now(using: str) -> float:
         with _lock:
             reading = _readings.get(using, NEVER)
             if reading.is_old:
-                reading = _readings[using] = through_outages(lambda: _take_reading(using), using)
+                reading = _readings[using] = retry_on_outage(lambda: _take_reading(using), using)
     return reading.ahead + time.monotonic()
 
 

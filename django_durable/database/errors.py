@@ -86,13 +86,13 @@ KINDS = {
 }
 
 
-def code_of(error: BaseException) -> str | None:
+def get_sqlstate(error: BaseException) -> str | None:
     """Return the SQLSTATE of a driver error, or of the Django error that wraps it."""
     code: str | None = getattr(error, "sqlstate", None) or getattr(error.__cause__, "sqlstate", None)
     return code
 
 
-def kind_of(error: BaseException) -> ErrorKind | None:
+def classify_error(error: BaseException) -> ErrorKind | None:
     """Classify a database error. Return None if it did not come from a Django connection."""
     import psycopg  # Imported here so that a missing psycopg can be reported.
 
@@ -109,23 +109,23 @@ def kind_of(error: BaseException) -> ErrorKind | None:
 
 def is_connection_lost(error: BaseException) -> bool:
     """Return whether the error says that a connection to any database was lost or refused."""
-    return kind_of(error) is ErrorKind.CONNECTION_LOST
+    return classify_error(error) is ErrorKind.CONNECTION_LOST
 
 
 def is_read_only(error: BaseException) -> bool:
     """Return whether a write failed because the transaction, session or server is read-only."""
-    return kind_of(error) is ErrorKind.READ_ONLY
+    return classify_error(error) is ErrorKind.READ_ONLY
 
 
-def succeeds_later(error: BaseException) -> bool:
+def is_unavailable(error: BaseException) -> bool:
     """Return whether the error says that the database is down, full or read-only.
 
     This is meant for threads that run no user queries.
     """
-    return kind_of(error) in {*OUTAGES, ErrorKind.READ_ONLY}
+    return classify_error(error) in {*OUTAGES, ErrorKind.READ_ONLY}
 
 
-def hang_up(using: str) -> None:
+def discard_connection(using: str) -> None:
     """Close this thread's underlying connection, so that a connection pool cannot reuse it."""
     connection = connections[using]
     with suppress(Error, AttributeError):
@@ -135,20 +135,20 @@ def hang_up(using: str) -> None:
 
 
 @contextmanager
-def marks_own_errors() -> Iterator[None]:
-    """Mark errors in the block as coming from the package's own statements, for `took_too_long`."""
+def mark_own_errors() -> Iterator[None]:
+    """Mark errors in the block as coming from the package's own statements, for `is_own_timeout`."""
     try:
         yield
     except Error as error:
         error.__dict__["is_of_durable"] = True
-        if code_of(error) in OLD_TABLES:
+        if get_sqlstate(error) in OLD_TABLES:
             error.add_note("The tables of django_durable are missing or old: run `manage.py migrate`.")
         raise
 
 
-def took_too_long(error: BaseException) -> bool:
+def is_own_timeout(error: BaseException) -> bool:
     """Return whether one of the package's statements timed out or was cancelled, and can be retried.
 
     A timeout in a user's statement is an ordinary error.
     """
-    return "is_of_durable" in error.__dict__ and kind_of(error) is ErrorKind.TIME_LIMIT
+    return "is_of_durable" in error.__dict__ and classify_error(error) is ErrorKind.TIME_LIMIT

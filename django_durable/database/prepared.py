@@ -22,7 +22,7 @@ from django.db import Error
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from django_durable import sql
-from django_durable.database.errors import code_of
+from django_durable.database.errors import get_sqlstate
 
 if TYPE_CHECKING:
     # The models must load without psycopg, so that its absence can be reported.
@@ -103,7 +103,7 @@ class PreparedStatements:
 
         Return whether the query can be sent again, which is the case if no transaction is open.
         """
-        is_gone = code_of(error) == GONE
+        is_gone = get_sqlstate(error) == GONE
         self._left = [] if is_gone else [*self._left, *(self._prepared(name).drop for name in self._made)]
         self._since.clear()
         self._made.clear()
@@ -185,4 +185,4 @@ def _resets_sessions(connection: BaseDatabaseWrapper) -> bool:
 
 def says_lost(error: Error) -> bool:
     """Return whether the error says that a prepared statement is missing or unusable."""
-    return code_of(error) in LOST
+    return get_sqlstate(error) in LOST

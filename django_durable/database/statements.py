@@ -25,7 +25,7 @@ from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
 from django_durable import sql
-from django_durable.database.errors import marks_own_errors
+from django_durable.database.errors import mark_own_errors
 from django_durable.database.prepared import StatementTexts, plans, says_lost, unplanned
 
 Statement = tuple[str, Mapping[str, Any]]  # a statement, by its name, and its parameters
@@ -70,7 +70,7 @@ def fetch(name: str, params: Mapping[str, Any], using: str) -> Rows:
 def fetch_all(queries: Sequence[Statement], using: str) -> list[Rows]:
     """Run statements in order, each with its own snapshot, in one round trip if possible."""
     connection = connections[using]
-    with connection.cursor() as cursor, marks_own_errors():
+    with connection.cursor() as cursor, mark_own_errors():
         if not _takes_several_statements(connection):
             return [rows for rows, _ in _send_one_by_one(queries, cursor, connection)]
         answers = _send(queries, cursor, connection)
@@ -81,7 +81,7 @@ def fetch_all(queries: Sequence[Statement], using: str) -> list[Rows]:
 def change(name: str, params: Mapping[str, Any], using: str) -> int:
     """Run the statement `name` and return how many rows it changed."""
     connection = connections[using]
-    with connection.cursor() as cursor, marks_own_errors():
+    with connection.cursor() as cursor, mark_own_errors():
         if not _takes_several_statements(connection):
             ((_, count),) = _send_one_by_one([(name, params)], cursor, connection)
             return count

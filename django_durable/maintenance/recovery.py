@@ -27,7 +27,7 @@ from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.core.states import PARKED
 from django_durable.database import statements
-from django_durable.database.errors import ErrorKind, kind_of
+from django_durable.database.errors import ErrorKind, classify_error
 from django_durable.database.notifications import notify_workers
 from django_durable.database.statements import uuid_array
 from django_durable.models import Executor
@@ -131,7 +131,7 @@ class Recovery:
         try:
             sessions = statements.fetch("delete_frozen_sessions", params, self.using)
         except Error as error:
-            if kind_of(error) is not ErrorKind.BAD_STATEMENT:  # such as a missing privilege
+            if classify_error(error) is not ErrorKind.BAD_STATEMENT:  # such as a missing privilege
                 raise
             logger.warning(NOT_ENDED, error, extra={"event": "frozen_session"})
             return

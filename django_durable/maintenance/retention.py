@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 
 from django_durable.core.states import FINAL
 from django_durable.database import statements
-from django_durable.database.retry import bounded, read_committed
+from django_durable.database.retry import bounded_transaction
 
 BATCH = 500
 BUCKETS = 1000  # rate buckets that one batch checks
@@ -69,7 +69,7 @@ class Pruner:
         The next batch starts at that time, so it skips the older runs that are kept.
         """
         params = {"status": status, "age": age, "after": after, "batch": self.batch}
-        with read_committed(self.using), bounded(self.using):
+        with bounded_transaction(self.using):
             held = statements.fetch("lock_old_runs", params, self.using)
             if held:
                 statements.change(
@@ -83,7 +83,7 @@ class Pruner:
         The bucket cursor advances only if the batch was not full.
         """
         params = {"after": self._bucket, "buckets": BUCKETS, "batch": self.batch}
-        with bounded(self.using):
+        with bounded_transaction(self.using):
             ((count, buckets, last),) = statements.fetch("delete_old_starts", params, self.using)
         if count < self.batch:
             self._bucket = last if buckets == BUCKETS else ""

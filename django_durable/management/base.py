@@ -16,7 +16,7 @@ from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.recorder import MigrationRecorder
 
 from django_durable.database import routing
-from django_durable.database.errors import OLD_TABLES, code_of
+from django_durable.database.errors import OLD_TABLES, get_sqlstate
 from django_durable.exceptions import DurableError
 from django_durable.exceptions.messages import escape_controls, first_line
 from django_durable.management.broken_pipe import exit_on_broken_pipe
@@ -53,7 +53,7 @@ def chosen(given: str | None) -> Iterator[str]:
     except ImproperlyConfigured as error:
         raise CommandError(str(error)) from None
     except (DatabaseError, InterfaceError) as error:
-        hint = _migrate(given or routing.current()) if code_of(error) in OLD_TABLES else ""
+        hint = _migrate(given or routing.current()) if get_sqlstate(error) in OLD_TABLES else ""
         raise CommandError(f"database error: {first_line(error)}{hint}") from None
 
 

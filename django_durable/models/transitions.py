@@ -12,7 +12,7 @@ from django.db import transaction
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.errors import is_connection_lost
-from django_durable.database.retry import bounded
+from django_durable.database.retry import bounded_transaction
 from django_durable.exceptions import Refused
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.signals import transition
@@ -32,7 +32,7 @@ def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
     refused: list[str] = []
     while True:
         try:
-            with bounded(using):
+            with bounded_transaction(using):
                 return act(refused)
         except Refused as refusal:
             if len(refused) >= MOST_REFUSALS:

@@ -15,7 +15,7 @@ from django_durable.core.states import TRANSITIONS, sources
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
-from django_durable.database.retry import in_transaction
+from django_durable.database.retry import run_in_transaction
 from django_durable.exceptions import (
     InvalidOption,
     TransitionRefused,
@@ -125,7 +125,7 @@ def _descendants(ids: Sequence[str], using: str) -> set[str]:
 def _cancel(ids: Sequence[str], reason: str, using: str, own: str | None) -> list[str]:
     error = describe(WorkflowCancelled(ids[0] if len(ids) == 1 else "", reason))
     others = [each for each in ids if each != own]
-    changed = in_transaction(partial(end_runs, others, error, using), using)
+    changed = run_in_transaction(partial(end_runs, others, error, using), using)
     send_finished_on_commit(changed, using)
     return changed if own is None or own not in ids else [*changed, own]
 
@@ -162,7 +162,7 @@ def delete(ids: Sequence[str], *, using: str) -> list[str]:
         statements.change("delete_runs", {"ids": held}, using)
         return held
 
-    return in_transaction(write, using)
+    return run_in_transaction(write, using)
 
 
 def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
@@ -170,7 +170,7 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
     if options.delay is None and options.run_at is None:
         raise InvalidOption("give delay or run_at")
     times = {"delay": options.delay, "run_at": options.run_at}
-    changed = in_transaction(
+    changed = run_in_transaction(
         lambda: change_status("postpone", ids, times, "update_start_time", using=using), using
     )
     if changed:
@@ -182,7 +182,7 @@ def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, us
     """Change the priority of unfinished runs, or the attributes of any run. `attributes` is JSON."""
     verb = "reprioritise" if priority is not None else "annotate"
     columns = {"priority": priority, "attributes": attributes}
-    changed = in_transaction(
+    changed = run_in_transaction(
         lambda: change_status(verb, ids, columns, "update_priority_or_attributes", using=using), using
     )
     if priority is not None and changed:

@@ -17,7 +17,7 @@ from django_durable.core.states import sources
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing, statements
 from django_durable.database.notifications import notify_workers
-from django_durable.database.retry import in_transaction
+from django_durable.database.retry import run_in_transaction
 from django_durable.exceptions import Deduplicated
 from django_durable.models.transitions import announce
 from django_durable.models.workflow import WorkflowStatus
@@ -101,7 +101,7 @@ def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> list[
     if queue is not None:
         routing.require_queue_in(using, queue, "A run cannot move between databases. Enqueue a new one.")
     try:
-        return list(in_transaction(lambda: _requeue("resume", ids, queue, using), using))
+        return list(run_in_transaction(lambda: _requeue("resume", ids, queue, using), using))
     except IntegrityError:
         if queue is not None:
             _refuse_duplicates(ids, queue, using)
@@ -126,7 +126,7 @@ def retry(ids: Sequence[str], *, using: str) -> list[str]:
         go_on({workflow_id: origin_in(error) for workflow_id, error in ended.items()}, using)
         return list(ended)
 
-    return in_transaction(write, using)
+    return run_in_transaction(write, using)
 
 
 def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
@@ -138,7 +138,7 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
         go_on(dict.fromkeys(changed, FailureOrigin((), first)), using, is_rewind=True)
         return changed
 
-    return in_transaction(write, using)
+    return run_in_transaction(write, using)
 
 
 def _requeue(verb: str, ids: Sequence[str], queue: str | None, using: str) -> dict[str, str | None]:

@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence, Set
 from typing import Any, NamedTuple
 
-from django.db import Error, OperationalError, connections, transaction
+from django.db import Error, OperationalError, connections
 
 from django_durable.claims.rates import uncount_starts
 from django_durable.core.run import (
@@ -30,7 +30,7 @@ from django_durable.core.run import (
 )
 from django_durable.core.states import PARKED, Status
 from django_durable.database import statements
-from django_durable.database.retry import is_locked, read_committed, through_outages
+from django_durable.database.retry import is_locked, retry_on_outage, transaction
 from django_durable.database.statements import plain_array, text_array, uuid_array
 from django_durable.exceptions import Refused, Superseded
 from django_durable.models.transitions import SETTLE, announce, has_receivers, together
@@ -71,12 +71,12 @@ class DirectRecorder:
         self.using = using
 
     def hand_over(self, checkpoint: Checkpoint) -> Receipt:
-        through_outages(lambda: write_checkpoint(checkpoint, self.using), self.using)
+        retry_on_outage(lambda: write_checkpoint(checkpoint, self.using), self.using)
         return Committed()
 
     def end(self, ending: Ending, then: Ended) -> None:
-        is_written = through_outages(lambda: write_ending(ending, self.using), self.using)
-        while not is_written and through_outages(lambda: free_places({ending.fence}, self.using), self.using):
+        is_written = retry_on_outage(lambda: write_ending(ending, self.using), self.using)
+        while not is_written and retry_on_outage(lambda: free_places({ending.fence}, self.using), self.using):
             time.sleep(PAUSE)
         then(is_written)
 
@@ -126,7 +126,7 @@ def write_ending(ending: Ending, using: str) -> bool:
         (rows,) = fetch_checked([("update_outcomes", params)], [ending.fence], using)
         if not any(has_waiters for _, has_waiters in rows):
             return bool(rows)
-    with read_committed(using), transaction.atomic(using=using):
+    with transaction(using):
         return bool(settle_waking([ending], "update_outcomes", using))
 
 
@@ -277,13 +277,13 @@ def _singly(write: WriteSome, endings: Sequence[Ending], using: str) -> BatchRes
 
 
 def _settle(endings: Sequence[Ending], using: str) -> set[Fence]:
-    with read_committed(using), transaction.atomic(using=using):
+    with transaction(using):
         statements.fetch("set_short_lock_wait", {"milliseconds": str(BRIEFLY)}, using)
         return settle_waking(endings, "update_outcomes_without_waiting", using)
 
 
 def _suspend_or_defer(endings: Sequence[Ending], using: str) -> set[Fence]:
-    with read_committed(using), transaction.atomic(using=using):
+    with transaction(using):
         ids = text_array(ending.fence.workflow_id for ending in endings)
         (rows,) = fetch_checked([("lock_free_runs", {"ids": ids})], _fences(endings), using)
         free = {workflow_id for (workflow_id,) in rows}

@@ -10,12 +10,10 @@ import json
 from collections.abc import Sequence
 from enum import Enum, auto
 
-from django.db import transaction
-
 from django_durable.core.run import Fence, Wait
 from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
-from django_durable.database.retry import read_committed
+from django_durable.database.retry import transaction
 from django_durable.database.statements import text_array, uuid_array
 from django_durable.models.transitions import announce, together
 from django_durable.runs.ownership import fetch_as_owner, fetch_checked
@@ -34,7 +32,7 @@ def suspend(fence: Fence, wait: Wait, using: str) -> SuspendResult:
 
     The run is locked FOR UPDATE first, and then the awaited runs are locked in id order.
     """
-    with read_committed(using), transaction.atomic(using=using):
+    with transaction(using):
         if not fetch_as_owner(fence, "lock_run_before_wait", using):
             return SuspendResult.SUPERSEDED
         if _has_come(fence, wait, using):

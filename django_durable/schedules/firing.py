@@ -17,13 +17,11 @@ from functools import lru_cache
 from itertools import islice
 from typing import Any, NamedTuple
 
-from django.db import transaction
-
 from django_durable.core.cron import Times, between, latest, times_of
 from django_durable.core.options import Options, duration
 from django_durable.database import statements
 from django_durable.database.errors import is_connection_lost, is_read_only
-from django_durable.database.retry import read_committed
+from django_durable.database.retry import transaction
 from django_durable.exceptions import DurableError
 from django_durable.instrumentation import Span, report
 from django_durable.models.queue import DEFAULT_QUEUE
@@ -121,7 +119,7 @@ class Scheduler:
 
     def _take(self, batch: int) -> int:
         self._locked = []
-        with read_committed(self.using), transaction.atomic(using=self.using):
+        with transaction(self.using):
             rows = statements.fetch("lock_due_schedules", {**self.may_fire, "batch": batch}, self.using)
             self._locked = [DueSchedule(*map(_in_utc, row)) for row in rows]
             fired = [fire(row) for row in self._locked]

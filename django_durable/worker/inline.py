@@ -25,7 +25,7 @@ from django_durable.conf import settings
 from django_durable.core.options import Options
 from django_durable.core.run import Deferred, Run
 from django_durable.database import routing
-from django_durable.database.retry import through_outages
+from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import InsideWorkflow, InvalidOption
 from django_durable.maintenance.recovery import BATCH, requeue_runs_of
 from django_durable.maintenance.timers import cancel_overdue
@@ -105,7 +105,7 @@ class LocalExecutor:
         try:
             executor = self._enter(workflow_id)
             try:
-                for run in through_outages(lambda: _claim(workflow_id, executor, using), using):
+                for run in retry_on_outage(lambda: _claim(workflow_id, executor, using), using):
                     with _deadline_kept(run, using):
                         _execute(run, using)
             finally:
@@ -148,7 +148,7 @@ class LocalExecutor:
     def _keep(self, idle: threading.Event) -> None:
         while not idle.wait(settings().heartbeat_interval):
             try:
-                through_outages(self._renew, self.using)
+                retry_on_outage(self._renew, self.using)
             except Error as error:  # There were too many conflicts. The next heartbeat tries again.
                 logger.error(
                     "the lease of start() was not renewed: %s", error, extra={"event": "lease_error"}
@@ -223,6 +223,6 @@ def _deadline_kept(run: Run, using: str) -> Iterator[None]:
 
 def _end_overdue(using: str) -> None:
     try:
-        through_outages(lambda: cancel_overdue(using), using)
+        retry_on_outage(lambda: cancel_overdue(using), using)
     finally:
         connections[using].close()

@@ -25,7 +25,7 @@ from django_durable.conf import Settings, settings
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
 from django_durable.database.notifications import notify_workers
-from django_durable.database.retry import note_disruption
+from django_durable.database.retry import record_disruption
 from django_durable.maintenance.retention import Pruner
 from django_durable.worker.budget import connections_needed
 from django_durable.worker.options import WorkerOptions, pin_to_core
@@ -261,7 +261,7 @@ class WorkerThreads:
         # A step is excused for a lost connection only if this thread lost its connection too. This thread
         # queries twice a second while steps run, so unlike the others it never hits an idle timeout, which
         # may be the very limit that a step keeps exceeding.
-        note_disruption(self.using)
+        record_disruption(self.using)
 
     def _suspects_turned_away(self) -> None:
         self.maintenance_timer.wake()

@@ -15,11 +15,9 @@ from collections import defaultdict
 from datetime import timedelta
 from typing import Any
 
-from django.db import transaction
-
 from django_durable.core.options import duration
 from django_durable.core.run import Cancelled, Deferred, Failed, NoLongerOwned, Outcome, Run
-from django_durable.database.retry import read_committed, through_outages
+from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.exceptions import (
     Cancel,
     DeadlinePassed,
@@ -131,14 +129,14 @@ def _retried(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -
     """
     delay = timedelta(seconds=retry.seconds)
     try:
-        through_outages(lambda: _drop(context, origin, delay), context.using)
+        retry_on_outage(lambda: _drop(context, origin, delay), context.using)
     except Superseded:
         return NoLongerOwned()
     return retry
 
 
 def _drop(context: WorkflowContext, origin: FailureOrigin, delay: timedelta) -> None:
-    with read_committed(context.using), transaction.atomic(using=context.using):
+    with transaction(context.using):
         server, _ = lock_own_run(context.fence, context.using)
         go_on({context.run.id: origin}, context.using, delay=delay)
     context.witnesses.confirm_deletion(server)

@@ -32,7 +32,7 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.database import routing
-from django_durable.database.retry import await_database, is_outage, note_connection, through_outages
+from django_durable.database.retry import is_outage, retry_on_outage, wait_for_database, watch_connection
 from django_durable.diagnostics.starvation import warn_of_starvation
 from django_durable.exceptions import (
     ContinuedAsNew,
@@ -215,7 +215,7 @@ def _reject_arguments(context: WorkflowContext, error: BaseException) -> Outcome
         raise error
     if not is_outage(error, context.using):
         return Failed(serializer.encode_error(error), error)
-    await_database(context.using)
+    wait_for_database(context.using)
     return None
 
 
@@ -241,7 +241,7 @@ def _conclude(
         raise error
     if isinstance(error, ContinuedAsNew):
         return restart(run, error, context.using)
-    if not is_outage(error, context.using) or not context.lost_connections.allow_again(error):
+    if not context.lost_connections.wait(error):
         return outcome_of(error, context, declaration)
     return None
 
@@ -249,12 +249,12 @@ def _conclude(
 def _leave(run: Run, wait: Wait, using: str) -> Outcome | None:
     if wait.is_sleep:
         return Waiting(wait)
-    match through_outages(lambda: suspend(run.fence, wait, using), using):
+    match retry_on_outage(lambda: suspend(run.fence, wait, using), using):
         case SuspendResult.HAS_COME:
             return None
         case SuspendResult.SUPERSEDED:
             return NoLongerOwned()
-    through_outages(lambda: warn_of_starvation(run, wait.runs, using), using)
+    retry_on_outage(lambda: warn_of_starvation(run, wait.runs, using), using)
     return Waiting(wait, is_written=True)
 
 
@@ -306,7 +306,7 @@ def _notify(execution: Execution, held: bool, using: str) -> None:
     """Send `task_finished`, then report the run as done, so that an exiting worker waits for receivers."""
     stored = WorkflowStatus.objects.using(using).filter(pk=execution.run.id)
     try:
-        if held and (row := through_outages(stored.first, using)) is not None:
+        if held and (row := retry_on_outage(stored.first, using)) is not None:
             cause = execution.outcome.cause if isinstance(execution.outcome, Failed) else None
             send_finished_for_row(row, cause)
     finally:
@@ -384,7 +384,7 @@ class Runner:
         UnknownSerialization, or Refused if a signal receiver rejects a suspension or a retry.
         """
         run = execution.run
-        note_connection(self.using)
+        watch_connection(self.using)
         if declaration.is_async:
             return async_to_sync(self._acall)(execution, declaration)
         history = self._history(run) if execution.history is None else execution.history
@@ -416,7 +416,7 @@ class Runner:
         return NoLongerOwned()
 
     def _history(self, run: Run) -> dict[int, StoredCheckpoint]:
-        return through_outages(lambda: self._histories.read(run.id), self.using)
+        return retry_on_outage(lambda: self._histories.read(run.id), self.using)
 
     def _history_and_topics(
         self, run: Run, known: dict[int, StoredCheckpoint] | None = None
@@ -424,7 +424,7 @@ class Runner:
         history = known or self._history(run)
         # Read the topics last. A message that arrived earlier shows up in this result, and one that arrives
         # later wakes the run.
-        return history, through_outages(lambda: read_topics(run.id, self.using), self.using)
+        return history, retry_on_outage(lambda: read_topics(run.id, self.using), self.using)
 
     def _context(
         self,

@@ -6,7 +6,7 @@ import psycopg.errors
 import pytest
 from django.db import InternalError, OperationalError
 
-from django_durable.database.errors import KINDS, ErrorKind, code_of, kind_of
+from django_durable.database.errors import KINDS, ErrorKind, classify_error, get_sqlstate
 
 CODES = sorted(
     code
@@ -65,7 +65,7 @@ def raised(code: str, kind: type[Exception] = OperationalError) -> Exception:
 
 def test_every_code_that_the_driver_knows_means_one_thing():
     assert len(CODES) > 200
-    assert {code: kind_of(raised(code)) for code in CODES} == {code: expected(code) for code in CODES}
+    assert {code: classify_error(raised(code)) for code in CODES} == {code: expected(code) for code in CODES}
 
 
 def test_every_class_of_error_codes_has_an_explicit_meaning():
@@ -73,25 +73,25 @@ def test_every_class_of_error_codes_has_an_explicit_meaning():
 
 
 def test_the_code_decides_the_meaning_whatever_exception_class_the_driver_uses():
-    assert kind_of(raised("25P03", InternalError)) is ErrorKind.CONNECTION_LOST
+    assert classify_error(raised("25P03", InternalError)) is ErrorKind.CONNECTION_LOST
 
 
 def test_the_code_is_read_from_the_error_of_the_driver_and_from_djangos():
-    assert code_of(psycopg.errors.DiskFull()) == code_of(raised("53100")) == "53100"
+    assert get_sqlstate(psycopg.errors.DiskFull()) == get_sqlstate(raised("53100")) == "53100"
 
 
 def test_a_connection_that_the_driver_finds_closed_is_lost_although_there_is_no_code():
     error = OperationalError("the connection is closed")
     error.__cause__ = psycopg.OperationalError("the connection is closed")
-    assert kind_of(error) is ErrorKind.CONNECTION_LOST
+    assert classify_error(error) is ErrorKind.CONNECTION_LOST
 
 
 @pytest.mark.parametrize("error", [OperationalError("no answer"), psycopg.OperationalError(), ValueError()])
 def test_an_error_that_project_code_raised_is_not_classified(error):
-    assert kind_of(error) is None
+    assert classify_error(error) is None
 
 
 def test_an_error_that_a_project_raised_from_one_of_the_driver_is_the_projects():
     error = ValueError("the order could not be stored")
     error.__cause__ = psycopg.errors.DeadlockDetected()
-    assert kind_of(error) is None
+    assert classify_error(error) is None

@@ -10,8 +10,9 @@ import pytest
 from django.db import DatabaseError, InterfaceError, OperationalError, connection, connections, transaction
 from django.db.backends.signals import connection_created
 
+from django_durable.core.retry import Backoff
 from django_durable.database import retry
-from django_durable.database.retry import is_conflict, is_outage, note_connection, through_outages
+from django_durable.database.retry import is_conflict, is_outage, retry_on_outage, watch_connection
 from django_durable.models import Queue
 from tests.faults import fault
 
@@ -82,7 +83,7 @@ def test_a_connection_that_the_server_ended_is_an_outage():
 
 def in_a_thread_of_its_own(judge):
     def judged():
-        note_connection("default")
+        watch_connection("default")
         try:
             return judge()
         finally:
@@ -130,7 +131,7 @@ def test_a_thread_works_again_with_the_first_connection_that_lasts():
         end_backend(connections["default"].connection.info.backend_pid)
         connection_created.connect(end_the_next_two)
         try:
-            return through_outages(select_one, "default")
+            return retry_on_outage(select_one, "default")
         finally:
             connection_created.disconnect(end_the_next_two)
 
@@ -152,9 +153,9 @@ def end_backend(pid):
 @pytest.mark.django_db(transaction=True)
 def test_a_write_that_a_full_disk_refused_is_tried_until_it_succeeds(monkeypatch):
     Queue.objects.create(name="mail")
-    monkeypatch.setattr(retry, "SHORTEST_PAUSE", 0.0)
+    monkeypatch.setattr(retry, "OUTAGE_BACKOFF", Backoff(0, 0))
     with fault("53100", times=2, table="durable_queue"):
-        assert through_outages(lambda: Queue.objects.update(concurrency=1), "default")
+        assert retry_on_outage(lambda: Queue.objects.update(concurrency=1), "default")
 
 
 @pytest.mark.django_db(transaction=True)
@@ -175,7 +176,7 @@ def test_a_transaction_that_a_time_limit_of_the_server_ended_is_done_again(limit
                 select.select([ours.connection], [], [], 10)  # until the server says goodbye
             return cursor.execute("SELECT 1").fetchone()[0]
 
-    assert in_a_thread_of_its_own(lambda: through_outages(rest, "default")) == 1
+    assert in_a_thread_of_its_own(lambda: retry_on_outage(rest, "default")) == 1
     assert len(tries) == 2
 
 
@@ -221,12 +222,12 @@ class Deadlocked:
 
 @pytest.fixture
 def _without_pauses(monkeypatch):
-    monkeypatch.setattr(retry, "LONGEST_CONFLICT_PAUSE", 0.0)
+    monkeypatch.setattr(retry, "CONFLICT_BACKOFF", Backoff(0, 0))
 
 
 @pytest.mark.usefixtures("_without_pauses")
 def test_a_transaction_that_conflicts_is_tried_until_it_does_not(db, caplog):
-    assert through_outages(Deadlocked(3), "default") == "done"
+    assert retry_on_outage(Deadlocked(3), "default") == "done"
     assert caplog.text == ""
 
 
@@ -234,7 +235,7 @@ def test_a_transaction_that_conflicts_is_tried_until_it_does_not(db, caplog):
 def test_a_transaction_that_always_conflicts_is_logged_and_given_up(db, caplog):
     endless = Deadlocked(float("inf"))
     with pytest.raises(OperationalError):
-        through_outages(endless, "default")
-    assert endless.tries == retry.MOST_CONFLICTS + 1
+        retry_on_outage(endless, "default")
+    assert endless.tries == retry.MAX_CONFLICTS + 1
     assert [record.levelname for record in caplog.records] == ["WARNING", "ERROR"]
     assert "as the driver said" in caplog.text

@@ -7,7 +7,7 @@ from django.db import OperationalError, connection, transaction
 
 from django_durable import Status, set_event, step, workflow
 from django_durable.database import statements
-from django_durable.database.retry import bounded
+from django_durable.database.retry import bounded_transaction
 from tests.faults import fault
 from tests.mutants import in_sql
 from tests.testapp.workflows import echo
@@ -67,7 +67,7 @@ def test_no_statement_of_the_package_is_compiled_not_even_the_first(transactiona
 
 def test_maintenance_has_a_limit_of_its_own_whatever_the_role_has(db, monkeypatch):
     in_sql("select_time", "clock_timestamp()", "current_setting('statement_timeout')")(monkeypatch)
-    with bounded("default"):
+    with bounded_transaction("default"):
         assert statements.fetch("select_time", {}, "default") == [("30s",)]
 
 
@@ -82,7 +82,7 @@ def test_a_statement_of_the_package_that_took_too_long_is_tried_again(drain, cap
     with fault(code, times=40, verb="INSERT", table="durable_event"):
         drain()
     assert run.result() == "done"
-    assert "too long" in caplog.text
+    assert "timed out" in caplog.text
 
 
 def test_a_lock_timeout_in_a_users_step_fails_the_step_without_another_try(drain):

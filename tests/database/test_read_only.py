@@ -9,7 +9,7 @@ from threading import Event
 import pytest
 from django.db import Error, connection, connections, transaction
 
-from django_durable.database.retry import await_database, is_outage
+from django_durable.database.retry import is_outage, wait_for_database
 from django_durable.models import Queue
 
 PARAMETER = "default_transaction_read_only"
@@ -79,7 +79,7 @@ def test_a_connection_that_was_opened_while_the_server_was_read_only_is_replaced
             execute("SELECT 1")
             is_open.set()
             assert is_over.wait(LONGEST)
-            await_database("default")
+            wait_for_database("default")
             Queue.objects.create(name="q")
         finally:
             connections["default"].close()

@@ -12,7 +12,7 @@ from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.core.states import ACTIVE, FINAL
-from django_durable.database.retry import bounded
+from django_durable.database.retry import bounded_transaction
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.maintenance import retention as pruner
 from django_durable.maintenance.recovery import release
@@ -98,7 +98,7 @@ class TestDeadlines:
             assert cursor.fetchone() == ("0",)
 
     def test_a_process_that_is_frozen_between_two_statements_loses_its_locks(self, transactional_db):
-        with bounded("default"), connection.cursor() as cursor:
+        with bounded_transaction("default"), connection.cursor() as cursor:
             cursor.execute("SHOW idle_in_transaction_session_timeout")
             assert cursor.fetchone() == ("1min",)
 

@@ -10,12 +10,13 @@ import pytest
 from django.db import DatabaseError, connection
 
 from django_durable import Status, set_event, step, workflow
+from django_durable.core.retry import Backoff
+from django_durable.database import retry
 from django_durable.models import WorkflowStatus
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.pool import suspects
 from django_durable.worker.services import monitors
 from django_durable.worker.services.base import Job, JobThread
-from django_durable.workflows.runtime import context as lost_connections
 from tests.lifecycle.workers import until
 from tests.testapp.workflows import echo
 
@@ -57,14 +58,14 @@ def test_a_connection_that_a_step_lost_in_silence_does_not_fail_the_next_call(wo
 def test_a_step_is_blamed_for_lost_connections_only_if_it_alone_loses_them(
     worker, monkeypatch, ends_all, status
 ):
-    monkeypatch.setattr(lost_connections, "FIRST_PAUSE", 0.02)
+    monkeypatch.setattr(retry, "LOSS_BACKOFF", Backoff(0.02, 5.0))
     monkeypatch.setattr(monitors, "INTERVAL", 0.01)
     tries = []
 
     @step
     def copy():
         tries.append(1)
-        if len(tries) > lost_connections.MOST_LOSSES:
+        if len(tries) > retry.MAX_LOSSES:
             return
         if ends_all:
             query(

@@ -148,7 +148,7 @@ def test_a_serialization_failure_is_tried_again_and_spends_no_attempt(drain):
 
 @pytest.mark.parametrize("by", ["the server", "its own code"])
 def test_a_step_that_conflicts_each_time_fails_in_the_end(drain, monkeypatch, by):
-    monkeypatch.setattr(retry, "MOST_CONFLICTS", 3)
+    monkeypatch.setattr(retry, "MAX_CONFLICTS", 3)
     tries = []
 
     @step(atomic=True)
@@ -173,7 +173,7 @@ def test_a_step_that_conflicts_each_time_fails_in_the_end(drain, monkeypatch, by
 
 
 def test_a_durable_call_that_conflicts_each_time_fails_in_the_end(drain, monkeypatch):
-    monkeypatch.setattr(retry, "MOST_CONFLICTS", 3)
+    monkeypatch.setattr(retry, "MAX_CONFLICTS", 3)
 
     @workflow
     def body():

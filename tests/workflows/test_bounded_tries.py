@@ -12,9 +12,10 @@ from django.contrib.auth.models import Group
 from django.db import connection
 
 from django_durable import Status, step, workflow, workflow_id
+from django_durable.core.retry import Backoff
+from django_durable.database import retry
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.models import StepOutput
-from django_durable.workflows.runtime import context as lost_connections
 from django_durable.workflows.steps import call
 from django_durable.workflows.steps.attempts import KEPT_ERRORS
 from tests.crashes import die
@@ -76,7 +77,7 @@ def test_a_step_with_many_attempts_keeps_their_count_and_the_last_errors(drain):
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("atomic", [False, True])
 def test_a_step_that_ends_its_own_connection_fails_after_a_few_tries(drain, monkeypatch, caplog, atomic):
-    monkeypatch.setattr(lost_connections, "FIRST_PAUSE", 0.001)
+    monkeypatch.setattr(retry, "LOSS_BACKOFF", Backoff(0.001, 5.0))
 
     @step(atomic=atomic)
     def hangs_up():
@@ -92,13 +93,13 @@ def test_a_step_that_ends_its_own_connection_fails_after_a_few_tries(drain, monk
     with caplog.at_level(logging.WARNING, "django_durable"):
         drain()
     assert run.status == Status.ERROR
-    assert len(tries) == lost_connections.MOST_LOSSES
-    assert f"hangs_up' of workflow {run.id} failed" in caplog.text
+    assert len(tries) == retry.MAX_LOSSES
+    assert f"hangs_up' of workflow {run.id}" in caplog.text
 
 
 @pytest.mark.django_db(transaction=True)
 def test_a_body_that_ends_its_own_connection_fails_after_a_few_tries(drain, monkeypatch):
-    monkeypatch.setattr(lost_connections, "FIRST_PAUSE", 0.001)
+    monkeypatch.setattr(retry, "LOSS_BACKOFF", Backoff(0.001, 5.0))
 
     @workflow(name="tries.body")
     def body():
@@ -109,7 +110,7 @@ def test_a_body_that_ends_its_own_connection_fails_after_a_few_tries(drain, monk
     run = body.enqueue()
     drain()
     assert run.status == Status.ERROR
-    assert len(tries) == lost_connections.MOST_LOSSES
+    assert len(tries) == retry.MAX_LOSSES
 
 
 @step

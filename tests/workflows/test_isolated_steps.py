@@ -29,6 +29,7 @@ from django_durable import (
     workflow,
     workflow_id,
 )
+from django_durable.core.retry import Backoff
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.models import WorkflowStatus
 from tests.lifecycle.workers import until
@@ -347,7 +348,7 @@ def ends_its_connection(path):
 def test_an_isolated_step_that_keeps_ending_its_own_connection_fails_after_a_few_tries(
     run, tmp_path, monkeypatch
 ):
-    monkeypatch.setattr("django_durable.workflows.steps.isolated.FIRST_PAUSE", 0.0)
+    monkeypatch.setattr("django_durable.workflows.steps.isolated.LOSS_BACKOFF", Backoff(0, 0))
 
     @workflow
     def body():

@@ -26,8 +26,8 @@ from django_durable.admin.runs.payloads import check_edited
 from django_durable.core.options import Options
 from django_durable.core.states import TRANSITIONS, Status
 from django_durable.database import routing, statements
-from django_durable.database.errors import succeeds_later
-from django_durable.database.retry import in_transaction, is_conflict, is_locked
+from django_durable.database.errors import is_unavailable
+from django_durable.database.retry import is_conflict, is_locked, run_in_transaction
 from django_durable.exceptions import DurableError, TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
@@ -180,9 +180,9 @@ def _apply(
     while parts:
         part = parts.pop()
         try:
-            result.ids.extend(in_transaction(partial(_changed, command, part, order), using))
+            result.ids.extend(run_in_transaction(partial(_changed, command, part, order), using))
         except Exception as error:
-            if succeeds_later(error) or is_conflict(error) or is_locked(error):
+            if is_unavailable(error) or is_conflict(error) or is_locked(error):
                 raise  # No run caused this error. In a bulk change, the worker retries the whole step.
             if half := len(part) // 2:
                 parts += [part[half:], part[:half]]

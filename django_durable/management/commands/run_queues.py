@@ -24,7 +24,7 @@ from django.db import (
 from django_durable import logs
 from django_durable.checks import REMEDY, fault_of_driver
 from django_durable.database import routing
-from django_durable.database.errors import code_of
+from django_durable.database.errors import get_sqlstate
 from django_durable.exceptions.messages import first_line
 from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
 from django_durable.worker import supervisor
@@ -72,7 +72,7 @@ class Command(BaseCommand):
         try:
             super().check(*args, **{"databases": _postgres_aliases(), **kwargs})
         except (OperationalError, ProgrammingError) as error:
-            if isinstance(error, ProgrammingError) and code_of(error) is not None:
+            if isinstance(error, ProgrammingError) and get_sqlstate(error) is not None:
                 raise  # The server is up, and it rejected a check's query.
             self.unchecked = first_line(error)
         except ImproperlyConfigured as error:

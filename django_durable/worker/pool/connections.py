@@ -19,7 +19,7 @@ from django.db.backends.signals import connection_created
 from psycopg import IsolationLevel
 from psycopg.pq import TransactionStatus
 
-from django_durable.database.retry import is_connection_wanted, note_connection
+from django_durable.database.retry import is_connection_wanted, watch_connection
 from django_durable.database.sessions import changes_session
 from django_durable.database.tenants import has_tenants
 
@@ -64,7 +64,7 @@ def lend() -> None:
         is_scarce = is_connection_wanted() or getattr(connection, "pool", None)
         if is_scarce and _is_spare(connection):
             connection.close()
-            note_connection(connection.alias)  # The reconnect that follows must not look like an outage.
+            watch_connection(connection.alias)  # The reconnect that follows must not look like an outage.
 
 
 def _is_spare(connection: BaseDatabaseWrapper) -> bool:

@@ -24,7 +24,7 @@ from asgiref.sync import SyncToAsync, ThreadSensitiveContext
 from django.db import Error, connections
 
 from django_durable.database import tenants
-from django_durable.database.retry import note_connection, note_outage
+from django_durable.database.retry import remember_outage, watch_connection
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.worker.pool.connections import (
     adopt_thread,
@@ -251,11 +251,11 @@ class ClosingThreads(tenants.TenantThreadPool):
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         def call_and_close() -> R:
-            note_connection(self.using)
+            watch_connection(self.using)
             try:
                 return function(*args, **kwargs)
             except Error as error:
-                note_outage(error, self.using)
+                remember_outage(error, self.using)
                 raise
             finally:
                 connections.close_all()
@@ -285,12 +285,12 @@ class _BlockingCall:
 
     def _make(self, using: str) -> None:
         refresh()
-        note_connection(using)
+        watch_connection(using)
         try:
             result = self._function()
             _refuse_open_transaction()
         except BaseException as error:
-            note_outage(error, using)
+            remember_outage(error, using)
             leave_clean()
             self._future.set_exception(error)
             del self  # Break the reference cycle: the error's traceback holds this frame.

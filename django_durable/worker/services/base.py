@@ -16,7 +16,13 @@ import psycopg
 from django.db import InterfaceError, OperationalError, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
-from django_durable.database.errors import ErrorKind, code_of, hang_up, kind_of, succeeds_later
+from django_durable.database.errors import (
+    ErrorKind,
+    classify_error,
+    discard_connection,
+    get_sqlstate,
+    is_unavailable,
+)
 from django_durable.database.retry import is_connection_wanted
 from django_durable.exceptions.messages import first_line
 from django_durable.worker.wakeups import Wakeup
@@ -48,7 +54,7 @@ class FailureLog:
         if not self.failures:
             self._since = time.monotonic()
         self.failures += 1
-        kind = (type(error), code_of(error))
+        kind = (type(error), get_sqlstate(error))
         if kind not in self._logged:
             self._logged.add(kind)
             extra = {"event": "failure", "duty": self.what, "sqlstate": kind[1]}
@@ -85,7 +91,7 @@ class OutageLog:
         self._lock = threading.Lock()
 
     def began(self, part: object, alias: str, error: BaseException) -> None:
-        message = CAUSES.get(kind_of(error), LOST)
+        message = CAUSES.get(classify_error(error), LOST)
         with self._lock:
             if not self._away:
                 self._since = time.monotonic()
@@ -301,7 +307,7 @@ class JobThread:
             self._outages.ended(timer, self.using)
 
     def _failed(self, timer: JobTimer, error: BaseException) -> float:
-        is_away = succeeds_later(error)
+        is_away = is_unavailable(error)
         if is_away:
             timer.failure_log.excused()
             self._outages.began(timer, self.using, error)
@@ -309,7 +315,7 @@ class JobThread:
         else:
             timer.failure_log.failed(error)
         if is_away or isinstance(error, OperationalError | InterfaceError):
-            hang_up(self.using)
+            discard_connection(self.using)
         pause = min(SHORTEST_PAUSE * 2.0 ** min(timer.failure_log.failures - 1, 16), self.longest_pause)
         return pause * random.uniform(SPREAD, 1.0)
 
@@ -327,5 +333,5 @@ class JobThread:
         try:
             job.finish()
         except (OperationalError, InterfaceError):
-            hang_up(self.using)  # The connection may have died while it was idle.
+            discard_connection(self.using)  # The connection may have died while it was idle.
             job.finish()

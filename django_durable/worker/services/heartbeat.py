@@ -21,7 +21,7 @@ from uuid import UUID, uuid4
 from django.db import Error, transaction
 
 from django_durable.conf import HEARTBEATS_PER_LEASE
-from django_durable.database.errors import succeeds_later
+from django_durable.database.errors import is_unavailable
 from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.maintenance.recovery import forget
 from django_durable.models import AppVersion, Executor
@@ -79,7 +79,7 @@ class Lease:
         try:
             return self.registration.renew(executor)
         except Error as error:
-            self._met_outage |= is_in_time and succeeds_later(error)
+            self._met_outage |= is_in_time and is_unavailable(error)
             raise
 
     def end(self) -> None:

@@ -20,7 +20,7 @@ from django_durable import sql
 from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import statements
-from django_durable.database.errors import hang_up
+from django_durable.database.errors import discard_connection
 from django_durable.database.notifications import LONGEST_SILENCE, PER_SECOND, Throttle
 from django_durable.database.prepared import is_behind_pooler, server_process
 from django_durable.database.retry import is_connection_wanted
@@ -130,7 +130,7 @@ class Listener(Job):
     def _disconnect(self) -> None:
         """Really close the connection, so that a pool can't hand it to others while it is listening."""
         self.is_listening = False
-        hang_up(self.using)
+        discard_connection(self.using)
         self._received.clear()
         for end in (self._interrupt_writer, self._interrupt_reader):
             if end is not None:

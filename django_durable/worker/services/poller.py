@@ -27,7 +27,7 @@ from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.transaction import UnlimitedClaim
 from django_durable.core.run import Run
 from django_durable.database import statements
-from django_durable.database.errors import code_of, is_connection_lost, succeeds_later
+from django_durable.database.errors import get_sqlstate, is_connection_lost, is_unavailable
 from django_durable.database.statements import Rows, Statement, text_array, uuid_array
 from django_durable.worker.pool.slots import ClaimAhead, Slots
 from django_durable.worker.services.base import Job
@@ -311,10 +311,10 @@ class Poller:
         try:
             result = claimer.claim(state.queue.name, count)
         except Exception as error:
-            if code_of(error) is None or is_connection_lost(error):
+            if get_sqlstate(error) is None or is_connection_lost(error):
                 # The server didn't confirm a rollback, so the claim may have committed.
                 self.on_lost_answer()
-            if succeeds_later(error):
+            if is_unavailable(error):
                 raise
             return state.failed(error)
         self.dispatch(result.runs)

@@ -15,7 +15,7 @@ from collections.abc import Callable, Collection, Iterable
 from typing import NamedTuple
 
 from django_durable.claims.claimer import ClaimResult
-from django_durable.database.errors import ErrorKind, code_of, kind_of
+from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.models import Queue
 from django_durable.planner.ordering import StoppedBy
 from django_durable.worker.services.base import FailureLog, Job
@@ -335,10 +335,10 @@ class QueueState:
 
     def failed(self, error: Exception) -> bool:
         """Record that a claim failed with a database error. Return whether there may still be work."""
-        match kind_of(error):
+        match classify_error(error):
             case ErrorKind.TIME_LIMIT:
                 self.met_a_peer()
-            case ErrorKind.CONFLICT if code_of(error) != DEADLOCK:
+            case ErrorKind.CONFLICT if get_sqlstate(error) != DEADLOCK:
                 self.met_conflict()
             case _:
                 self._failure_log.failed(error)

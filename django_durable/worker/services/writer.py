@@ -20,7 +20,7 @@ from typing import Generic, TypeVar
 from django.db import Error, InterfaceError, OperationalError
 
 from django_durable.core.run import Completed, Deferred, Failed, Fence, NoLongerOwned, Run, Waiting
-from django_durable.database.errors import ErrorKind, hang_up, kind_of
+from django_durable.database.errors import ErrorKind, classify_error, discard_connection
 from django_durable.database.retry import is_conflict
 from django_durable.database.statements import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
 from django_durable.exceptions import Superseded
@@ -266,7 +266,7 @@ class WriteQueue(Generic[T]):
 
 def is_unstorable(error: Exception) -> bool:
     """Return whether the error is caused by values that PostgreSQL or the driver can never store."""
-    meaning = kind_of(error)
+    meaning = classify_error(error)
     if meaning is not None:
         return meaning is ErrorKind.BAD_VALUE
     return not isinstance(error, OperationalError | InterfaceError)
@@ -346,7 +346,7 @@ class ResultWriter(Job):
             except Error:
                 if time.monotonic() > self._give_up_at:
                     raise
-                hang_up(self.using)
+                discard_connection(self.using)
                 time.sleep(PAUSE_AT_THE_END)
             else:
                 self._wait_for_locks()

@@ -5,21 +5,18 @@ The effect of a call is committed in the same transaction as its checkpoint, in 
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
-from django.db import connections, transaction
+from django.db import connections
 
 from django_durable.database import routing, statements
 from django_durable.database.retry import (
-    Conflicts,
-    await_database,
-    is_outage,
-    read_committed,
-    through_outages,
+    RetryState,
+    retry_on_outage,
+    transaction,
 )
 from django_durable.exceptions import (
     Cancel,
@@ -131,10 +128,10 @@ def commit_effect(
 
     If an earlier attempt has already committed, roll this one back and return the earlier result.
     """
-    conflicts = Conflicts()
+    retries = RetryState(context.using)
     while True:
         try:
-            with read_committed(context.using), transaction.atomic(using=context.using):
+            with transaction(context.using):
                 if own_row_first:
                     lock_own_run(context.fence, context.using)
                 # Signal receivers are not part of the body.
@@ -149,11 +146,7 @@ def commit_effect(
             raise
         except Exception as error:
             failure = error
-        if is_outage(failure, context.using):
-            await_database(context.using)
-        elif (pause := conflicts.pause(failure)) is not None:
-            time.sleep(pause)
-        else:
+        if not retries.wait(failure):
             return record_error(context, number, name, failure, write)
 
 
@@ -167,7 +160,7 @@ def _record(context: WorkflowContext, number: int, name: str, done: WriteResult,
 
 def _read_and_keep(context: WorkflowContext, number: int, name: str, read: Callable[[], Any]) -> Any:
     try:
-        value = through_outages(read, context.using)
+        value = retry_on_outage(read, context.using)
     except WorkflowNotFound as missing:
         return record_error(context, number, name, missing)
     return record_value(context, number, name, value)
@@ -188,13 +181,13 @@ def record_error(
     run, error = context.run, explained(error, context.using)
     text = serializer.encode_error(error)
     checkpoint = Checkpoint.of(run, number, name, error=text)
-    if through_outages(lambda: write(checkpoint, context.using), context.using):
+    if retry_on_outage(lambda: write(checkpoint, context.using), context.using):
         return raised(error, text, number)
     return _found(context, number)
 
 
 def _found(context: WorkflowContext, number: int) -> Any:
-    return replayed(through_outages(lambda: read_step(context.run.id, number, context.using), context.using))
+    return replayed(retry_on_outage(lambda: read_step(context.run.id, number, context.using), context.using))
 
 
 def depth(using: str) -> int:

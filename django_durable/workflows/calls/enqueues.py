@@ -26,7 +26,7 @@ from django.db import connections
 from django.utils.crypto import salted_hmac
 
 from django_durable.core.run import Run
-from django_durable.database.retry import in_transaction, through_outages
+from django_durable.database.retry import retry_on_outage, run_in_transaction
 from django_durable.exceptions import NotSerializable, Superseded
 from django_durable.models import Message, StepOutput, WorkflowStatus
 from django_durable.payloads import serializer
@@ -194,7 +194,7 @@ def mark_suspended(context: WorkflowContext) -> None:
         row.update(fingerprints=fingerprints.dumps())
 
     with suppress(Superseded):  # The suspension will detect this too.
-        through_outages(lambda: in_transaction(write, context.using), context.using)
+        retry_on_outage(lambda: run_in_transaction(write, context.using), context.using)
 
 
 def _enqueue_in_workflow(
@@ -283,7 +283,7 @@ def _replace_checkpoint(checkpoint: Checkpoint, using: str) -> bool:
         values = {column: getattr(checkpoint, column) for column in columns}
         return bool(row.exclude(fingerprints=checkpoint.fingerprints).update(**values))
 
-    return in_transaction(write, using)
+    return run_in_transaction(write, using)
 
 
 class TaskState:
@@ -302,7 +302,7 @@ class TaskState:
         self.fingerprints = {step: Fingerprints.loads(row.fingerprints) for step, row in self._rows.items()}
         marked = [step for step, each in self.fingerprints.items() if each.suspended_seq == run.seq]
         self.suspended_after = max(marked, default=0)
-        through_outages(self._add_missing_keys, using)
+        retry_on_outage(self._add_missing_keys, using)
 
     def add_enqueue(self, step: int, fingerprints: list[str]) -> list[str]:
         """Count an enqueue of this execution, and return the keys of its calls."""
@@ -341,7 +341,7 @@ class TaskState:
         messages = Message.objects.using(self._using).filter(workflow_id=self._run.id)
         ids = [run for runs in self._ids.values() for run in runs]
         awaited = WorkflowStatus.objects.using(self._using).filter(pk__in=ids, awaited=True)
-        return through_outages(lambda: messages.exists() or awaited.exists(), self._using)
+        return retry_on_outage(lambda: messages.exists() or awaited.exists(), self._using)
 
     @cached_property
     def _ids(self) -> dict[int, list[str]]:

@@ -9,7 +9,7 @@ from typing import Any
 from django_durable.core.run import Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
-from django_durable.database.retry import through_outages
+from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import DeadlinePassed, Superseded, WorkflowNotFound
 from django_durable.models import Event
 from django_durable.payloads import serializer
@@ -73,7 +73,7 @@ def _get(
     read = _read if seconds is not None else _read_or_give_up
 
     def poll() -> Any:
-        return through_outages(lambda: read(*event, context.using), context.using)
+        return retry_on_outage(lambda: read(*event, context.using), context.using)
 
     try:
         found = poll()
@@ -181,5 +181,5 @@ def _ask(context: WorkflowContext) -> None:
     now = time.monotonic()
     if now - context.cancel_checked_at >= INTERVAL:
         context.cancel_checked_at = now
-        if not through_outages(lambda: still_owned({context.fence}, context.using), context.using):
+        if not retry_on_outage(lambda: still_owned({context.fence}, context.using), context.using):
             context.broken_by = context.broken_by or Superseded(context.fence)

@@ -9,7 +9,7 @@ from django.db import connections
 from django.utils import timezone
 
 from django_durable.core.run import Wait
-from django_durable.database.retry import through_outages
+from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import (
     InvalidIdentifier,
     InvalidOption,
@@ -73,7 +73,7 @@ def _gather(
     if failed and not return_exceptions:
         return _all([replayed(row) for row in failed], return_exceptions)
     while not all(recorded):
-        found = through_outages(lambda: _settled_or_errors(ids, context.using), context.using)
+        found = retry_on_outage(lambda: _settled_or_errors(ids, context.using), context.using)
         missing = [run for run in ids if isinstance(found.get(run), Raised)]
         if missing and not return_exceptions:
             at = ids.index(missing[0])
@@ -130,7 +130,7 @@ def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Op
             raise context.broken_by
         return winner
     own = WorkflowStatus.objects.using(context.using).filter(pk__in=ids, parent=context.run.id)
-    are_children = through_outages(own.count, context.using) == len(ids)
+    are_children = retry_on_outage(own.count, context.using) == len(ids)
     wait = Wait(runs=tuple(ids), children_only=are_children)
     try:
         found = yield from poll_until(context, lambda: _first(ids, context.using), wait, None)
@@ -140,7 +140,7 @@ def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Op
 
 
 def _first(ids: Sequence[str], using: str) -> Any:
-    return next(iter(through_outages(lambda: settled(ids, using), using)), NOTHING)
+    return next(iter(retry_on_outage(lambda: settled(ids, using), using)), NOTHING)
 
 
 def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:

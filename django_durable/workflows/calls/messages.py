@@ -10,13 +10,11 @@ from datetime import timedelta
 from functools import partial
 from typing import Any
 
-from django.db import transaction
-
 from django_durable.core.run import Wait
 from django_durable.core.states import FINAL
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
-from django_durable.database.retry import read_committed, through_outages
+from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber
@@ -107,7 +105,7 @@ def _recv(
 def _poll(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
     """Poll for a message. The branches of an async body share one periodic query for the topics."""
     if context.is_async and time.monotonic() >= context.topics_until:
-        context.topics = through_outages(lambda: read_topics(context.run.id, context.using), context.using)
+        context.topics = retry_on_outage(lambda: read_topics(context.run.id, context.using), context.using)
         context.topics_until = time.monotonic() + TOPICS_CACHE_SECONDS
     return NOTHING if context.is_async and _is_empty(context, topic) else _take(context, number, topic)
 
@@ -130,8 +128,7 @@ def _deliver_alone(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
     """
     with ExitStack() as transactions:
         for using, ids in sorted(by_database(runs).items()):
-            transactions.enter_context(read_committed(using))
-            transactions.enter_context(transaction.atomic(using=using))
+            transactions.enter_context(transaction(using))
             _deliver(sorted(set(ids)), row, using)
 
 

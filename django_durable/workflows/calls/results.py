@@ -13,7 +13,7 @@ from django.db import connections
 
 from django_durable.core.run import Wait
 from django_durable.core.states import FINAL, PARKED, Status
-from django_durable.database.retry import through_outages
+from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import batch_slices
 from django_durable.diagnostics.waiting import why_waiting
 from django_durable.exceptions import (
@@ -178,7 +178,7 @@ def await_result(
 
 
 def _poll(workflow_id: str, using: str) -> Any:
-    return through_outages(lambda: settled([workflow_id], using), using).get(workflow_id, NOTHING)
+    return retry_on_outage(lambda: settled([workflow_id], using), using).get(workflow_id, NOTHING)
 
 
 def result_checkpoint(
@@ -202,7 +202,7 @@ def write_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -
     """Record results, in one statement unless they are too large. Return them as a replay would."""
     for rows in batch_slices([checkpoint.size for checkpoint in checkpoints]):
         batch = checkpoints[rows]
-        held = through_outages(partial(write_checkpoints, batch, context.using), context.using)
+        held = retry_on_outage(partial(write_checkpoints, batch, context.using), context.using)
         if len(held) < len(batch):
             raise Superseded(context.fence)
     return [

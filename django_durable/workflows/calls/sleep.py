@@ -12,7 +12,7 @@ from django_durable.conf import settings
 from django_durable.core.options import given_duration
 from django_durable.core.run import Wait
 from django_durable.database import clock
-from django_durable.database.retry import through_outages
+from django_durable.database.retry import retry_on_outage
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, required
@@ -30,7 +30,7 @@ def database_time(context: WorkflowContext) -> float:
     amounts.
     """
     if context.recorder.blocks:
-        return through_outages(lambda: clock.read(context.using), context.using)
+        return retry_on_outage(lambda: clock.read(context.using), context.using)
     return clock.now(context.using)
 
 

@@ -6,7 +6,7 @@ from typing import Any, NoReturn
 
 from django_durable.core.run import NoLongerOwned, Outcome, Run, Wait, Waiting
 from django_durable.core.validators import check_identifier
-from django_durable.database.retry import through_outages
+from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import ContinuedAsNew
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
@@ -64,7 +64,7 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
 def restart(run: Run, given: ContinuedAsNew, using: str) -> Outcome:
     """Reset the run and suspend it with no delay, which gives other runs or a shutdown a turn first."""
     params = {"input": given.input, "serialization": given.serialization}
-    rows = through_outages(
+    rows = retry_on_outage(
         lambda: fetch_as_owner(run.fence, "update_continued_as_new", using, **params), using
     )
     if not rows:

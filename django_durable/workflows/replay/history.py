@@ -8,7 +8,7 @@ from functools import partial
 from typing import NamedTuple
 
 from django_durable.database import statements
-from django_durable.database.retry import through_outages
+from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import Rows, text_array
 from django_durable.runs.checkpoints import StoredCheckpoint
 
@@ -34,7 +34,7 @@ def _rows_after(mark: int, workflow_id: str, using: str) -> Rows:
 
 def _checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:
     def later(step: int) -> StoredCheckpoint:
-        return through_outages(lambda: read_step(workflow_id, step, using), using)
+        return retry_on_outage(lambda: read_step(workflow_id, step, using), using)
 
     return {
         row[0]: StoredCheckpoint(*row[:-2], later=partial(later, row[0]) if row[-2] else None)  # type: ignore[misc]

@@ -1,10 +1,5 @@
 """Holds the state of the current run and step.
 
-A run waits for a real outage to end, however long that takes. Lost connections are limited, though
-(`LostConnections`). Otherwise a step that kills its own connection, or exceeds the server's idle timeout,
-would be retried forever. Losses don't count while the worker's own connections are being dropped too, as they
-are when a pooler restarts.
-
 This module imports no models, so that workflows and steps can be declared before Django has loaded them.
 """
 
@@ -27,6 +22,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.functional import cached_property
 
 from django_durable.core.run import Fence, Run
+from django_durable.database.retry import UserCodeRetryState
 from django_durable.exceptions import (
     AnotherThread,
     DeadlinePassed,
@@ -35,7 +31,6 @@ from django_durable.exceptions import (
     InsideWorkflow,
     OutsideWorkflow,
 )
-from django_durable.exceptions.messages import excerpt
 from django_durable.runs.checkpoints import (
     Checkpoint,
     FailureOrigin,
@@ -58,12 +53,6 @@ GOES_ON = (
     "and keeps its slot until it returns or the process ends"
 )
 
-MOST_LOSSES = 5
-FIRST_PAUSE = 0.2  # seconds, doubled each time
-LONGEST_PAUSE = 5.0
-RETRYING = (
-    "%s of workflow %s failed because its work on the database was interrupted (%s); retrying in %.1f s"
-)
 
 AwaitOnLoop = Callable[["WorkflowContext", Awaitable[Any]], Any]
 StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]
@@ -71,7 +60,6 @@ StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]],
 GIVEN_UP = "durable.given_up"  # the recorded name of a cancelled call in an async body
 
 logger = logging.getLogger("django_durable.bodies")
-outage_logger = logging.getLogger("django_durable.outages")
 
 
 class StepContext(NamedTuple):
@@ -169,40 +157,6 @@ def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
         time.sleep(REFUSED_FOR)
 
 
-class LostConnections:
-    """Counts the lost connections of one step or one body."""
-
-    def __init__(self, what: str, workflow_id: str | None, using: str) -> None:
-        self.what = what
-        self.workflow_id = workflow_id
-        self.using = using
-        self.count = 0
-        self._lost_at = math.inf
-
-    def pause(self, error: BaseException) -> float | None:
-        """Wait until the database is up. Return the back-off in seconds, or None to stop retrying."""
-        # These imports need the database driver, and workflows can be declared without it.
-        from django_durable.database.errors import ErrorKind, kind_of
-        from django_durable.database.retry import await_database, was_disrupted_since
-
-        was_away = await_database(self.using)
-        if was_away:
-            return 0.0
-        self.count = 1 if was_disrupted_since(self._lost_at, self.using) else self.count + 1
-        self._lost_at = time.monotonic()
-        if self.count >= MOST_LOSSES and kind_of(error) is ErrorKind.CONNECTION_LOST:
-            return None
-        pause = min(FIRST_PAUSE * (1 << min(self.count - 1, 10)), LONGEST_PAUSE)
-        outage_logger.warning(RETRYING, self.what, self.workflow_id, excerpt(f"{error}".strip(), 200), pause)
-        return pause
-
-    def allow_again(self, error: BaseException) -> bool:
-        """Wait for the database, sleep for the back-off, and return whether to retry."""
-        pause = self.pause(error)
-        time.sleep(pause or 0)
-        return pause is not None
-
-
 @dataclass(eq=False)
 class WorkflowContext:
     """The state of one execution of a run. Parts that only durable calls need are created lazily.
@@ -249,8 +203,8 @@ class WorkflowContext:
         self.witnesses = track(self.fence)
 
     @cached_property
-    def lost_connections(self) -> LostConnections:
-        return LostConnections(f"the body of {self.run.name}", self.run.id, self.using)
+    def lost_connections(self) -> UserCodeRetryState:
+        return UserCodeRetryState(self.using, f"workflow {self.run.name} {self.run.id}")
 
     @cached_property
     def numbering(self) -> Numbering:

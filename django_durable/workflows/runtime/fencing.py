@@ -10,9 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from django.db import transaction
-
-from django_durable.database.retry import read_committed, through_conflicts, through_outages
+from django_durable.database.retry import retry_on_outage, run_in_transaction
 from django_durable.exceptions import Superseded
 from django_durable.runs.ownership import fetch_as_owner, lock_own_run
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, step_number
@@ -26,7 +24,7 @@ def fetch_own_run(context: WorkflowContext, statement: str, **values: object) ->
     Return its row, or raise Superseded if the run is no longer owned.
     """
     using = context.using
-    rows = through_outages(lambda: fetch_as_owner(context.fence, statement, using, **values), using)
+    rows = retry_on_outage(lambda: fetch_as_owner(context.fence, statement, using, **values), using)
     if not rows:
         raise Superseded(context.fence)
     return rows[0]
@@ -62,13 +60,12 @@ def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
 
 def _while_owned(context: WorkflowContext, act: Callable[[], R], *, own_row_first: bool) -> R:
     def transact() -> tuple[R, tuple[int, int]]:
-        with read_committed(context.using), transaction.atomic(using=context.using):
-            if own_row_first:
-                witness = lock_own_run(context.fence, context.using)
-                return act(), witness
-            return act(), lock_own_run(context.fence, context.using)
+        if own_row_first:
+            witness = lock_own_run(context.fence, context.using)
+            return act(), witness
+        return act(), lock_own_run(context.fence, context.using)
 
-    value, witness = through_conflicts(transact, context.using, waits_for_locks=True)
+    value, witness = run_in_transaction(transact, context.using, waits_for_locks=True)
     if current() is None:  # No record depends on the progress that a body reports.
         context.witnesses.confirm_write(*witness)
     return value

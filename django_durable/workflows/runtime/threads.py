@@ -17,6 +17,7 @@ from weakref import WeakKeyDictionary, ref
 
 from asgiref.sync import sync_to_async
 
+from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp
 from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.runs.checkpoints import Receipt
@@ -120,19 +121,16 @@ def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
             # work that is only half done when the body is cancelled.
             result = copy_context().run(work)
     except BaseException as error:
-        _note_outage(error)
+        _remember_outage(error)
         future.set_exception(error)
     else:
         future.set_result(result)
 
 
-def _note_outage(error: BaseException) -> None:
-    # This import needs the models, which may not be loaded when this module is imported.
-    from django_durable.database.retry import note_outage
-
+def _remember_outage(error: BaseException) -> None:
     context = enclosing_workflow()
     if context is not None:
-        note_outage(error, context.using)
+        remember_outage(error, context.using)
 
 
 _run = sync_to_async(_run_here, thread_sensitive=True)

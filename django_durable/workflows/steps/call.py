@@ -14,11 +14,11 @@ from datetime import UTC, datetime
 from functools import partial
 from typing import Any
 
-from django.db import transaction
+from django.db.transaction import atomic
 
 from django_durable.conf import settings
 from django_durable.core.run import Wait
-from django_durable.database.retry import Conflicts, is_outage, read_committed, through_outages
+from django_durable.database.retry import UserCodeRetryState, is_outage, retry_on_outage, transaction
 from django_durable.exceptions import (
     ControlFlow,
     DeadlinePassed,
@@ -47,7 +47,7 @@ from django_durable.workflows.replay.records import (
     raised,
     replayed,
 )
-from django_durable.workflows.runtime.context import LostConnections, WorkflowContext, running_step
+from django_durable.workflows.runtime.context import WorkflowContext, running_step
 from django_durable.workflows.runtime.driver import LOST, adrive, drive, note_loss, perform, wants_coroutine
 from django_durable.workflows.runtime.fencing import fetch_own_run
 from django_durable.workflows.runtime.threads import committed
@@ -77,8 +77,9 @@ class AtomicStep:
 
     def run(self) -> Operation:
         """Run the step. Return its outcome and whether its checkpoint is committed (only on success)."""
-        conflicts = Conflicts()
-        lost = LostConnections(self.step.title, self.context.run.id, self.context.using)
+        lost = UserCodeRetryState(
+            self.context.using, f"{self.step.title} of workflow {self.context.run.id}", is_atomic=True
+        )
         while True:
             try:
                 return self._commit(), True
@@ -90,21 +91,21 @@ class AtomicStep:
                 failure = error
             if is_outage(failure, self.context.using):
                 again = yield from wait_out_outage(self.context, lost, failure)
-                if self.reached_commit and through_outages(self._is_recorded, self.context.using):
+                if self.reached_commit and retry_on_outage(self._is_recorded, self.context.using):
                     return self._found(), True
                 if again:
                     continue
-            if (pause := conflicts.pause(failure)) is not None:
+            if (pause := lost.after_conflict(failure)) is not None:
                 yield Pause(pause)
             else:
-                conflicts = Conflicts()
+                lost.conflicts = 0
                 ended = self.attempts.failed(failure, again=failure is not self.unstorable)
                 if isinstance(ended, StepOutcome):
                     return ended, False
                 yield from back_off(self.context, self.attempts, ended)
 
     def _commit(self) -> StepOutcome:
-        with transaction.atomic(using=self.context.using):
+        with atomic(using=self.context.using):
             with running_step(self.attempts.context()):
                 value = self.body()
             self.context.refuse_unwanted_result(self.attempts.number or 0)
@@ -120,7 +121,7 @@ class AtomicStep:
         If that commit is still in progress, locking the run's row waits for it.
         """
         using = self.context.using
-        with read_committed(using), transaction.atomic(using=using):
+        with transaction(using):
             lock_own_run(self.context.fence, using)
             return has_step(self.context.run.id, self.attempts.number or 0, using)
 
@@ -128,7 +129,7 @@ class AtomicStep:
         """Return the outcome of an earlier attempt that committed although its response was lost."""
         run, number, using = self.context.run, self.attempts.number or 0, self.context.using
         self.context.witnesses.confirm_step(number)
-        recorded = through_outages(lambda: read_step(run.id, number, using), using)
+        recorded = retry_on_outage(lambda: read_step(run.id, number, using), using)
         return self.attempts.succeeded(replayed(recorded))
 
     def _record(self, ended: StepOutcome) -> str:
@@ -257,7 +258,7 @@ def _commit(context: WorkflowContext, attempts: Attempts, ended: StepOutcome) ->
 
 def _retry(context: WorkflowContext, attempts: Attempts, body: Body, error: BaseException) -> Operation:
     """Retry a failed step until it has an outcome. An outage doesn't count as an attempt."""
-    lost = LostConnections(attempts.step.title, context.run.id, context.using)
+    lost = UserCodeRetryState(context.using, f"{attempts.step.title} of workflow {context.run.id}")
     while True:
         if not (is_outage(error, context.using) and (yield from wait_out_outage(context, lost, error))):
             ended = attempts.failed(error)
@@ -305,9 +306,9 @@ def back_off(context: WorkflowContext, attempts: Attempts, seconds: float) -> Op
         yield from _wait(context, until)
 
 
-def wait_out_outage(context: WorkflowContext, lost: LostConnections, error: BaseException) -> Operation:
+def wait_out_outage(context: WorkflowContext, lost: UserCodeRetryState, error: BaseException) -> Operation:
     """Wait for the database after an outage, and return whether to retry. Raise as `back_off` does."""
-    pause = lost.pause(error)
+    pause = lost.after_outage(error)
     if pause:
         yield Pause(pause)
     _refuse_if_lost(context)
@@ -321,7 +322,7 @@ def _refuse_if_lost(context: WorkflowContext) -> None:
     """
     if context.is_due:
         raise DeadlinePassed(context.run.id)
-    if not through_outages(lambda: still_owned({context.fence}, context.using), context.using):
+    if not retry_on_outage(lambda: still_owned({context.fence}, context.using), context.using):
         raise Superseded(context.fence)
 
 

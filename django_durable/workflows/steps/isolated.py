@@ -19,16 +19,11 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from django_durable.database import tenants
+from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES, requesting_connection
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.runtime import telemetry
-from django_durable.workflows.runtime.context import (
-    FIRST_PAUSE,
-    LONGEST_PAUSE,
-    MOST_LOSSES,
-    enclosing_workflow,
-    step_context,
-)
+from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.steps import fork_server
 from django_durable.workflows.steps.process import (
     NUMBER_SIZE,
@@ -74,20 +69,19 @@ async def _call_through_outages(step: StepDeclaration, pickled: bytes) -> Isolat
     """Call the step, and call it again after an outage without counting an attempt.
 
     If the database is reachable right after the failure, the step itself may be the cause. It gets at most
-    MOST_LOSSES such calls.
+    MAX_LOSSES such calls.
     """
-    from django_durable.database.retry import wanting_connection
-
-    pause, lost = FIRST_PAUSE, 0
+    calls = lost = 0
     while True:
         result = await _call_in_process(step, pickled)
         lost += not result.is_database_away
-        if not result.is_outage or lost >= MOST_LOSSES:
+        if not result.is_outage or lost >= MAX_LOSSES:
             return result
+        calls += 1
+        pause = LOSS_BACKOFF.delay(calls)
         logger.warning(NO_CONNECTION, step.title, pause)
-        with wanting_connection():
+        with requesting_connection():
             await asyncio.sleep(pause)
-        pause = min(2 * pause, LONGEST_PAUSE)
 
 
 def _turn() -> AbstractAsyncContextManager[None]:

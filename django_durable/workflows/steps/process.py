@@ -186,14 +186,14 @@ def _result(work: IsolatedCall, function: Callable[..., Any]) -> bytes:
 
 
 def _failure(work: IsolatedCall, error: BaseException) -> IsolatedResult:
-    from django_durable.database.errors import hang_up
+    from django_durable.database.errors import discard_connection
     from django_durable.database.retry import is_outage, is_reachable
     from django_durable.payloads import serializer
 
     result = IsolatedResult(error=serializer.encode_error(error))
     if work.run is None or not is_outage(error, work.using):
         return result
-    hang_up(work.using)
+    discard_connection(work.using)
     return result._replace(is_outage=True, is_database_away=not is_reachable(work.using))
 
 
