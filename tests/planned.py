@@ -308,6 +308,9 @@ NOT_EXPLAINED = {
         ("update_run_times", "update_start_times", "update_step_times"), "in tests, time passes for all rows"
     ),
     "select_queues_at_work": "counts what stands in line, up to a bound",
+    "select_queued_by_limit_key": "counts what stands in line, up to a bound",
+    "select_status_counts": "counts each status up to a bound; tests/admin checks its plan",
+    "select_throughput": "counts finished runs up to a bound; tests/admin checks its plan",
     "select_runs_without_queue": "counts what stands in line, up to a bound",
     "select_raised_sequences": "after rows were loaded, all of them are read",
     "update_enqueued_xids": "after rows were loaded, all in line are written",

@@ -26,7 +26,9 @@ from django.utils.translation import gettext_lazy
 from django_durable.core.durations import in_words, is_written_as_length, read
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.database import routing
-from django_durable.diagnostics.reasons import Cause, Reason, in_full
+from django_durable.database.statements import aware
+from django_durable.diagnostics.reasons import Cause, Reason, format_time, has_timed_out
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
@@ -61,8 +63,8 @@ def moment(instant: datetime | None, shown: str = "") -> SafeString | str:
     """Render a datetime in the current time zone, or render `shown` with the datetime as its tooltip."""
     if instant is None:
         return NOTHING
-    local = localtime(instant) if is_aware(instant) else instant
-    full = date_format(local, "DATETIME_FORMAT")
+    local = localtime(aware(instant))
+    full = f"{date_format(local)}, {local:%H:%M:%S %Z}"
     return format_html('<time datetime="{}" title="{}">{}</time>', local.isoformat(), full, shown or full)
 
 
@@ -106,15 +108,23 @@ WORDS = {
     Status.CANCELLED: gettext_lazy("Cancelled"),
     PARKED: gettext_lazy("Parked"),
 }
-TONES = {
-    Status.DELAYED: "idle",
+LABELS = {
+    RETRYING: gettext_lazy("Retrying"),
+    TIMED_OUT: gettext_lazy("Timed out"),
+    WITHOUT_CODE: gettext_lazy("Missing code"),
+}
+TONES: dict[str, str] = {
+    Status.DELAYED: "wait",
     Status.ENQUEUED: "idle",
     Status.PENDING: "busy",
-    Status.WAITING: "busy",
+    Status.WAITING: "wait",
     Status.SUCCESS: "good",
     Status.ERROR: "bad",
     Status.CANCELLED: "quiet",
     PARKED: "bad",
+    RETRYING: "warn",
+    TIMED_OUT: "warn",
+    WITHOUT_CODE: "bad",
 }
 
 
@@ -125,6 +135,15 @@ def chip(word: Any, tone: str) -> SafeString:
 def status_chip(status: str) -> SafeString:
     known = status in WORDS
     return chip(WORDS[Status(status)], TONES[Status(status)]) if known else chip(status, "quiet")
+
+
+def run_chip(run: Any) -> SafeString:
+    """Render a run's status, or the label that says more. Call `explain()` first, to detect retries."""
+    if has_timed_out(run):
+        return chip(LABELS[TIMED_OUT], TONES[TIMED_OUT])
+    if any(reason.cause == Cause.RETRY for reason in getattr(run, "reasons", ())):
+        return chip(LABELS[RETRYING], TONES[RETRYING])
+    return status_chip(run.status)
 
 
 class LengthField(forms.DurationField):
@@ -243,7 +262,7 @@ class ReasonsOnPage:
         return tuple(map(self._shown, reasons))
 
     def _shown(self, reason: Reason) -> ShownReason:
-        since = [_("Since %(time)s.") % {"time": in_full(reason.since)}] if reason.since else []
+        since = [_("Since %(time)s.") % {"time": format_time(reason.since)}] if reason.since else []
         pause = reason.cause == Cause.PAUSED and self.may_pause
         return ShownReason(
             text=" ".join([reason.text, *since]),
@@ -257,23 +276,26 @@ class ReasonsOnPage:
     def _links(self, reason: Reason) -> list[tuple[str, str]]:
         found = [(short(run), self.links.run(run)) for run in (*reason.holders, *reason.runs)]
         if reason.cause in LIMITS:
-            found += self._of_limit(reason)
+            found += self._link_to_limit(reason)
         if reason.cause == Cause.NO_WORKER:
-            found.append((_("workers"), self.links.to("executor")))
+            found.append((_("View workers"), self.links.to("executor")))
         return found
 
-    def _of_limit(self, reason: Reason) -> list[tuple[str, str]]:
+    def _link_to_limit(self, reason: Reason) -> list[tuple[str, str]]:
         """Return links to the runs that use up the limit and to the page that sets it."""
         runs, links = self.links.runs, self.links
+        # A rate limit is used up by runs that have started, and these may have finished since.
+        is_rate = reason.cause == Cause.RATE_FULL
+        label, status = (_("View runs"), {}) if is_rate else (_("View running"), {"status": "in_flight"})
         if reason.limit_key:
             key = reason.limit_key
             return [
-                (_("all that run"), runs(status="in_flight", q=f"limit:{key}")),
-                (_("the limit"), links.to("limit", key)),
+                (label, runs(**status, q=f"limit:{key}")),
+                (_("Edit limit"), links.to("limit", key)),
             ]
         return [
-            (_("all that run"), runs(status="in_flight", queue=reason.queue)),
-            (_("the limit"), links.to("queue", reason.queue)),
+            (label, runs(**status, queue=reason.queue)),
+            (_("Edit limit"), links.to("queue", reason.queue)),
         ]
 
 

@@ -24,7 +24,7 @@ from django_durable.core.states import PARKED, Status
 from django_durable.database import routing, statements
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
 from django_durable.diagnostics.stats import (
-    AlikeFailures,
+    FailureGroup,
     FailureSummary,
     QueueAtWork,
     queues_at_work,
@@ -183,7 +183,7 @@ class Overview:
         """Return the failures grouped by workflow and error type, most recent first."""
         within, _words = SPANS[span]
         found = self._failed if span == "hour" else recent_failures(self.using, MOST_COUNTED + 1, within)
-        return [self._failure(alike, span) for alike in found.alike[:MOST_GROUPS]]
+        return [self._failure(alike, span) for alike in found.groups[:MOST_GROUPS]]
 
     def parked(self) -> LinkedCount:
         """Count the runs that were parked because their workers died too often."""
@@ -197,7 +197,7 @@ class Overview:
         found = WorkflowStatus.objects.using(self.using).filter(condition).order_by()
         return LinkedCount(found[: MOST_COUNTED + 1].count(), self.links.runs(status=status))
 
-    def _failure(self, failed: AlikeFailures, span: str) -> FailureRow:
+    def _failure(self, failed: FailureGroup, span: str) -> FailureRow:
         name, error = failed.workflow, failed.error or ""
         alike = {"status": Status.ERROR, "ended": span, "name": name, "error": error}
         return FailureRow(

@@ -21,7 +21,7 @@ from django_durable.admin.base import DurableAdmin, log, may, require
 from django_durable.admin.display import NOTHING, Links, ReasonsOnPage, back, chip
 from django_durable.core.durations import in_words
 from django_durable.database import routing
-from django_durable.diagnostics.waiting import left_behind, why_queue_waits
+from django_durable.diagnostics.waiting import count_stranded_runs, why_queue_waits
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
 from django_durable.models.limit import LimitQuerySet
 from django_durable.planner.limits import COUNTS, PERIODS
@@ -134,7 +134,7 @@ class QueueAdmin(DurableAdmin):
             context["durable"] = {
                 "state": self.state(queue),
                 "reasons": reasons.shown(why_queue_waits(queue.pk, self.using)),
-                "left": left_behind(queue.pk, self.using).most_common(MOST_VERSIONS),
+                "left": count_stranded_runs(queue.pk, self.using).most_common(MOST_VERSIONS),
                 "switch": self._switch_of(queue, links) if self.has_pause_permission(request) else None,
                 "runs": links.runs(queue=queue.pk),
                 "workers": links.to("executor", serves=queue.pk),

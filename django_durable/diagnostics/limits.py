@@ -13,9 +13,8 @@ from django.utils.translation import gettext as _
 
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.claims.usage import OldestInFlight, UsageCounter
-from django_durable.core.durations import in_words
 from django_durable.core.states import Status
-from django_durable.diagnostics.reasons import Cause, Reason
+from django_durable.diagnostics.reasons import Cause, Reason, format_rate
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.planner.limits import ScopeLimits, ScopeUsage
 from django_durable.planner.ordering import StoppedBy
@@ -52,15 +51,17 @@ class FullLimits:
         self.capacity = self.counter.capacity
         self._reasons: dict[tuple[str, str | None], list[Reason]] = {}
 
-    def of(self, run: Any) -> Iterator[Reason]:
+    def explain(self, run: Any) -> Iterator[Reason]:
         """Yield a reason for each limit that has no capacity for this run."""
         if self.capacity.queue is not None and self.capacity.queue <= 0:
-            yield from self._once("queue", None, lambda: self._of_queue(run.clock))
+            yield from self._once("queue", None, lambda: self._explain_queue(run.clock))
         partition, key = run.partition_key, run.limit_key
         if self.capacity.of_partition(partition).is_full:
-            yield from self._once("partition", partition, lambda: self._of_partition(partition, run.clock))
+            yield from self._once(
+                "partition", partition, lambda: self._explain_partition(partition, run.clock)
+            )
         if key is not None and self.capacity.keys.get(key, 1) <= 0:
-            yield from self._once("key", key, lambda: self._of_key(key, run.clock))
+            yield from self._once("key", key, lambda: self._explain_key(key, run.clock))
 
     def _once(self, kind: str, name: str | None, find: Callable[[], Iterator[Reason]]) -> list[Reason]:
         """Return the reasons for one limit, cached for all runs that share it."""
@@ -68,7 +69,7 @@ class FullLimits:
             self._reasons[kind, name] = list(find())
         return self._reasons[kind, name]
 
-    def of_workers(self, run: Any, workers: Sequence[Executor]) -> Reason | None:
+    def explain_worker_limit(self, run: Any, workers: Sequence[Executor]) -> Reason | None:
         """Return a reason if every worker has reached the per-worker limit of the queue or the partition."""
         most, of_partition = self.limits.worker_concurrency, self.limits.partition_worker_concurrency
         if not workers or (most is None and of_partition is None):
@@ -84,7 +85,7 @@ class FullLimits:
         ]
         if len(full) < len(workers):
             return None
-        text = _("Every worker of queue '%(queue)s' has reached its limit for this queue.")
+        text = _("Every worker has reached the per-worker limit of queue '%(queue)s'.")
         return Reason(
             cause=Cause.WORKERS_FULL,
             text=text % {"queue": self.queue.name},
@@ -93,28 +94,30 @@ class FullLimits:
             holders=_longest(running),
         )
 
-    def _of_queue(self, now: datetime) -> Iterator[Reason]:
+    def _explain_queue(self, now: datetime) -> Iterator[Reason]:
         names = {"queue": self.queue.name}
         scope = Scope(_("queue '%(queue)s'") % names, self.limits.of_queue, self._runs(), names)
-        return self._of_scope(scope, self.counter.usage.queue, NOTHING_STOPPED._replace(queue=True), now)
+        return self._explain_scope(scope, self.counter.usage.queue, NOTHING_STOPPED._replace(queue=True), now)
 
-    def _of_partition(self, partition: str | None, now: datetime) -> Iterator[Reason]:
+    def _explain_partition(self, partition: str | None, now: datetime) -> Iterator[Reason]:
         names = {"queue": self.queue.name}
         name = _("partition '%(partition)s' of queue '%(queue)s'") % {"partition": partition or "", **names}
         scope = Scope(name, self.limits.of_partition, self._runs().filter(_in_partition(partition)), names)
         stopped = NOTHING_STOPPED._replace(partitions=(partition,))
-        return self._of_scope(scope, self.counter.usage.partitions[partition], stopped, now)
+        return self._explain_scope(scope, self.counter.usage.partitions[partition], stopped, now)
 
-    def _of_key(self, key: str, now: datetime) -> Iterator[Reason]:
+    def _explain_key(self, key: str, now: datetime) -> Iterator[Reason]:
         limit = self._limits_of_keys.get(key)
         if limit is None:  # The limit was deleted after it was counted.
             return
         runs = WorkflowStatus.objects.using(self.using).filter(limit_key=key)
         scope = Scope(_("limit key '%(key)s'") % {"key": key}, limit.as_limits, runs, {"limit_key": key})
         use = ScopeUsage(limit.running, starts=limit.starts)
-        yield from self._of_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), now)
+        yield from self._explain_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), now)
 
-    def _of_scope(self, scope: Scope, use: ScopeUsage, stopped: StoppedBy, now: datetime) -> Iterator[Reason]:
+    def _explain_scope(
+        self, scope: Scope, use: ScopeUsage, stopped: StoppedBy, now: datetime
+    ) -> Iterator[Reason]:
         limits = scope.limits
         if limits.concurrency is not None and use.fleet >= limits.concurrency:
             yield self._full(scope, use.fleet, limits.concurrency)
@@ -142,13 +145,13 @@ class FullLimits:
         if _blocks_itself(scope):
             return Reason(
                 cause=Cause.LIMIT_BLOCKS_ITSELF,
-                text=_("All %(most)s places of %(name)s are held by runs that wait for runs without one.")
+                text=_("Deadlock: the runs that fill the limit of %(name)s wait for runs that it blocks.")
                 % words,
-                todo=_("raise the limit, or start the children under another queue or limit key."),
+                todo=_("raise the limit, or give the children another queue or limit key."),
                 holders=_longest(scope.runs),
                 **facts,
             )
-        text = _("%(count)s of %(most)s run for %(name)s.") % words
+        text = _("Concurrency limit reached for %(name)s (%(count)s of %(most)s running).") % words
         latest = scope.runs.filter(claim_seq__isnull=False).order_by("-claim_seq")
         return Reason(
             cause=Cause.LIMIT_FULL,
@@ -167,13 +170,13 @@ def _rate(scope: Scope, starts: int, opens: datetime | None) -> Reason:
     rate = scope.limits.rate
     if rate is None or rate.limit <= 0:
         return _zero(scope.name, scope.names)
-    words = {"count": starts, "most": rate.limit, "period": in_words(rate.period), "name": scope.name}
-    text = _("%(count)s of %(most)s starts in %(period)s for %(name)s.") % words
+    words = {"rate": format_rate(rate.limit, rate.period), "name": scope.name}
+    text = _("Rate limit reached for %(name)s (%(rate)s).") % words
     return Reason(cause=Cause.RATE_FULL, text=text, until=opens, used=starts, limit=rate.limit, **scope.names)
 
 
 def _zero(name: str, names: dict[str, Any]) -> Reason:
-    text = _("The limit of %(name)s is 0.") % {"name": name}
+    text = _("The limit for %(name)s is 0.") % {"name": name}
     return Reason(cause=Cause.LIMIT_IS_ZERO, text=text, todo=_("raise the limit."), limit=0, **names)
 
 
@@ -198,10 +201,8 @@ def _blocks_itself(scope: Scope) -> bool:
             return False
         awaited |= waits_for
     others = scope.runs.model._default_manager.using(scope.runs.db).filter(awaited, completed_at=None)
-    needs_a_place = scope.runs.filter(claim_seq__isnull=True, status__in=[Status.ENQUEUED, Status.DELAYED])
-    free = others.exclude(pk__in=[holder["pk"] for holder in holders]).exclude(
-        pk__in=needs_a_place.values("pk")
-    )
+    needs_slot = scope.runs.filter(claim_seq__isnull=True, status__in=[Status.ENQUEUED, Status.DELAYED])
+    free = others.exclude(pk__in=[holder["pk"] for holder in holders]).exclude(pk__in=needs_slot.values("pk"))
     return not free.exists()
 
 

@@ -5,19 +5,22 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
 from django.utils.formats import date_format
-from django.utils.timezone import is_aware, localtime
+from django.utils.timezone import localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from django_durable.claims.identity import WorkerIdentity
+from django_durable.core.durations import in_words
+from django_durable.core.states import Status
 from django_durable.database import routing
-from django_durable.database.statements import ClockTimestamp
+from django_durable.database.statements import ClockTimestamp, aware
 from django_durable.models import AppVersion, Executor, WorkflowStatus
+from django_durable.payloads.errors import summary
 
 NAMED = 3  # the maximum number of versions that a message lists
 
@@ -77,33 +80,68 @@ class Reason:
 
     @property
     def ending(self) -> str:
-        """A sentence that says how the wait ends: by an action, at a time, or by itself."""
+        """A sentence that says how the wait ends. It is empty if that depends on others."""
         if self.todo:
-            return _("Needs you: %(todo)s") % {"todo": self.todo}
-        time = {"time": "" if self.until is None else in_full(self.until)}
+            return _("Needs attention: %(todo)s") % {"todo": self.todo}
+        time = {"time": "" if self.until is None else format_time(self.until)}
         if self.cause in BY_OTHERS:
-            latest = _("Ends when that comes, at %(time)s at the latest.") % time
-            return latest if self.until else _("Ends when that comes.")
-        return _("Ends at %(time)s.") % time if self.until else _("Ends by itself.")
+            return _("Stops waiting at %(time)s at the latest.") % time if self.until else ""
+        if self.until and self.cause == Cause.RETRY:
+            return _("Next attempt at %(time)s.") % time
+        if self.until and self.cause == Cause.RATE_FULL:
+            return _("Next start at %(time)s.") % time
+        if self.until and self.cause == Cause.WORKER_SILENT:
+            return _("Its lease expires at %(time)s.") % time
+        return _("No action needed.")
 
     def because_of(self, run: str, because: tuple[Reason, ...]) -> Reason:
         """Return a copy that lists the awaited `run` first, with the reasons why that run waits."""
         return replace(self, runs=(run, *(other for other in self.runs if other != run)), because=because)
 
     def __str__(self) -> str:
-        since = [_("Since %(time)s.") % {"time": in_full(self.since)}] if self.since is not None else []
-        return " ".join([self.text, *since, self.ending])
+        since = _("Since %(time)s.") % {"time": format_time(self.since)} if self.since else ""
+        return " ".join(filter(None, [self.text, since, self.ending]))
 
 
 BY_OTHERS = frozenset({Cause.MESSAGE, Cause.EVENT, Cause.RUN})
 
 
-def in_full(instant: datetime) -> str:
-    """Format a time in the current time zone. Include the date unless it is today."""
-    local = localtime(instant) if is_aware(instant) else instant
-    if local.date() == (localtime() if is_aware(instant) else datetime.now()).date():
-        return f"{local:%H:%M:%S}"
-    return f"{date_format(local, 'DATE_FORMAT')}, {local:%H:%M:%S}"
+def format_time(instant: datetime) -> str:
+    """Format a time in the current time zone, and name the zone. Include the date unless it is today."""
+    local = localtime(aware(instant))
+    time = f"{local:%H:%M:%S %Z}"
+    return time if local.date() == datetime.now(local.tzinfo).date() else f"{date_format(local)}, {time}"
+
+
+def format_rate(count: int, period: timedelta) -> str:
+    """Format a rate, such as "10 per hour" or "10 per 15 min"."""
+    units = {1: _("second"), 60: _("minute"), 3600: _("hour"), 86_400: _("day")}
+    unit = next((name for seconds, name in units.items() if seconds == period.total_seconds()), None)
+    return _("%(count)s per %(period)s") % {"count": count, "period": unit or in_words(period)}
+
+
+def format_error_type(path: str | None) -> str:
+    """Return the class name in the path of an exception."""
+    return (path or "").rpartition(":")[2].rpartition(".")[2]
+
+
+def has_timed_out(run: Any) -> bool:
+    """Return whether the run was cancelled after its deadline had passed."""
+    return run.status == Status.CANCELLED and run.deadline is not None and run.deadline <= run.completed_at
+
+
+def describe_cancellation(run: Any, error: str | None) -> str:
+    """Say why a run was cancelled. `error` is its stored error; pass None to leave out the reason."""
+    if has_timed_out(run):
+        if run.timeout is None:
+            return _("Timed out at its deadline")
+        return _("Timed out after %(duration)s") % {"duration": in_words(run.timeout)}
+    reason = summary(error).message.partition(" was cancelled: ")[2] if error else ""
+    if reason == "expired":
+        return _("Expired before it started")
+    if reason.startswith("cancelled "):  # as in "cancelled in the admin by ann"
+        return reason[0].upper() + reason[1:]
+    return _("Cancelled: %(reason)s") % {"reason": reason} if reason else _("Cancelled")
 
 
 class AbleWorkers:
@@ -126,7 +164,7 @@ class AbleWorkers:
         if self.able(run):
             return None
         serving = self.serving(run.queue)
-        return self._other_versions(run, serving) if serving else self._nobody(run.queue)
+        return self._report_wrong_version(run, serving) if serving else self.report_no_worker(run.queue)
 
     def able(self, run: WorkflowStatus) -> list[Executor]:
         """Return the live workers that could claim the run if they had a free slot."""
@@ -141,18 +179,19 @@ class AbleWorkers:
     def _identity(self, worker: Executor) -> WorkerIdentity:
         return WorkerIdentity(worker.id, worker.app_version, self.newest in (None, worker.app_version))
 
-    def _nobody(self, queue: str) -> Reason:
+    def report_no_worker(self, queue: str | None) -> Reason:
+        """Return the reason for a queue that no live worker serves."""
         if self.alive:
             text = _("No worker serves queue '%(queue)s'.") % {"queue": queue}
             todo = _("start a worker for this queue.")
         else:
             text = _("No worker is alive.")
-            todo = _("start a worker: manage.py run_queues.")
+            todo = _("start a worker with manage.py run_queues.")
             if self.using != routing.main():
                 todo = todo.replace("run_queues", f"run_queues --database {self.using}")
         return Reason(cause=Cause.NO_WORKER, text=text, todo=todo, queue=queue)
 
-    def _other_versions(self, run: WorkflowStatus, serving: Sequence[Executor]) -> Reason:
+    def _report_wrong_version(self, run: WorkflowStatus, serving: Sequence[Executor]) -> Reason:
         wanted = run.app_version or self.newest
         counted = Counter(worker.app_version for worker in serving).most_common(NAMED)
         there = ", ".join(
@@ -162,8 +201,8 @@ class AbleWorkers:
         )
         return Reason(
             cause=Cause.NO_VERSION,
-            text=_("No worker of the queue has version %(wanted)s; %(there)s.")
+            text=_("No worker for this queue has version %(wanted)s (%(there)s).")
             % {"wanted": wanted, "there": there},
-            todo=_("start a worker of that version, or fork the run to another one."),
+            todo=_("start a worker with that version, or fork the run to another version."),
             queue=run.queue,
         )

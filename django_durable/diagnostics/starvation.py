@@ -31,8 +31,8 @@ def _warn_of_limit(run: Run, awaited: Sequence[str], using: str) -> None:
         if any(reason.cause is Cause.LIMIT_BLOCKS_ITSELF for reason in why_waiting(workflow_id, using)):
             _logged.add((using, f"limit {run.limit_key}"))
             logger.warning(
-                "workflow %r waits forever for %r: both have the limit key %r, and runs that wait take all "
-                "its places; raise that limit, or start what is waited for without this key",
+                "Run %r will wait forever for %r: both have the limit key %r, and waiting runs hold all of "
+                "its slots. Raise that limit, or start the awaited run without this key.",
                 run.id,
                 workflow_id,
                 run.limit_key,
@@ -47,22 +47,22 @@ def _warn_of_queue(queue: str, awaited: Sequence[str], using: str) -> None:
     """
     if (using, f"queue {queue}") in _logged:
         return
-    concurrency = _counting_those_that_wait(queue, using)
+    concurrency = _get_concurrency_with_waiting(queue, using)
     if concurrency is None:
         return
     if WorkflowStatus.objects.using(using).filter(pk__in=awaited, queue=queue).exists():
         _logged.add((using, f"queue {queue}"))
         logger.warning(
-            "in queue %r runs that wait count toward its concurrency of %s, so that many parents that wait "
-            "for children in it wait forever: start the children in another queue, or set "
-            "waiting_holds_slot=False",
+            "In queue %r, waiting runs count toward the concurrency of %s. If that many parents wait for "
+            "children in this queue, they wait forever. Start the children in another queue, or set "
+            "waiting_holds_slot=False.",
             queue,
             concurrency,
         )
 
 
 @lru_cache(maxsize=1000)
-def _counting_those_that_wait(queue: str, using: str) -> int | None:
+def _get_concurrency_with_waiting(queue: str, using: str) -> int | None:
     """Return the queue's concurrency if waiting runs count toward it. The first result is cached."""
     counting = Queue.objects.using(using).filter(pk=queue, waiting_holds_slot=True)
     return counting.values_list("concurrency", flat=True).first()

@@ -1,17 +1,75 @@
-"""Counts the runs of each queue, and groups recent failures."""
+"""Counts runs by queue and by status, groups recent failures, and lists the problems that need a person."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from datetime import timedelta
 from typing import NamedTuple
 
+from django.db.models import Exists, F, OuterRef, Q
+from django.db.models.lookups import In
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from django_durable.core.states import PARKED, Status
 from django_durable.database import statements
+from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
+from django_durable.diagnostics.waiting import NO_CODE, reasons_in_brief, retrying_steps, why_queue_waits
+from django_durable.models import WorkflowStatus
+from django_durable.models.fields import ErrorCause
 
 MOST_QUEUES = 1000
 # Counting stops at this many runs per queue, so that the query stays cheap.
 MOST_COUNTED = 100_000
 
+MOST_EXPLAINED = 25  # the maximum number of queues whose first run is explained
+
 HOUR = timedelta(hours=1)
+
+# Labels select some of the runs of one or more statuses.
+RETRYING = "retrying"
+TIMED_OUT = "timed_out"
+WITHOUT_CODE = "no_code"
+# The table's constraints guarantee these conditions for each status. Adding them to a query lets PostgreSQL
+# use a small partial index. The failure statuses have their own index.
+INDEX_HINTS = {
+    Status.ENQUEUED: Q(line__isnull=False),
+    Status.PENDING: Q(executor__isnull=False),
+    Status.WAITING: Q(claim_seq__isnull=True) | Q(claim_seq__isnull=False),
+}
+
+
+def has_status(status: str) -> Q:
+    """Build a filter for the runs that have a status or a label."""
+    if status == RETRYING:
+        in_step = Exists(retrying_steps().filter(workflow_id=OuterRef("pk")))
+        begun = has_status(Status.PENDING) | has_status(Status.WAITING) & Q(wake_at__isnull=False)
+        return Q(status=Status.DELAYED, attempt__gt=0) | begun & Q(in_step)
+    if status == TIMED_OUT:
+        return Q(status=Status.CANCELLED, deadline__lte=F("completed_at"))
+    if status == WITHOUT_CODE:
+        return Q(In(ErrorCause("error"), NO_CODE), status=Status.DELAYED, seq__isnull=False)
+    return Q(status=status) & INDEX_HINTS.get(Status(status), Q())
+
+
+class Tally(NamedTuple):
+    """A count that is only a lower bound if `is_partial` is set."""
+
+    number: int
+    is_partial: bool = False
+
+    @classmethod
+    def capped(cls, number: int, most: int) -> Tally:
+        return cls(min(number, most), number > most)
+
+    def __str__(self) -> str:
+        return f"{self.number:,}{'+' if self.is_partial else ''}"
+
+
+def count_statuses(using: str, most: int) -> dict[str, Tally]:
+    """Count the runs of each status and label, up to `most` of each."""
+    rows = statements.fetch("select_status_counts", {"most": most + 1}, using)
+    return {label: Tally(min(count, most), is_cut or count > most) for label, count, is_cut in rows}
 
 
 class QueueAtWork(NamedTuple):
@@ -31,14 +89,16 @@ class QueueAtWork(NamedTuple):
     waited: timedelta | None
 
 
-def queues_at_work(using: str, most: int = MOST_COUNTED, *, queues: int = MOST_QUEUES) -> list[QueueAtWork]:
-    """Return the load of up to `queues` queues, sorted by name; counts are capped at `most`."""
-    params = {"queues": queues, "most": most}
+def queues_at_work(
+    using: str, most: int = MOST_COUNTED, *, queues: int = MOST_QUEUES, names: list[str] | None = None
+) -> list[QueueAtWork]:
+    """Return the load of the named queues, or of up to `queues` queues; counts are capped at `most`."""
+    params = {"queues": queues, "most": most, "names": names}
     return [QueueAtWork(*row) for row in statements.fetch("select_queues_at_work", params, using)]
 
 
-class AlikeFailures(NamedTuple):
-    """The failures of one workflow with one error type. `last` and `ago` are the latest one's id and age."""
+class FailureGroup(NamedTuple):
+    """The failures of one workflow with one cause. `last` and `ago` are the latest one's id and age."""
 
     workflow: str
     error: str | None
@@ -50,7 +110,7 @@ class AlikeFailures(NamedTuple):
 class FailureSummary(NamedTuple):
     """Groups of similar failures, the latest first, and the number of failures per queue name."""
 
-    alike: list[AlikeFailures]
+    groups: list[FailureGroup]
     in_queue: dict[str, int]
 
 
@@ -59,6 +119,92 @@ def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureS
     params = {"seconds": within.total_seconds(), "most": most}
     rows = statements.fetch("select_recent_failures", params, using)
     return FailureSummary(
-        [AlikeFailures(*row) for queue, *row in rows if queue is None],
+        [FailureGroup(*row) for queue, *row in rows if queue is None],
         {queue: times for queue, _workflow, _error, times, *_last in rows if queue is not None},
     )
+
+
+def explain_queues(queues: Sequence[QueueAtWork], using: str) -> dict[str, tuple[Reason, ...]]:
+    """Return why the first run of each queue is waiting, by queue name. Idle queues are left out."""
+    firsts = [(queue.name, queue.first) for queue in queues if queue.first][:MOST_EXPLAINED]
+    reasons = reasons_in_brief([first for _name, first in firsts], using)
+    return {name: reasons.get(first, ()) for name, first in firsts}
+
+
+class Problem(NamedTuple):
+    """Something that lasts until a person acts.
+
+    It affects `runs` runs of `status`, in `queue` if that is set. The oldest has been queued for `waited`.
+    """
+
+    cause: str
+    text: str
+    todo: str
+    runs: Tally
+    status: str = Status.ENQUEUED
+    queue: str | None = None
+    waited: timedelta | None = None
+
+
+def find_problems(
+    queues: Sequence[QueueAtWork],
+    reasons: dict[str, tuple[Reason, ...]],
+    counts: dict[str, Tally],
+    workers: AbleWorkers,
+    most: int,
+) -> list[Problem]:
+    """Return the problems that need attention, given the results of the other functions of this module."""
+    found = [
+        Problem(
+            reason.cause,
+            reason.text,
+            reason.todo,
+            Tally.capped(queue.waiting, most),
+            queue=queue.name,
+            waited=queue.waited,
+        )
+        for queue in queues
+        for reason in reasons.get(queue.name, ())
+        if reason.needs_you and (workers.alive or reason.cause != Cause.NO_WORKER)
+    ]
+    return [
+        *_find_missing_workers(queues, counts, workers),
+        *_find_missing_queues(workers.using, most),
+        *found,
+        *_find_stuck_runs(counts),
+    ]
+
+
+def _find_missing_workers(
+    queues: Sequence[QueueAtWork], counts: dict[str, Tally], workers: AbleWorkers
+) -> Iterator[Problem]:
+    """Report the lack of any worker once for all queues, and the runs that lost workers still hold."""
+    unfinished = (Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED)
+    status = next((status for status in unfinished if counts[status].number), None)
+    if not workers.alive and status is not None:
+        reason = workers.report_no_worker(None)
+        waited = max((queue.waited for queue in queues if queue.waited is not None), default=None)
+        yield Problem(reason.cause, reason.text, reason.todo, counts[status], status, waited=waited)
+    lost = [worker for worker in workers.registered.values() if worker not in workers.with_lease]
+    runs = WorkflowStatus.objects.using(workers.using).filter(status=Status.PENDING, executor__in=lost)
+    if count := runs.count():
+        text = ngettext("%(count)s worker was lost.", "%(count)s workers were lost.", len(lost))
+        todo = _("a live worker recovers the runs that were interrupted.")
+        yield Problem(Cause.WORKER_SILENT, text % {"count": len(lost)}, todo, Tally(count), Status.PENDING)
+
+
+def _find_missing_queues(using: str, most: int) -> Iterator[Problem]:
+    params = {"queues": MOST_QUEUES, "most": most + 1}
+    for name, count, waited in statements.fetch("select_runs_without_queue", params, using)[:MOST_EXPLAINED]:
+        for reason in why_queue_waits(name, using)[:1]:
+            runs = Tally.capped(count, most)
+            yield Problem(reason.cause, reason.text, reason.todo, runs, queue=name, waited=waited)
+
+
+def _find_stuck_runs(counts: dict[str, Tally]) -> Iterator[Problem]:
+    if counts[WITHOUT_CODE].number:
+        text, todo = _("No worker has the code for some runs."), _("deploy the code, or cancel the runs.")
+        yield Problem(Cause.NO_CODE, text, todo, counts[WITHOUT_CODE], WITHOUT_CODE)
+    if counts[PARKED].number:
+        text = _("Runs were parked because they kept crashing their workers.")
+        yield Problem("parked", text, _("fix the cause, then resume them."), counts[PARKED], PARKED)

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from typing import Any
 from uuid import UUID
 
-from django.db.models import QuerySet
+from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
@@ -17,14 +19,15 @@ from django_durable.claims.limited import LimitedClaim
 from django_durable.claims.readers import FrontReader
 from django_durable.claims.usage import OldestInFlight, UsageCounter
 from django_durable.conf import settings
-from django_durable.core.states import FINAL, Status
+from django_durable.core.durations import in_words
+from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
-from django_durable.database.statements import ClockTimestamp
+from django_durable.database.statements import ClockTimestamp, aware
 from django_durable.diagnostics.limits import FullLimits
-from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, in_full
+from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type, format_time
 from django_durable.exceptions import WorkflowNotFound
-from django_durable.models import Queue, WorkflowStatus
-from django_durable.payloads.errors import summary
+from django_durable.models import Queue, StepOutput, WorkflowStatus
+from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
 
 NO_CODE = ("UnknownWorkflow", "UnknownSerialization")
@@ -36,7 +39,7 @@ MOST_SPACES = 20
 IDLE_WORKER = WorkerIdentity(UUID(int=0))  # an imaginary idle worker that may start any version
 SLOTS = 100
 MOST_AHEAD = 10_000  # the maximum number of runs to count ahead of a queued run
-MOST_LEFT = 10_000  # the maximum number of rows that `left_behind` reads
+MOST_LEFT = 10_000  # the maximum number of rows that `count_stranded_runs` reads
 DEEPEST = 5  # how far to follow a chain of runs that wait for other runs
 NOT_READ = ("input", "output", "attributes", "headers")
 
@@ -44,84 +47,114 @@ NOT_READ = ("input", "output", "attributes", "headers")
 def why_delayed(run: Any) -> Reason:
     """Explain why a delayed run is not queued yet."""
     if run.seq is not None and run.error and summary(run.error).type.endswith(NO_CODE):
-        text = _("No worker that tried it has the code of workflow '%(name)s'.") % {"name": run.name}
-        todo = _("start a worker that has the code, or cancel the run.")
+        text = _("No worker has the code for workflow '%(name)s'.") % {"name": run.name}
+        todo = _("deploy the code, or cancel the run.")
         return Reason(cause=Cause.NO_CODE, text=text, todo=todo, until=run.delay_until)
     if run.delay_until <= run.clock:
-        text = _("It is due: a worker will queue it.")
+        text = _("Due, and waiting for a worker to queue it.")
         return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
     if run.attempt:
-        text = _("It failed %(attempt)s of %(most)s times, and is tried again.")
-        words = {"attempt": run.attempt, "most": run.max_attempts}
-        return Reason(cause=Cause.RETRY, text=text % words, until=run.delay_until)
-    return Reason(cause=Cause.DELAYED, text=_("It starts later."), until=run.delay_until)
+        text = _describe_attempt(run.attempt, run.max_attempts, run.error)
+        return Reason(cause=Cause.RETRY, text=text, until=run.delay_until)
+    text = _("Scheduled for %(time)s.") % {"time": format_time(run.delay_until)}
+    return Reason(cause=Cause.DELAYED, text=text, until=run.delay_until)
+
+
+def retrying_steps() -> QuerySet[Any]:
+    """Return the retry records of steps that have failed and do not have an outcome yet."""
+    outcome = StepOutput.objects.filter(workflow_id=OuterRef("workflow_id"), step=-OuterRef("step"))
+    return StepOutput.objects.filter(~Exists(outcome), step__lt=0, name="durable.retries")
+
+
+def why_retrying(run: Any, record: str | None) -> Reason:
+    """Explain a step's retry record. The records of earlier releases do not name the step."""
+    state = json.loads(record or "{}")
+    errors = state.get("errors") or [None]
+    text = _describe_attempt(state.get("failures", len(errors)), state.get("max_attempts"), errors[-1])
+    if "step" in state:
+        text = _("Step %(step)s: %(attempt)s") % {"step": state["step"], "attempt": text}
+    until = datetime.fromtimestamp(state.get("until", 0), UTC)
+    return Reason(cause=Cause.RETRY, text=text, until=until if until > aware(run.clock) else None)
+
+
+def _describe_attempt(attempt: int, most: int | None, error: str | None) -> str:
+    words = {"attempt": attempt, "most": most}
+    text = _("Attempt %(attempt)s of %(most)s failed") if most else _("Attempt %(attempt)s failed")
+    cause = f" ({format_error_type(root_cause(error).type)})" if error else ""
+    return f"{text % words}{cause}."
 
 
 def why_suspended(run: Any, using: str) -> Reason:
     """Explain what a suspended run waits for."""
     if run.wake_at is not None and run.wake_at <= run.clock:
-        text = _("Its wait is over: it continues when a worker has a free slot.")
+        text = _("Ready to continue when a worker has a free slot.")
         return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
     if not run.wait_topic:
-        return Reason(cause=Cause.SLEEPING, text=_("It sleeps."), until=run.wake_at)
+        text = (
+            _("Sleeping until %(time)s.") % {"time": format_time(run.wake_at)}
+            if run.wake_at
+            else _("Sleeping.")
+        )
+        return Reason(cause=Cause.SLEEPING, text=text, until=run.wake_at)
     kind, _space, rest = run.wait_topic.partition(" ")
     if kind == "message":
-        text = _("It waits for a message on topic '%(topic)s'.") if rest else _("It waits for a message.")
+        text = _("Waiting for a message on topic '%(topic)s'.") if rest else _("Waiting for a message.")
         return Reason(cause=Cause.MESSAGE, text=text % {"topic": rest}, topic=rest, until=run.wake_at)
     if kind == "event":
-        return _event(rest, run, using)
-    return _runs(kind, rest, run, using)
+        return _explain_event(rest, run, using)
+    return _explain_runs(kind, rest, run, using)
 
 
-def silent_worker(run: Any, workers: AbleWorkers) -> Reason | None:
+def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
     """Return a reason if the run's worker is gone or has missed its heartbeats, else None."""
     worker = workers.registered.get(run.executor_id)
     longest_silence = MISSED_HEARTBEATS * settings().heartbeat_interval
     if worker is None:
-        text, since, until = _("The worker that ran it is gone."), None, None
+        text, since, until = _("Its worker no longer exists."), None, None
     elif (
         run.clock - worker.heartbeat_at
     ).total_seconds() <= longest_silence and worker in workers.with_lease:
         return None
     else:
-        text = _("Its worker %(worker)s is silent.") % {"worker": worker}
+        silence = in_words(timedelta(seconds=int((run.clock - worker.heartbeat_at).total_seconds())))
+        text = _("No heartbeat from worker %(worker)s for %(time)s.") % {"worker": worker, "time": silence}
         since = worker.heartbeat_at
         until = worker.lease_expires_at if worker in workers.with_lease else None
     others = [other for other in workers.alive if other is not worker]
-    todo = "" if others else _("start a worker: it recovers the runs of the lost one.")
+    todo = "" if others else _("start a worker to recover the run.")
     if others:
-        text = " ".join([text, _("Another one takes over.")])
+        text = " ".join([text, _("Another worker will take over.")])
     return Reason(cause=Cause.WORKER_SILENT, text=text, todo=todo, since=since, until=until)
 
 
-def _event(rest: str, run: Any, using: str) -> Reason:
+def _explain_event(rest: str, run: Any, using: str) -> Reason:
     """Explain a wait for an event. `rest` has the publisher's id and the key, which may contain spaces."""
     words = rest.split(" ")
     ids = [" ".join(words[:count]) for count in range(1, min(len(words), MOST_SPACES))]
     found = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("pk", flat=True).first()
     publisher = found or words[0]
     key = rest.removeprefix(publisher).strip()
-    text = _("It waits for event '%(key)s' of run %(id)s.") % {"key": key, "id": publisher}
+    text = _("Waiting for event '%(key)s' of run %(id)s.") % {"key": key, "id": publisher}
     return Reason(cause=Cause.EVENT, text=text, topic=key, runs=(publisher,), until=run.wake_at)
 
 
-def _runs(kind: str, rest: str, run: Any, using: str) -> Reason:
+def _explain_runs(kind: str, rest: str, run: Any, using: str) -> Reason:
     if kind == "run":
-        text = _("It waits for the result of run %(id)s.") % {"id": rest}
+        text = _("Waiting for the result of run %(id)s.") % {"id": rest}
         return Reason(cause=Cause.RUN, text=text, runs=(rest,), until=run.wake_at)
     children = WorkflowStatus.objects.using(using).filter(parent=run.pk, completed_at=None)
     ids = tuple(children.order_by("created_at", "pk").values_list("pk", flat=True)[: MOST_RUNS + 1])
     if kind == "children":
         count = len(ids) if len(ids) <= MOST_RUNS else children.count()
         text = ngettext(
-            "It waits for %(count)s run that it started.",
-            "It waits for %(count)s runs that it started.",
+            "Waiting for %(count)s child run.",
+            "Waiting for %(count)s child runs.",
             count,
         )
         facts = {"used": count, "runs": ids[:MOST_RUNS], "until": run.wake_at}
         return Reason(cause=Cause.RUN, text=text % {"count": count}, **facts)
     others = [topic.partition(" ")[2] for topic in run.wait_topics or () if topic.startswith("run ")]
-    text = _("It waits for the first of several: messages, events or other runs.")
+    text = _("Waiting for one of several messages, events or runs.")
     runs = tuple(dict.fromkeys([*others, *ids]))[:MOST_RUNS]
     return Reason(cause=Cause.MESSAGE, text=text, runs=runs, until=run.wake_at)
 
@@ -134,21 +167,21 @@ def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
     run = _readable(WorkflowStatus.objects.using(using).filter(pk=workflow_id)).first()
     if run is None:
         raise WorkflowNotFound(workflow_id)
-    return WhyWaiting([run], using).of(run)
+    return WhyWaiting([run], using).explain(run)
 
 
 def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
     """Return why the first queued run of a queue is waiting; empty if no run is queued."""
     line = WorkflowStatus.objects.using(using).filter(queue=queue, line__isnull=False)
     first = _readable(line.order_by("rank", "line")).first()
-    return () if first is None else WhyWaiting([first], using).of(first)
+    return () if first is None else WhyWaiting([first], using).explain(first)
 
 
 def reasons_in_brief(ids: Sequence[str], using: str) -> dict[str, tuple[Reason, ...]]:
     """Return why each of these runs is waiting, in brief, for lists. Queue positions are omitted."""
     runs = list(_readable(WorkflowStatus.objects.using(using).filter(pk__in=ids)))
     why = WhyWaiting(runs, using, in_brief=True)
-    return {run.pk: why.of(run) for run in runs}
+    return {run.pk: why.explain(run) for run in runs}
 
 
 def _next_to_start(queue: str, using: str) -> list[str]:
@@ -177,7 +210,7 @@ class WhyWaiting:
         self.depth = depth
         self._limits: dict[str, FullLimits] = {}
 
-    def of(self, run: Any) -> tuple[Reason, ...]:
+    def explain(self, run: Any) -> tuple[Reason, ...]:
         """Return why the run is waiting, with the reasons that need a person first."""
         found = list(self._reasons(run)) if run.status not in FINAL else []
         return tuple(sorted(found, key=lambda reason: not reason.needs_you))
@@ -191,11 +224,20 @@ class WhyWaiting:
         names = {run.queue for run in self.runs}
         return {queue.name: queue for queue in Queue.objects.using(self.using).filter(pk__in=names)}
 
+    @cached_property
+    def retries(self) -> dict[str, str | None]:
+        """The latest retry record of each run that is retrying a step, by the id of the run."""
+        begun = [run.pk for run in self.runs if run.status in BEGUN]
+        records = retrying_steps().using(self.using).filter(workflow_id__in=begun).order_by("completed_at")
+        return dict(records.values_list("workflow_id", "output"))
+
     def _reasons(self, run: Any) -> Iterator[Reason]:
+        retry = [why_retrying(run, self.retries[run.pk])] if run.pk in self.retries else []
         if run.status == Status.PENDING:
-            silent = silent_worker(run, self.workers)
+            silent = check_worker(run, self.workers)
             if silent is not None:
                 yield silent
+            yield from retry
             return
         obstacles = list(self._obstacles(run))
         yield from obstacles
@@ -204,17 +246,20 @@ class WhyWaiting:
         elif run.status == Status.DELAYED:
             yield why_delayed(run)
         else:
-            yield self._awaits(run)
+            yield from retry
+            wait = self._awaits(run)
+            if not (retry and wait.cause == Cause.SLEEPING):  # A step's back-off is stored like a sleep.
+                yield wait
 
     def _obstacles(self, run: Any) -> Iterator[Reason]:
         """Yield the reasons that need a person: a missing or paused queue, or no suitable worker."""
         queue = self.queues.get(run.queue)
         if queue is None:
-            text = _("There is no queue '%(queue)s'.") % {"queue": run.queue}
-            yield Reason(cause=Cause.NO_QUEUE, text=text, todo=_("make the queue."), queue=run.queue)
+            text = _("Queue '%(queue)s' does not exist.") % {"queue": run.queue}
+            yield Reason(cause=Cause.NO_QUEUE, text=text, todo=_("create the queue."), queue=run.queue)
         elif queue.paused_at is not None:
             text = _("Queue '%(queue)s' is paused.") % {"queue": run.queue}
-            todo, since = _("unpause the queue."), queue.paused_at
+            todo, since = _("resume the queue."), queue.paused_at
             yield Reason(cause=Cause.PAUSED, text=text, todo=todo, since=since, queue=run.queue)
         missing = self.workers.missing(run)
         if missing is not None:
@@ -222,7 +267,7 @@ class WhyWaiting:
 
     def _in_line(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
         if run.expires_at is not None and run.expires_at <= run.clock:
-            text = _("It has expired, and will be cancelled.")
+            text = _("It has expired and will be cancelled.")
             yield Reason(cause=Cause.EXPIRED, text=text, since=run.expires_at)
             return
         full = self._full_limits(run) if run.queue in self.queues else []
@@ -235,8 +280,8 @@ class WhyWaiting:
             of_queue = [each for each in self.runs if each.queue == run.queue]
             self._limits[run.queue] = FullLimits(self.queues[run.queue], of_queue, self.using)
         limits = self._limits[run.queue]
-        found = list(limits.of(run))
-        of_workers = limits.of_workers(run, self.workers.able(run))
+        found = list(limits.explain(run))
+        of_workers = limits.explain_worker_limit(run, self.workers.able(run))
         return found if of_workers is None else [*found, of_workers]
 
     def _position(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
@@ -251,15 +296,15 @@ class WhyWaiting:
         )
         if count:
             first = line.order_by("rank", "line").values_list("created_at", flat=True).first()
-            yield _behind(run.queue, count, "" if first is None else in_full(first))
+            yield _explain_position(run.queue, count, "" if first is None else format_time(first))
 
     def _next(self, run: Any) -> Reason:
         able = self.workers.able(run)
         running = WorkflowStatus.objects.using(self.using).filter(executor__in=[worker.pk for worker in able])
         count = running.count()
         text = ngettext(
-            "It is next: the worker of the queue takes it when a slot is free; %(count)s run there now.",
-            "It is next: one of %(workers)s workers takes it when a slot is free; %(count)s run there now.",
+            "Next in line. It starts when the worker has a free slot (%(count)s running).",
+            "Next in line. It starts when one of %(workers)s workers has a free slot (%(count)s running).",
             len(able),
         )
         words = {"workers": len(able), "count": count}
@@ -271,13 +316,13 @@ class WhyWaiting:
             return wait
         others = _readable(WorkflowStatus.objects.using(self.using).filter(pk__in=wait.runs))
         for other in others.order_by("created_at", "pk"):
-            because = WhyWaiting([other], self.using, depth=self.depth + 1).of(other)
+            because = WhyWaiting([other], self.using, depth=self.depth + 1).explain(other)
             if because:
                 return wait.because_of(other.pk, because)
         return wait
 
 
-def left_behind(queue: str, using: str) -> Counter[str]:
+def count_stranded_runs(queue: str, using: str) -> Counter[str]:
     """Count, by version, the suspended runs that hold a slot of a limit but that no worker can continue."""
     waiting = WorkflowStatus.objects.using(using).filter(
         queue=queue, status=Status.WAITING, claim_seq__isnull=False, app_version__isnull=False
@@ -287,15 +332,14 @@ def left_behind(queue: str, using: str) -> Counter[str]:
     return Counter({version: count for version, count in found.items() if not workers.have(version, queue)})
 
 
-def _behind(queue: str, count: int, since: str) -> Reason:
-    words = {"count": count, "queue": queue, "since": since}
+def _explain_position(queue: str, count: int, since: str) -> Reason:
+    words = {"count": f"{min(count, MOST_AHEAD):,}", "queue": queue, "since": since}
     if count > MOST_AHEAD:
-        words["count"] = MOST_AHEAD
-        text = _("More than %(count)s are ahead in queue '%(queue)s'; the first waits since %(since)s.")
+        text = _("More than %(count)s runs are ahead in queue '%(queue)s', the first since %(since)s.")
     else:
         text = ngettext(
-            "%(count)s is ahead in queue '%(queue)s', and waits since %(since)s.",
-            "%(count)s are ahead in queue '%(queue)s'; the first waits since %(since)s.",
+            "%(count)s run is ahead in queue '%(queue)s', and has been waiting since %(since)s.",
+            "%(count)s runs are ahead in queue '%(queue)s'; the first has been waiting since %(since)s.",
             count,
         )
     return Reason(cause=Cause.IN_LINE, text=text % words, queue=queue, used=count)

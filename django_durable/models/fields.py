@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 from django.db import models
 
+from django_durable import sql
+
 if TYPE_CHECKING:
     IntegerColumn = models.Field[int | None, int | None]
     TextColumn = models.TextField[str, str]
@@ -82,6 +84,18 @@ class ErrorType(models.Func):
     template = """substring(%(expressions)s FROM '"type": ?"([^"]*)"')"""
     output_field = models.TextField()
     arity = 1
+
+
+class ErrorCause(models.Func):
+    """Extracts the class name of the error that made a run fail, as in sql/fragments/error_cause."""
+
+    output_field = models.TextField()
+    arity = 1
+
+    def as_sql(self, compiler: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
+        column, params = compiler.compile(self.get_source_expressions()[0])
+        path = sql.load_fragment("error_cause").replace("w.error", column)
+        return f"split_part(split_part({path}, ':', -1), '.', -1)", params
 
 
 class KeyField(TextColumn):

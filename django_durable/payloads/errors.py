@@ -10,6 +10,7 @@ workflow's `except` clauses behave the same during a replay.
 from __future__ import annotations
 
 import json
+import re
 import traceback
 from collections.abc import Mapping, Sequence
 from contextvars import ContextVar
@@ -45,7 +46,9 @@ DEEPEST_LIST = 2
 INSIDE_OTHER_ERROR = -1
 RECORDED_TRACEBACK = "__durable_traceback__"
 RECORDED_MESSAGE = "__durable_message__"  # set if str() of a restored error may differ from the original's
-
+RETRIES_EXHAUSTED = path_of(StepRetriesExhausted)
+# Release 0.1.0 stored no cause with a StepRetriesExhausted, but its message names the last error.
+LAST_ERROR = re.compile(r"; the last error was (\w+)\((.*)\)", re.DOTALL)
 
 _listing: ContextVar[int] = ContextVar("django_durable_listing_errors", default=0)
 
@@ -64,6 +67,9 @@ def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> s
         described = _Description(_listing.get())
         traceback = described.text(_traceback(error), TRACEBACK)
         data = {**described.of(error), "traceback": traceback, "beside": {**(beside or {})}}
+        if data["type"] == RETRIES_EXHAUSTED:
+            # sql/fragments/error_cause reads this key from the start of the record, without loading the rest.
+            data = {"type": RETRIES_EXHAUSTED, "root": _unwrap(data)["type"], **data}
         return storable(ENCODER.encode(data))
     except Exception as fault:
         return _minimal_record(error, fault)
@@ -75,6 +81,24 @@ def summary(text: str) -> Failure:
     A string that is not a valid record is returned as the message.
     """
     return _summed(_parsed(text))
+
+
+def root_cause(text: str) -> Failure:
+    """Like `summary`, but for a step that used up its attempts, return the error of the last attempt."""
+    data = _parsed(text)
+    cause = _unwrap(data)
+    if cause["type"] == RETRIES_EXHAUSTED and (last := LAST_ERROR.search(data["message"])):
+        return Failure(last[1], last[2], data["traceback"])
+    return Failure(shown(cause["type"]), f"{cause.get('message', '')}", data["traceback"])
+
+
+def _unwrap(data: Data) -> Data:
+    while data["type"] == RETRIES_EXHAUSTED:
+        cause = data.get("cause")
+        if not isinstance(cause, dict) or not isinstance(cause.get("type"), str):
+            break
+        data = cause
+    return data
 
 
 def beside(text: str) -> Data:

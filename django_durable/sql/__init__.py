@@ -40,10 +40,12 @@ def load_schema(name: str) -> str:
 
 
 def _filled(text: str) -> str:
-    return _FRAGMENT.sub(lambda found: _fragment(found[1]), text)
+    return _FRAGMENT.sub(lambda found: load_fragment(found[1]), text)
 
 
-def _fragment(name: str) -> str:
+@cache
+def load_fragment(name: str) -> str:
+    """Return the text of a fragment, without its header."""
     if name in GENERATED_FRAGMENTS:
         return GENERATED_FRAGMENTS[name]
     return _filled(_without_header(files(__package__) / "fragments" / f"{name}.sql")).strip()

@@ -107,7 +107,7 @@ def test_a_queue_that_nobody_has_made_is_reported_with_the_runs_that_wait_there(
         run_in(Status.ENQUEUED, queue=queue)
     (missing, reason), *_others = shown(admin_client)["needs_you"]
     assert (reason.cause, missing.waiting.number) == ("no_queue", 2)
-    assert "There is no queue &#x27;mial&#x27;." in admin_client.get(FRONT).content.decode()
+    assert "Queue &#x27;mial&#x27; does not exist." in admin_client.get(FRONT).content.decode()
 
 
 @pytest.mark.parametrize(("span", "count"), [("hour", 1), ("day", 2), ("week", 3), ("", 1), ("year", 1)])

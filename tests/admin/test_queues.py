@@ -290,7 +290,7 @@ class TestWhatTheHeadWaitsFor:
         run_in(Status.PENDING, queue=queue.name)
         head = run_in(Status.ENQUEUED, queue=queue.name)
         (reason,) = admin_client.get(page(queue)).context["durable"]["reasons"]
-        assert reason.text.startswith(f"1 of 1 run for queue '{queue.name}'. Since ")
+        assert reason.text.startswith(f"Concurrency limit reached for queue '{queue.name}' (1 of 1 running).")
         assert control.why_waiting(head.pk)[0].text in reason.text
 
     def test_the_page_of_a_queue_locks_and_writes_nothing(self, admin_client):

@@ -47,10 +47,10 @@ class TestTheReason:
         holder = run_in(Status.PENDING, id="holder", limit_key="acme")
         run = run_in(Status.ENQUEUED, limit_key="acme")
         reason = shown(admin_client, run)["reasons"][0]
-        assert "1 of 1 run for limit key 'acme'" in reason.text
+        assert "limit key 'acme' (1 of 1 running)" in reason.text
         addresses = dict(reason.links)
         assert addresses[holder.pk] == page(holder)
-        held = admin_client.get(addresses["all that run"]).context["cl"].result_list
+        held = admin_client.get(addresses["View running"]).context["cl"].result_list
         assert [row.pk for row in held] == [holder.pk]
 
     def test_the_page_of_a_waiting_parent_shows_why_its_child_waits(self, admin_client):
@@ -80,7 +80,7 @@ class TestTheReason:
         run_in(Status.PENDING, queue="mail")
         run_in(Status.ENQUEUED, queue="mail")
         html = admin_client.get("/admin/durable/workflowstatus/").content.decode()
-        assert html.count("1 of 1 run for queue &#x27;mail&#x27;.") == 1
+        assert html.count("queue &#x27;mail&#x27; (1 of 1 running)") == 1
 
     def test_the_list_says_that_an_unblocked_run_waits_for_a_free_slot(self, admin_client):
         ExecutorFactory()

@@ -46,7 +46,7 @@ class TestCausesThatNeedAPerson:
         assert (first.cause, first.queue, first.needs_you) == (Cause.PAUSED, "default", True)
         assert first.since == Queue.objects.get(pk="default").paused_at
         assert "Queue 'default' is paused." in str(first)
-        assert "Needs you: unpause the queue." in str(first)
+        assert "Needs attention: resume the queue." in str(first)
 
     @pytest.mark.usefixtures("worker")
     def test_a_queue_without_a_row_is_reported(self):
@@ -70,7 +70,7 @@ class TestCausesThatNeedAPerson:
             ExecutorFactory.create(app_version="9f0")
         reason = control.why_waiting(queued(app_version="7c1").pk)[0]
         assert reason.cause == Cause.NO_VERSION
-        assert "has version 7c1; 3 have 9f0" in reason.text
+        assert "has version 7c1 (3 have 9f0)" in reason.text
 
     def test_a_run_without_a_version_waits_for_a_worker_of_the_latest(self):
         ExecutorFactory.create(app_version="old")
@@ -113,7 +113,7 @@ class TestLimits:
         run_in(Status.PENDING, limit_key="acme")
         reason = control.why_waiting(queued(limit_key="acme").pk)[0]
         assert (reason.cause, reason.limit_key) == (Cause.LIMIT_FULL, "acme")
-        assert "1 of 1 run for limit key 'acme'." in str(reason)
+        assert "limit key 'acme' (1 of 1 running)" in str(reason)
         assert causes(queued()) == [Cause.NEXT]
 
     def test_a_full_partition_holds_only_its_own_runs_back(self):
@@ -181,7 +181,7 @@ class TestTheLine:
         last = queued()
         reason = control.why_waiting(last.pk)[0]
         assert (reason.cause, reason.used) == (Cause.IN_LINE, 100)
-        assert "100 are ahead" in reason.text
+        assert "100 runs are ahead" in reason.text
         assert causes(queued(priority=1)) == [Cause.NEXT]
 
     def test_the_head_of_a_queue_is_explained_and_an_empty_line_has_no_reason(self):
@@ -223,7 +223,7 @@ class TestWhatIsNotInLine:
             run.refresh_from_db()
             (reason,) = control.why_waiting(run.pk)
             assert (reason.cause, reason.until) == (cause, run.delay_until)
-        assert "failed 2 of 5 times" in str(reason)
+        assert "Attempt 2 of 5 failed" in str(reason)
 
     def test_a_delayed_run_tells_also_that_its_queue_is_paused(self):
         Queue.objects.filter(pk="default").pause()

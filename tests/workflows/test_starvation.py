@@ -86,7 +86,7 @@ def test_a_parent_that_blocks_its_child_under_a_limit_key_gets_one_warning_with_
         drain()
     assert (first.status, second.status) == (Status.WAITING, Status.ENQUEUED)
     (warning,) = [each.getMessage() for each in caplog.records if key in each.getMessage()]
-    for part in (first.id, "raise that limit", "without this key"):
+    for part in (first.id, "Raise that limit", "without this key"):
         assert part in warning
 
 

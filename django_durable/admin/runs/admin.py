@@ -10,14 +10,11 @@ from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import path
-from django.utils.html import format_html
-from django.utils.safestring import SafeString
-from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_POST
 
-from django_durable.admin.base import ReadOnlyAdmin, log, may
-from django_durable.admin.display import Links, length, moment, short, with_query
+from django_durable.admin.base import log, may
+from django_durable.admin.display import Links
 from django_durable.admin.runs.actions import (
     COMMANDS,
     CommandInput,
@@ -27,9 +24,8 @@ from django_durable.admin.runs.actions import (
     result_messages,
 )
 from django_durable.admin.runs.bulk import ConfirmPage
-from django_durable.admin.runs.changelist import RUN_FILTERS, BoundedList, BoundedPaginator, ListRows, why
+from django_durable.admin.runs.changelist import RunListAdmin
 from django_durable.admin.runs.detail import RunPage, RunPageFields, exactly, filled
-from django_durable.admin.runs.filters import FILTERS
 from django_durable.admin.runs.payloads import LONGEST_RECORD, Payload
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
@@ -78,16 +74,7 @@ def _action(command: RunCommand) -> Any:
 
 
 @admin.register(WorkflowStatus)
-class RunAdmin(RunPageFields, ReadOnlyAdmin):
-    list_display = ["run", "state", "why", "button", "age"]
-    list_filter = RUN_FILTERS
-    ordering = ["-created_at", "-id"]
-    sortable_by = ["age"]
-    search_fields = ["id"]
-    search_help_text = _("An id or its beginning, a key, or an attribute: order=4711")
-    paginator = BoundedPaginator
-    list_per_page = 25  # kept small, because explaining why each run waits is expensive
-    show_facets = admin.ShowFacets.NEVER
+class RunAdmin(RunPageFields, RunListAdmin):
     actions = [_action(COMMANDS[name]) for name in ("cancel", "resume", "retry")]
 
     def get_actions(self, request: HttpRequest, action_location: Any = None) -> Any:
@@ -119,22 +106,9 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         ]
         return own + super().get_urls()
 
-    def lookup_allowed(self, lookup: str, value: str, request: HttpRequest | None = None) -> bool:
-        """Allow only known filters, because lookups on a payload could reveal it character by character."""
-        return lookup in FILTERS
-
-    def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[BoundedList]:
-        return BoundedList
-
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         runs: QuerySet[Any] = super().get_queryset(request).defer(*HEAVY).annotate(clock=ClockTimestamp())
         return runs
-
-    def get_search_results(
-        self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
-    ) -> tuple[QuerySet[Any], bool]:
-        """Do nothing, because BoundedList applies the search as one of its filters."""
-        return queryset, False
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
         if not statements.is_storable(object_id):
@@ -158,34 +132,6 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
             (_("Details"), {"fields": details, "classes": ["durable-details"]}),
         ]
 
-    def changelist_view(
-        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
-    ) -> HttpResponse:
-        """Add links to the commands that can be applied to all listed runs."""
-        response = super().changelist_view(request, extra_context)
-        context = getattr(response, "context_data", None) or {}
-        if "cl" in context:
-            context["durable_commands"] = [
-                (command.label, self.question_url(request, command, context["cl"].shown_search))
-                for command in COMMANDS.values()
-                if may(request, command.permission) and command.fits_list(request.GET.get("status"))
-            ]
-        return response
-
-    def question_url(self, request: HttpRequest, command: RunCommand, search: str | None) -> str:
-        """Return the URL of the confirmation page for applying a command to this list.
-
-        `search` is the search term as the list interpreted it, in the form `kind:text`.
-        """
-        filters = request.GET.copy()
-        if search:
-            filters["q"] = search
-        address = Links(self.admin_site.name).to("workflowstatus", command.name, page="ask")
-        return with_query(address, filters.urlencode())
-
-    def complete_rows(self, request: HttpRequest, runs: list[Any]) -> None:
-        ListRows(request, Links(self.admin_site.name), self.using).complete(runs)
-
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
@@ -200,27 +146,3 @@ class RunAdmin(RunPageFields, ReadOnlyAdmin):
         log(request, runs, str(command.done))
         for level, text in result_messages(command, changed):
             self.message_user(request, text, level)
-
-    @admin.display(description=_("run"))
-    def run(self, run: WorkflowStatus) -> SafeString:
-        below = '{}<span class="durable-below">{}</span><code class="durable-below" title="{}">{}</code>'
-        return format_html(below, run.name, run.queue, run.id, short(run.id))
-
-    @admin.display(description=_("age"), ordering="created_at")
-    def age(self, run: Any) -> SafeString:
-        """Show how long ago the run was created, and how long it took from its first start."""
-        age = moment(run.created_at, length(run.clock - run.created_at))
-        if run.first_start is None:
-            return format_html("{}", age)
-        took = length((run.completed_at or run.clock) - run.first_start)
-        return format_html(
-            '{}<span class="durable-below">{}</span>', age, gettext("took %(time)s") % {"time": took}
-        )
-
-    @admin.display(description=_("why"), empty_value="")
-    def why(self, run: Any) -> SafeString | str:
-        return why(run)
-
-    @admin.display(description="", empty_value="")
-    def button(self, run: Any) -> SafeString | str:
-        return run.button  # type: ignore[no-any-return]

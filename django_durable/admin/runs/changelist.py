@@ -14,7 +14,7 @@ from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
 from django.db.models import F, Func, QuerySet, TextField
 from django.db.models.functions import Left
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
 from django.utils.functional import cached_property
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
@@ -22,10 +22,20 @@ from django.utils.timezone import now
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.admin.base import may
-from django_durable.admin.display import WORDS, Links, RowLinks, explain
-from django_durable.admin.runs.actions import COMMANDS
-from django_durable.admin.runs.filters import APPROVAL, BY_END, IN_FLIGHT, SPANS, ChosenRuns, instant
+from django_durable.admin.base import ReadOnlyAdmin, may
+from django_durable.admin.display import (
+    WORDS,
+    Links,
+    RowLinks,
+    explain,
+    length,
+    moment,
+    run_chip,
+    short,
+    with_query,
+)
+from django_durable.admin.runs.actions import COMMANDS, RunCommand
+from django_durable.admin.runs.filters import APPROVAL, BY_END, FILTERS, IN_FLIGHT, SPANS, ChosenRuns, instant
 from django_durable.admin.runs.steps import first_starts
 from django_durable.core.states import Status
 from django_durable.database import routing
@@ -255,3 +265,86 @@ def _error_summary(kind: str, message: str | None) -> SafeString:
     except ValueError:  # The message was truncated inside an escape sequence.
         text = message
     return format_html("<strong>{}</strong> {}", name, legible(text[:MESSAGE_CHARACTERS]))
+
+
+class RunListAdmin(ReadOnlyAdmin):
+    """The part of RunAdmin that shows the list."""
+
+    list_display = ["run", "status_label", "why", "button", "age"]
+    list_filter = RUN_FILTERS
+    ordering = ["-created_at", "-id"]
+    sortable_by = ["age"]
+    search_fields = ["id"]
+    search_help_text = _("An id or its beginning, a key, or an attribute: order=4711")
+    paginator = BoundedPaginator
+    list_per_page = 25  # kept small, because explaining why each run waits is expensive
+    show_facets = admin.ShowFacets.NEVER
+
+    def lookup_allowed(self, lookup: str, value: str, request: HttpRequest | None = None) -> bool:
+        """Allow only known filters, because lookups on a payload could reveal it character by character."""
+        return lookup in FILTERS
+
+    def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[BoundedList]:
+        return BoundedList
+
+    def get_search_results(
+        self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
+    ) -> tuple[QuerySet[Any], bool]:
+        """Do nothing, because BoundedList applies the search as one of its filters."""
+        return queryset, False
+
+    def changelist_view(
+        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        """Add links to the commands that can be applied to all listed runs."""
+        response = super().changelist_view(request, extra_context)
+        context = getattr(response, "context_data", None) or {}
+        if "cl" in context:
+            context["durable_commands"] = [
+                (command.label, self.question_url(request, command, context["cl"].shown_search))
+                for command in COMMANDS.values()
+                if may(request, command.permission) and command.fits_list(request.GET.get("status"))
+            ]
+        return response
+
+    def question_url(self, request: HttpRequest, command: RunCommand, search: str | None) -> str:
+        """Return the URL of the confirmation page for applying a command to this list.
+
+        `search` is the search term as the list interpreted it, in the form `kind:text`.
+        """
+        filters = request.GET.copy()
+        if search:
+            filters["q"] = search
+        address = Links(self.admin_site.name).to("workflowstatus", command.name, page="ask")
+        return with_query(address, filters.urlencode())
+
+    def complete_rows(self, request: HttpRequest, runs: list[Any]) -> None:
+        ListRows(request, Links(self.admin_site.name), self.using).complete(runs)
+
+    @admin.display(description=_("run"))
+    def run(self, run: WorkflowStatus) -> SafeString:
+        below = '{}<span class="durable-below">{}</span><code class="durable-below" title="{}">{}</code>'
+        return format_html(below, run.name, run.queue, run.id, short(run.id))
+
+    @admin.display(description=_("age"), ordering="created_at")
+    def age(self, run: Any) -> SafeString:
+        """Show how long ago the run was created, and how long it took from its first start."""
+        age = moment(run.created_at, length(run.clock - run.created_at))
+        if run.first_start is None:
+            return format_html("{}", age)
+        took = length((run.completed_at or run.clock) - run.first_start)
+        return format_html(
+            '{}<span class="durable-below">{}</span>', age, gettext("took %(time)s") % {"time": took}
+        )
+
+    @admin.display(description=_("why"), empty_value="")
+    def why(self, run: Any) -> SafeString | str:
+        return why(run)
+
+    @admin.display(description="", empty_value="")
+    def button(self, run: Any) -> SafeString | str:
+        return run.button  # type: ignore[no-any-return]
+
+    @admin.display(description=_("status"))
+    def status_label(self, run: Any) -> SafeString:
+        return run_chip(run)

@@ -92,7 +92,7 @@ def status(using: str) -> dict[str, Any]:
                 "last": failed.ago.total_seconds(),
                 "id": failed.last,
             }
-            for failed in recent_failures(using, MOST_COUNTED).alike[:MOST_FAILURES]
+            for failed in recent_failures(using, MOST_COUNTED).groups[:MOST_FAILURES]
         ],
     }
 

@@ -1,4 +1,5 @@
 -- Count the queued, running and in-flight runs of each queue, and find the run that has waited longest.
+-- `names` selects the queues, or all of them if it is null.
 -- Each count stops at `most`. The search for the oldest run reads the first run of each of the 20 highest priorities.
 --   rides on   durable_queue_pkey, durable_line, durable_in_flight
 --   locks      nothing
@@ -6,7 +7,9 @@
 --              queued run, id of the oldest run, how long that run has waited
 SELECT q.name, q.concurrency, q.paused_at IS NOT NULL, waiting.count, running.count, held.count, first.id, oldest.id,
     statement_timestamp() - oldest.since
-FROM (SELECT * FROM durable_queue ORDER BY name LIMIT %(queues)s) AS q
+FROM (
+    SELECT * FROM durable_queue WHERE %(names)s::text[] IS NULL OR name = ANY(%(names)s::text[]) ORDER BY name LIMIT %(queues)s
+) AS q
 CROSS JOIN LATERAL (
     SELECT count(*) AS count
     FROM (

@@ -1,9 +1,9 @@
 -- Count the runs that ended recently, by queue and time bucket. Only the newest `most` runs are counted.
 --   rides on   durable_settled
 --   locks      nothing
---   returns    queue, time bucket (0 is the latest), ended runs, how many of them failed or were parked
+--   returns    queue, time bucket (0 is the latest), ended runs, how many of them failed
 SELECT ended.queue, floor(extract(epoch FROM statement_timestamp() - ended.completed_at) / %(seconds)s)::int AS part,
-    count(*), count(*) FILTER (WHERE ended.status IN ('ERROR', 'MAX_RECOVERY_ATTEMPTS_EXCEEDED'))
+    count(*), count(*) FILTER (WHERE ended.status = 'ERROR')
 FROM (
     SELECT w.queue, w.status, w.completed_at
     FROM durable_workflow_status AS w

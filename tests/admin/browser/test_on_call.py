@@ -58,9 +58,9 @@ def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
     run_in(Status.PENDING, queue="mail", id="holder")
     run_in(Status.ENQUEUED, queue="mail", id="queued")
     hands.open().search("queued")
-    hands.sees("1 of 1 run for queue 'mail'.")
+    hands.sees("queue 'mail' (1 of 1 running)")
     hands.click("link", "queued")
-    hands.sees("Ends by itself.")
+    hands.sees("No action needed.")
     hands.click("link", "holder")
     assert hands.clicks <= 3
 
@@ -128,7 +128,7 @@ def test_10_an_operator_sees_that_the_worker_of_a_running_run_is_silent(hands):
     worker = ExecutorFactory(hostname="lost", lost=True, heartbeat_at=Now() - timedelta(minutes=2))
     run_in(Status.PENDING, worker=worker)
     hands.open().click("link", "1", within="#durable-queues td[data-label=Running]")
-    hands.sees("is silent.")
+    hands.sees("No heartbeat")
     assert hands.clicks <= 4
 
 

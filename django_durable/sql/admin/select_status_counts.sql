@@ -1,0 +1,84 @@
+-- Count the runs of each status and label. At most `most` runs of each status are examined.
+-- diagnostics/stats has the same conditions as filters for the ORM.
+--   rides on   durable_line, durable_owned, durable_wake, durable_wake_into_line, durable_due, durable_settled,
+--              durable_failed, durable_step_output_pkey
+--   locks      nothing
+--   returns    status or label, count, whether there are runs that were not examined
+WITH begun AS MATERIALIZED (
+    (
+        SELECT w.id, w.status, true AS may_retry FROM durable_workflow_status AS w
+        WHERE w.executor_id IS NOT NULL AND w.status = 'PENDING' ORDER BY w.executor_id LIMIT %(most)s
+    ) UNION ALL (
+        SELECT w.id, w.status, w.wake_at IS NOT NULL FROM durable_workflow_status AS w
+        WHERE w.status = 'WAITING' AND w.claim_seq IS NOT NULL ORDER BY w.queue, w.wake_at LIMIT %(most)s
+    ) UNION ALL (
+        SELECT w.id, w.status, w.wake_at IS NOT NULL FROM durable_workflow_status AS w
+        WHERE w.status = 'WAITING' AND w.claim_seq IS NULL ORDER BY w.queue, w.wake_at LIMIT %(most)s
+    )
+), of_begun AS (
+    SELECT count(*) FILTER (WHERE begun.status = 'PENDING') AS running,
+        count(*) FILTER (WHERE begun.status = 'WAITING') AS waiting, count(retried.step) AS retrying
+    FROM begun
+    LEFT JOIN LATERAL (
+        SELECT s.step
+        FROM durable_step_output AS s
+        WHERE begun.may_retry AND s.workflow_id = begun.id AND s.step < 0 AND s.name = 'durable.retries'
+            AND NOT EXISTS (
+                SELECT FROM durable_step_output AS ended WHERE ended.workflow_id = begun.id AND ended.step = -s.step
+            )
+        LIMIT 1
+    ) AS retried ON true
+), of_delayed AS (
+    SELECT count(*) AS total, count(*) FILTER (WHERE w.attempt > 0) AS retrying,
+        count(*) FILTER (
+            WHERE w.seq IS NOT NULL
+                AND split_part({{error_cause}}, ':', -1) IN ('UnknownWorkflow', 'UnknownSerialization')
+        ) AS no_code
+    FROM (
+        SELECT w.attempt, w.seq, w.error FROM durable_workflow_status AS w
+        WHERE w.status = 'DELAYED' ORDER BY w.delay_until LIMIT %(most)s
+    ) AS w
+), of_cancelled AS (
+    SELECT count(*) AS total, count(*) FILTER (WHERE cancelled.deadline <= cancelled.completed_at) AS timed_out
+    FROM (
+        SELECT w.deadline, w.completed_at FROM durable_workflow_status AS w
+        WHERE w.status = 'CANCELLED' ORDER BY w.completed_at DESC LIMIT %(most)s
+    ) AS cancelled
+), of_finished AS (
+    -- Successful runs have no index of their own, so look for them among twice as many finished runs.
+    SELECT count(*) AS total, count(*) FILTER (WHERE finished.status = 'SUCCESS') AS succeeded
+    FROM (
+        SELECT w.status FROM durable_workflow_status AS w
+        WHERE w.completed_at IS NOT NULL ORDER BY w.completed_at DESC LIMIT 2 * %(most)s
+    ) AS finished
+), of_queued AS (
+    SELECT count(*) AS total
+    FROM (
+        SELECT FROM durable_workflow_status AS w WHERE w.line IS NOT NULL ORDER BY w.queue, w.rank, w.line LIMIT %(most)s
+    ) AS queued
+), of_failed AS (
+    SELECT count(*) AS total
+    FROM (
+        SELECT FROM durable_workflow_status AS w WHERE w.status = 'ERROR' ORDER BY w.completed_at DESC LIMIT %(most)s
+    ) AS failed
+), of_parked AS (
+    SELECT count(*) AS total
+    FROM (
+        SELECT FROM durable_workflow_status AS w
+        WHERE w.status = 'MAX_RECOVERY_ATTEMPTS_EXCEEDED' ORDER BY w.completed_at DESC LIMIT %(most)s
+    ) AS parked
+)
+SELECT counts.label, counts.total, counts.examined >= %(most)s
+FROM of_begun, of_delayed, of_cancelled, of_finished, of_queued, of_failed, of_parked, LATERAL (
+    VALUES ('ENQUEUED', of_queued.total, of_queued.total),
+        ('PENDING', of_begun.running, of_begun.running),
+        ('WAITING', of_begun.waiting, of_begun.waiting),
+        ('DELAYED', of_delayed.total, of_delayed.total),
+        ('retrying', of_begun.retrying + of_delayed.retrying, greatest(of_begun.running, of_begun.waiting, of_delayed.total)),
+        ('no_code', of_delayed.no_code, of_delayed.total),
+        ('SUCCESS', of_finished.succeeded, of_finished.total / 2),
+        ('ERROR', of_failed.total, of_failed.total),
+        ('CANCELLED', of_cancelled.total, of_cancelled.total),
+        ('timed_out', of_cancelled.timed_out, of_cancelled.total),
+        ('MAX_RECOVERY_ATTEMPTS_EXCEEDED', of_parked.total, of_parked.total)
+) AS counts (label, total, examined)
