@@ -5,7 +5,7 @@ Enable it with TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBack
 
 from __future__ import annotations
 
-from django_durable.tasks.backend import DurableBackend
-from django_durable.tasks.declaration import DummyBackend, DurableTask, ImmediateBackend, task
+from django_durable.tasks.backend import DummyBackend, DurableBackend, ImmediateBackend
+from django_durable.tasks.declaration import DurableTask, task
 
 __all__ = ["DummyBackend", "DurableBackend", "DurableTask", "ImmediateBackend", "task"]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from importlib.util import find_spec
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, Generic, ParamSpec, TypeVar
 
 if TYPE_CHECKING or find_spec("django.tasks"):
     from django.tasks import task_backends
@@ -16,7 +16,7 @@ if TYPE_CHECKING or find_spec("django.tasks"):
     from django.utils.json import normalize_json
 elif not find_spec("django_tasks"):
     raise ModuleNotFoundError(
-        "Django has no django.tasks before 6.0; install its backport: pip install django-tasks",
+        "django.tasks requires Django 6.0 or later. Install its backport: pip install django-tasks",
         name="django_tasks",
     )
 else:
@@ -30,17 +30,26 @@ else:
     from django_tasks.signals import log_task_finished, task_enqueued, task_finished, task_started
     from django_tasks.utils import normalize_json
 
-if TYPE_CHECKING:
-    from typing import Any
+P = ParamSpec("P")
+R = TypeVar("R")
 
-    AnyTask = Task[..., Any]  # Task is generic only for type checkers.
+# Django's Task is generic only in the stubs for type checkers.
+if TYPE_CHECKING:
+    AnyTask = Task[..., Any]
+
+    class GenericTask(Task[P, R]): ...
+
 else:
     AnyTask = Task
+
+    class GenericTask(Task, Generic[P, R]): ...
+
 
 __all__ = [
     "AnyTask",
     "BaseTaskBackend",
     "DummyBackend",
+    "GenericTask",
     "ImmediateBackend",
     "InvalidTask",
     "Task",

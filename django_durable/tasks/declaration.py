@@ -1,28 +1,69 @@
-"""The `@task` decorator, the task class with this backend's options, and test backends that accept them."""
+"""The `@task` decorator, and the task class with this package's options."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
-from dataclasses import dataclass, fields, replace
-from datetime import timedelta
+from collections.abc import Callable, Coroutine, Iterable
+from dataclasses import FrozenInstanceError, dataclass, fields, replace
+from datetime import datetime, timedelta
 from hashlib import sha256
-from typing import Any, overload
+from typing import (
+    TYPE_CHECKING,
+    Any,
+    Concatenate,
+    Literal,
+    NoReturn,
+    ParamSpec,
+    Protocol,
+    Self,
+    TypedDict,
+    TypeVar,
+    Unpack,
+    overload,
+)
 
 from django_durable.core.options import Options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import MAX_BYTES, check_template
 from django_durable.exceptions import InvalidOption
+from django_durable.exceptions.messages import suggestion
 from django_durable.registry import WorkflowDeclaration, get_signature, schedulable_tasks, workflows
-from django_durable.tasks import contract
-from django_durable.tasks.contract import AnyTask, TaskResult, task_backends
+from django_durable.tasks.contract import AnyTask, GenericTask, TaskResult, task_backends
 
+P = ParamSpec("P")
+R = TypeVar("R")
 TaskBackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | float | None]
-KEYS = ("limit_key", "partition_key", "unique")
-OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "timeout", *KEYS)
 
-Function = Callable[..., Any]
+KEYS = ("limit_key", "partition_key", "unique")
+OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "expires_in", "timeout", *KEYS)
 DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # Django 6.0 requires these fields.
+CELERY_METHODS = {"delay": "enqueue()", "delay_on_commit": "enqueue()", "apply_async": "using(…).enqueue()"}
+
+
+class TaskOptions(TypedDict, total=False):
+    """The options that both `@task` and `using()` accept."""
+
+    max_attempts: int | None
+    backoff: float | TaskBackOff | None
+    retry_on: RetryOn | None
+    expires_in: timedelta | float | None
+    timeout: timedelta | float | None
+    limit_key: str | None
+    partition_key: str | None
+    unique: bool | str | None
+
+
+class DecoratorOptions(TaskOptions, total=False):
+    priority: int
+    queue_name: str
+    schedulable: bool
+
+
+class UsingOptions(TaskOptions, total=False):
+    priority: int | None
+    queue_name: str | None
+    run_after: datetime | None
+    backend: str | None
 
 
 class ScheduledTask:
@@ -46,13 +87,27 @@ class ScheduledTask:
     def options(self) -> Options:
         """The enqueue options that the task and its backend set for this call."""
         backend: Any = self._task.get_backend()  # Only tasks of a DurableBackend reach this code.
-        options: Options = backend.options_of(self._task, *self._call)
+        options: Options = backend.get_run_options(self._task, *self._call)
         return options.changed(id=None, on_duplicate="reject")
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class DurableTask(AnyTask):
-    """A task with extra options.
+@dataclass(frozen=True, kw_only=True)
+class TaskFields(GenericTask[P, R]):
+    """The fields of DurableTask. They are separate because a frozen dataclass can't define __setattr__()."""
+
+    max_attempts: int | None = None
+    backoff: float | TaskBackOff | None = None
+    retry_on: RetryOn | None = None
+    expires_in: timedelta | float | None = None
+    timeout: timedelta | float | None = None
+    limit_key: str | None = None
+    partition_key: str | None = None
+    unique: bool | str | None = None
+    schedulable: bool = False
+
+
+class DurableTask(TaskFields[P, R]):
+    """A task with extra options. Its options are immutable, but tests can patch its methods.
 
     An option that is None falls back to the backend's OPTIONS, and then to no retries, timeout or key.
 
@@ -65,14 +120,7 @@ class DurableTask(AnyTask):
     A `schedulable` task can be given schedules while workers are running, for example in the admin.
     """
 
-    max_attempts: int | None = None
-    backoff: float | TaskBackOff | None = None
-    retry_on: RetryOn | None = None
-    timeout: timedelta | float | None = None
-    limit_key: str | None = None
-    partition_key: str | None = None
-    unique: bool | str | None = None
-    schedulable: bool = False
+    do_not_call_in_templates = True
 
     def __post_init__(self) -> None:
         AnyTask.__post_init__(self)
@@ -83,30 +131,65 @@ class DurableTask(AnyTask):
         """Prepare the task for a schedule. Raise TypeError if it does not accept the arguments."""
         return ScheduledTask(self, args, kwargs)
 
-    def using(self, **changes: Any) -> DurableTask:
+    def using(self, **changes: Unpack[UsingOptions]) -> Self:
         """Return a copy of the task with the given options. None leaves an option unchanged."""
-        return replace(self, **{name: value for name, value in changes.items() if value is not None})
+        _check_names("using()", changes, type(self))
+        given: dict[str, Any] = {name: value for name, value in changes.items() if value is not None}
+        return replace(self, **given)
+
+    if not TYPE_CHECKING:  # Type checkers should still report calls, unknown attributes and assignments.
+
+        def __call__(self, *args: Any, **kwargs: Any) -> NoReturn:
+            raise TypeError(
+                f"A task is not callable. Use {self.name}.enqueue() to run it in a worker, "
+                f"or {self.name}.call() to run it here."
+            )
+
+        def __getattr__(self, name: str) -> NoReturn:
+            hint = f". Use {CELERY_METHODS[name]} instead." if name in CELERY_METHODS else ""
+            raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}{hint}")
+
+        def __setattr__(self, name: str, value: Any) -> None:
+            if name in self.__dataclass_fields__:
+                raise FrozenInstanceError(f"cannot assign to field {name!r}")
+            object.__setattr__(self, name, value)
+
+        def __delattr__(self, name: str) -> None:
+            if name in self.__dataclass_fields__:
+                raise FrozenInstanceError(f"cannot delete field {name!r}")
+            object.__delattr__(self, name)
+
+
+def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -> None:
+    """Raise TypeError for an option that the task class doesn't have."""
+    known = [field.name for field in fields(task_class)]
+    for name in names:
+        if name not in known:
+            hint = suggestion(name, [each for each in known if each != "func"])
+            raise TypeError(f"{caller} has no option {name!r}{hint}")
 
 
 def check_options(task: AnyTask) -> None:
     """Raise InvalidOption or InvalidIdentifier if a backend-specific option is invalid."""
-    Options(max_attempts=getattr(task, "max_attempts", None), timeout=getattr(task, "timeout", None))
-    retry_policy(getattr(task, "backoff", None), getattr(task, "retry_on", None))
+    Options().changed(
+        **{name: getattr(task, name, None) for name in ("max_attempts", "expires_in", "timeout")}
+    )
+    build_retry_policy(getattr(task, "backoff", None), getattr(task, "retry_on", None))
     for name in KEYS:
         template = getattr(task, name, None)
         if isinstance(template, str):
             check_template(name, template, get_signature(task.func).parameters, f"task {task.module_path}")
         elif template not in (None, True, False) or (template is not None and name != "unique"):
-            raise InvalidOption(f"{name} must be a text; it is of type {type(template).__name__}")
+            raise InvalidOption(f"{name} must be a string, got {type(template).__name__}")
 
 
-def retry_policy(backoff: float | TaskBackOff | None, retry_on: RetryOn | None) -> RetryPolicy:
+def build_retry_policy(backoff: float | TaskBackOff | None, retry_on: RetryOn | None) -> RetryPolicy:
     """Build a task's retry policy. If `backoff` is a callable, the caller must apply it."""
     factor = 2.0 if backoff is None or callable(backoff) else backoff
     return RetryPolicy(backoff=factor, retry_on=retry_on)
 
 
-def filled_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
+def fill_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
     """Fill a key template from a call's arguments. Raise TypeError if they do not match the function."""
     given = ["context", *args] if task.takes_context else args
     bound = get_signature(task.func).bind(*given, **kwargs)
@@ -114,7 +197,7 @@ def filled_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, 
     return template.format_map(bound.arguments)
 
 
-def key_of_call(task: AnyTask, *call: Any) -> str:
+def build_deduplication_id(task: AnyTask, *call: Any) -> str:
     """Build a deduplication id from the task's path and the call, hashing it if it is too long."""
     text = json.dumps([task.module_path, *call], sort_keys=True, ensure_ascii=False)
     return text if len(text.encode()) <= MAX_BYTES else sha256(text.encode()).hexdigest()
@@ -148,43 +231,55 @@ def _is_default(value: Any, default: Any) -> bool:
         return False
 
 
-@overload
-def task(function: Function, /) -> AnyTask: ...
+class TaskDecorator(Protocol):
+    """The type of `task(...)`. The result of an async task is the value that its coroutine returns."""
+
+    @overload
+    def __call__(self, function: Callable[P, Coroutine[Any, Any, R]], /) -> DurableTask[P, R]: ...
+    @overload
+    def __call__(self, function: Callable[P, R], /) -> DurableTask[P, R]: ...
+
+
+class ContextTaskDecorator(Protocol):
+    """The type of `task(takes_context=True)`. Callers don't pass the function's first argument."""
+
+    @overload
+    def __call__(
+        self, function: Callable[Concatenate[Any, P], Coroutine[Any, Any, R]], /
+    ) -> DurableTask[P, R]: ...
+    @overload
+    def __call__(self, function: Callable[Concatenate[Any, P], R], /) -> DurableTask[P, R]: ...
 
 
 @overload
-def task(*, backend: str = "default", **options: Any) -> Callable[[Function], AnyTask]: ...
-
-
 def task(
-    function: Function | None = None, /, *, backend: str = "default", **options: Any
-) -> AnyTask | Callable[[Function], AnyTask]:
+    function: Callable[P, Coroutine[Any, Any, R]],
+    /,
+    *,
+    backend: str = ...,
+    **options: Unpack[DecoratorOptions],
+) -> DurableTask[P, R]: ...
+@overload
+def task(
+    function: Callable[P, R], /, *, backend: str = ..., **options: Unpack[DecoratorOptions]
+) -> DurableTask[P, R]: ...
+@overload
+def task(
+    *, backend: str = ..., takes_context: Literal[False] = ..., **options: Unpack[DecoratorOptions]
+) -> TaskDecorator: ...
+@overload
+def task(
+    *, backend: str = ..., takes_context: Literal[True], **options: Unpack[DecoratorOptions]
+) -> ContextTaskDecorator: ...
+def task(function: Callable[..., Any] | None = None, /, *, backend: str = "default", **options: Any) -> Any:
     """Declare a module-level function as a task. The decorator works with or without parentheses."""
     if "run_after" in options:
-        raise TypeError("run_after is for one call, as in my_task.using(run_after=...).enqueue()")
+        raise TypeError("run_after applies to a single call. Use my_task.using(run_after=...).enqueue().")
 
-    def declare(function: Function) -> AnyTask:
-        given = {**DEFAULTS, **options}
-        named = task_backends[backend]
-        task_class = named.task_class
-        if unknown := given.keys() - {field.name for field in fields(task_class)}:
-            names = ", ".join(map(repr, sorted(unknown)))
-            raise TypeError(
-                f"tasks of {type(named).__name__} have no option {names}; TASKS in the settings says which "
-                f"backend {backend!r} is"
-            )
-        return task_class(func=function, backend=backend, **given)
+    def declare(function: Callable[..., Any]) -> AnyTask:
+        task_backend = task_backends[backend]
+        caller = f"@task with the {type(task_backend).__name__} of TASKS[{backend!r}]"
+        _check_names(caller, options, task_backend.task_class)
+        return task_backend.task_class(func=function, backend=backend, **{**DEFAULTS, **options})
 
     return declare if function is None else declare(function)
-
-
-class ImmediateBackend(contract.ImmediateBackend):
-    """Runs each task immediately, in the process that enqueues it."""
-
-    task_class = DurableTask
-
-
-class DummyBackend(contract.DummyBackend):
-    """Stores enqueued tasks in `results` without running them."""
-
-    task_class = DurableTask

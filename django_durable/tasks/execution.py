@@ -37,8 +37,14 @@ from django_durable.tasks.contract import (
     task_finished,
     task_started,
 )
-from django_durable.tasks.declaration import ScheduledTask, retry_policy
-from django_durable.tasks.results import TaskNotFound, header, import_task, result_of, result_of_first_attempt
+from django_durable.tasks.declaration import ScheduledTask, build_retry_policy
+from django_durable.tasks.storage import (
+    TaskNotFound,
+    build_first_result,
+    build_headers,
+    build_result,
+    import_task,
+)
 from django_durable.workflows.runtime.context import enclosing_workflow, running_workflow
 
 DELAY = "_django_durable_delay"  # the attribute of an error that holds the seconds until the next attempt
@@ -61,12 +67,12 @@ class TaskDeclaration(BaseTaskDeclaration):
         return isinstance(outcome, Completed) and receivers == [id(log_task_finished)]
 
     def log_finished(self, run: Run) -> None:
-        result = result_of_first_attempt(run, [], {})  # The log line uses only the id, path and status.
+        result = build_first_result(run, [], {})  # The log line uses only the id, path and status.
         object.__setattr__(result, "status", TaskResultStatus.SUCCESSFUL)
         task_finished.send_robust(None, task_result=result)
 
     def send_finished(self, row: WorkflowStatus, cause: BaseException | None) -> None:
-        result = result_of(row)
+        result = build_result(row)
         error = cause or (serializer.decode_error(row.error) if row.error else None)
         with restored(row.headers, row.id):
             if error is None:
@@ -81,7 +87,7 @@ class TaskDeclaration(BaseTaskDeclaration):
 
 
 class TaskRetries(RetryPolicy):
-    """A retry policy that returns the decision that `TaskAttempt._delay()` has already made.
+    """A retry policy that returns the decision that `TaskAttempt._get_retry_delay()` has already made.
 
     The decision is made when the error is caught, because the TaskResult is available at that point.
     """
@@ -101,17 +107,17 @@ def find_task(name: str) -> TaskDeclaration | None:
         task = import_task(name)
     except (ModuleNotFoundError, TaskNotFound):
         return None
-    except ImportRefused as refusal:
-        logger.warning("Task %s was not imported: %s", name, refusal)
+    except ImportRefused as error:
+        logger.warning("Task %s was not imported: %s", name, error)
         return None
     except Exception:
-        logger.exception("the module of task %s cannot be imported", name)
+        logger.exception("Could not import the module of task %s", name)
         return None
-    return declaration_of(task)
+    return declare_task(task)
 
 
-def declaration_of(task: AnyTask) -> TaskDeclaration:
-    body = _async_body(task) if iscoroutinefunction(task.func) else _body(task)
+def declare_task(task: AnyTask) -> TaskDeclaration:
+    body = _wrap_async(task) if iscoroutinefunction(task.func) else _wrap(task)
     path = task.module_path
     return TaskDeclaration(
         name=path,
@@ -120,25 +126,25 @@ def declaration_of(task: AnyTask) -> TaskDeclaration:
         options=Options(),
         retries=TaskRetries(),
         schedulable=getattr(task, "schedulable", False),
-        headers=header(task),
+        headers=build_headers(task),
         task=task,
     )
 
 
-def _body(task: AnyTask) -> Callable[..., Any]:
+def _wrap(task: AnyTask) -> Callable[..., Any]:
     def body(*args: Any, **kwargs: Any) -> Any:
         attempt = TaskAttempt.begin(task, args, kwargs)
         try:
             value = task.func(*attempt.context, *args, **kwargs)
         except BaseException as error:
-            attempt.failed(error)
+            attempt.handle_error(error)
             raise
-        return attempt.returned(value)
+        return attempt.normalize(value)
 
     return body
 
 
-def _async_body(task: AnyTask) -> Callable[..., Any]:
+def _wrap_async(task: AnyTask) -> Callable[..., Any]:
     """Wrap an async task. Results and signals run in a thread, because they may query the database."""
 
     async def body(*args: Any, **kwargs: Any) -> Any:
@@ -148,9 +154,9 @@ def _async_body(task: AnyTask) -> Callable[..., Any]:
         except asyncio.CancelledError:
             raise
         except BaseException as error:
-            await sync_to_async(attempt.failed)(error)
+            await sync_to_async(attempt.handle_error)(error)
             raise
-        return attempt.returned(value)
+        return attempt.normalize(value)
 
     return body
 
@@ -166,13 +172,13 @@ class TaskAttempt:
 
     @classmethod
     def begin(cls, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> TaskAttempt:
-        within = enclosing_workflow()
-        assert within is not None, "a task's body is called by a worker"
-        run = within.run
+        context = enclosing_workflow()
+        assert context is not None, "a task's body is called by a worker"
+        run = context.run
         if run.attempt:  # Earlier attempts are stored in the run's row.
-            result = result_of(WorkflowStatus.objects.using(routing.current()).get(pk=run.id))
+            result = build_result(WorkflowStatus.objects.using(routing.current()).get(pk=run.id))
         else:
-            result = result_of_first_attempt(run, list(args), kwargs)
+            result = build_first_result(run, list(args), kwargs)
         attempt = cls(task, run, result)
         _send(task_started, result)
         return attempt
@@ -181,35 +187,35 @@ class TaskAttempt:
     def context(self) -> tuple[TaskContext[..., Any], ...]:
         return (TaskContext(task_result=self.result),) if self.task.takes_context else ()
 
-    def returned(self, value: Any) -> Any:
+    def normalize(self, value: Any) -> Any:
         """Return the value in its stored form.
 
         If the value cannot be serialized, the task fails without a retry, because its work is already done.
         """
         try:
             return normalize_json(value)
-        except (TypeError, ValueError) as refused:
+        except (TypeError, ValueError) as error:
             raise TypeError(
-                f"what task {self.task.module_path} returned is not JSON serializable: {refused}"
-            ) from refused
+                f"The return value of task {self.task.module_path} is not JSON serializable: {error}"
+            ) from error
 
-    def failed(self, error: BaseException) -> None:
+    def handle_error(self, error: BaseException) -> None:
         """Decide whether the task is retried after this error, and mark the error for `TaskRetries`."""
         if isinstance(error, ControlFlow) or is_outage(error, routing.current()):
             return
         path = f"{type(error).__module__}.{type(error).__qualname__}"
         task_error = TaskError(exception_class_path=path, traceback="".join(format_exception(error)))
         self.result.errors.append(task_error)
-        if (delay := self._delay(error)) is not None:
+        if (delay := self._get_retry_delay(error)) is not None:
             vars(error)[DELAY] = delay
 
-    def _delay(self, error: BaseException) -> float | None:
+    def _get_retry_delay(self, error: BaseException) -> float | None:
         """Return the seconds until the next attempt, or None if there is none."""
         failures = self.run.attempt + 1
         if failures >= self.run.max_attempts:
             return None
         backoff, retry_on = (self._option(name) for name in ("backoff", "retry_on"))
-        policy = retry_policy(backoff, retry_on)
+        policy = build_retry_policy(backoff, retry_on)
         if not policy.allows(error):
             return None
         if not callable(backoff):

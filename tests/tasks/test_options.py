@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import FrozenInstanceError
 from datetime import timedelta
 from typing import Any
+from unittest import mock
 from uuid import UUID
 
 import pytest
@@ -118,9 +120,10 @@ def test_a_workflow_starts_its_tasks_once_however_often_it_runs(jobs):
     [
         ({"limit_key": "{acount_id}"}, "'acount_id', which is not an argument"),
         ({"limit_key": "{"}, "is not a valid template"),
-        ({"partition_key": 7}, "partition_key must be a text"),
+        ({"partition_key": 7}, "partition_key must be a string"),
         ({"max_attempts": 0}, "max_attempts must be a whole number"),
         ({"timeout": "soon"}, "timeout must be a timedelta"),
+        ({"expires_in": -1}, "expires_in must"),
         ({"backoff": "often"}, "backoff"),
     ],
 )
@@ -142,3 +145,38 @@ def test_the_id_function_random_uuid_gives_ids_of_version_4(jobs, settings):
     options = {"id_function": "django.contrib.postgres.functions.RandomUUID"}
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
     assert UUID(jobs.add.enqueue(1).id).version == 4
+
+
+def test_a_task_that_has_not_started_in_time_expires(jobs):
+    late, patient = (jobs.add.using(expires_in=seconds).enqueue(1) for seconds in (60, 600))
+    shift(timedelta(minutes=2))
+    drain()
+    assert [jobs.add.get_result(each.id).status for each in (late, patient)] == ["FAILED", "SUCCESSFUL"]
+
+
+@pytest.mark.parametrize("name", ["DurableBackend", "ImmediateBackend", "DummyBackend"])
+def test_a_queue_of_the_durable_setting_needs_no_second_declaration(jobs, settings, name):
+    settings.TASKS = {"default": {"BACKEND": f"django_durable.tasks.{name}"}}
+    settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 5}}}
+    assert jobs.add.using(queue_name="mail").enqueue(1).task.queue_name == "mail"
+    with pytest.raises(contract.InvalidTask, match="reports"):
+        jobs.add.using(queue_name="reports")
+
+
+def test_the_methods_of_a_task_can_be_patched_but_its_options_cannot(jobs):
+    with mock.patch("tests.testapp.jobs.add.enqueue") as enqueue:
+        jobs.add.enqueue(1)
+    enqueue.assert_called_once_with(1)
+    assert not WorkflowStatus.objects.exists()
+    assert jobs.add.enqueue(1).status == "READY"
+    with pytest.raises(FrozenInstanceError):
+        jobs.add.timeout = 5
+
+
+def test_the_habits_of_other_queues_get_a_hint(jobs):
+    with pytest.raises(TypeError, match=r"add\.call\(\)"):
+        jobs.add(1)
+    with pytest.raises(AttributeError, match=r"enqueue\(\)"):
+        jobs.add.delay(1)
+    with pytest.raises(TypeError, match="did you mean 'expires_in'"):
+        jobs.add.using(expires=60)

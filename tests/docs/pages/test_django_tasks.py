@@ -13,7 +13,7 @@ from django_durable.testing import assert_enqueued, assert_not_enqueued, drain, 
 @pytest.fixture
 def page(load_page, settings):
     page = load_page("django-tasks.md", billing=Mock(), exports=Mock())
-    settings.TASKS = page.TASKS
+    settings.TASKS, settings.DURABLE = page.TASKS, page.DURABLE
     return page
 
 
@@ -24,7 +24,7 @@ def test_a_task_runs_and_has_a_result(page, mailoutbox):
     assert (page.result.return_value, mailoutbox[0].to) == (1, ["ada@example.org"])
 
 
-def test_a_queue_has_to_be_listed_and_is_created_on_first_use(page):
+def test_a_queue_has_to_be_declared_and_is_created_on_first_use(page):
     with pytest.raises(InvalidTask, match="reports"):
         page.send_welcome.using(queue_name="reports")
     page.run_snippet("queue_name")

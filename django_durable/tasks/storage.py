@@ -1,0 +1,221 @@
+"""Stores a task as a run, and converts the run back into a TaskResult."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import fields
+from datetime import datetime
+from typing import Any
+
+from django.conf import settings
+from django.utils import timezone
+
+from django_durable.core.options import Options
+from django_durable.core.run import Run
+from django_durable.core.states import Status
+from django_durable.database import routing
+from django_durable.models import WorkflowStatus
+from django_durable.models.workflow import CALL_HEADER
+from django_durable.payloads import serializer
+from django_durable.payloads.errors import summary
+from django_durable.payloads.imports import find_stored
+from django_durable.registry import Call
+from django_durable.runs import enqueue
+from django_durable.runs.enqueue import EnqueueResult
+from django_durable.runs.tasks import HEADER, find_task
+from django_durable.tasks.contract import (
+    AnyTask,
+    BaseTaskBackend,
+    Task,
+    TaskError,
+    TaskResult,
+    TaskResultStatus,
+    task_enqueued,
+)
+from django_durable.tasks.declaration import hash_call
+from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
+from django_durable.workflows.replay.records import Operation, at_once, converted
+from django_durable.workflows.runtime.context import current
+from django_durable.workflows.runtime.fencing import guarded
+
+JsonCall = tuple[list[Any], dict[str, Any]]
+
+ENQUEUE = "durable.enqueue_task"
+UNKNOWN_WORKER = ""  # for old attempts whose details are no longer stored
+
+STATUSES: Mapping[str, TaskResultStatus] = {
+    Status.DELAYED: TaskResultStatus.READY,
+    Status.ENQUEUED: TaskResultStatus.READY,
+    Status.PENDING: TaskResultStatus.RUNNING,
+    Status.WAITING: TaskResultStatus.RUNNING,
+    Status.SUCCESS: TaskResultStatus.SUCCESSFUL,
+    Status.ERROR: TaskResultStatus.FAILED,
+    Status.CANCELLED: TaskResultStatus.FAILED,
+    Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED: TaskResultStatus.FAILED,
+}
+
+
+class TaskNotFound(ImportError):
+    """The module exists, but has no task with that name."""
+
+
+def begin_enqueue(
+    backend: BaseTaskBackend, task: AnyTask, call: JsonCall, options: Options, *, is_unique_call: bool
+) -> Operation:
+    """Enqueue a task, as a recorded step in a workflow body and directly anywhere else, even in a task.
+
+    `is_unique_call` is true if the task's deduplication id is built from its arguments.
+    """
+    name, (args, kwargs) = task.module_path, call
+    headers = build_headers(task)
+    if is_unique_call:
+        headers[CALL_HEADER] = hash_call(task, args, kwargs)
+    extra: dict[str, Any] = {"headers": headers, "makes_queue": True}
+
+    def enqueue_directly() -> TaskResult[..., Any]:
+        arguments = enqueue.encoded(name, (tuple(args), kwargs))
+        return _announce(
+            backend, task, call, guarded(lambda: enqueue.enqueue_one(name, options, arguments, **extra))
+        )
+
+    context = current()
+    if context is None or find_task(context.run.name) is not None:
+        return at_once(enqueue_directly)
+    workflow_id = context.run.id
+
+    def insert(number: int, calls: Sequence[Call]) -> list[str]:
+        parent = workflow_id, number
+        child = enqueue.enqueue_child(name, options, calls[0], parent, restarts=context.run.restarts, **extra)
+        return [_announce(backend, task, call, child).id]
+
+    start = record_enqueue(context, Enqueue(ENQUEUE, name, [(tuple(args), kwargs)], insert))
+    return converted(start, backend.get_result)
+
+
+def _announce(
+    backend: BaseTaskBackend, task: AnyTask, call: JsonCall, enqueued: EnqueueResult
+) -> TaskResult[..., Any]:
+    """Return the run's TaskResult, and send `task_enqueued` if the run is new."""
+    if enqueued.created_at is None:
+        with routing.DatabaseScope(routing.for_enqueue(task.queue_name)):
+            return backend.get_result(enqueued.id)
+    args, kwargs = call
+    result = TaskResult(
+        task=task,
+        id=enqueued.id,
+        status=TaskResultStatus.READY,
+        enqueued_at=_match_use_tz(enqueued.created_at),
+        started_at=None,
+        finished_at=None,
+        last_attempted_at=None,
+        args=args,
+        kwargs=kwargs,
+        backend=backend.alias,
+        errors=[],
+        worker_ids=[],
+    )
+    task_enqueued.send(type(backend), task_result=result)
+    return result
+
+
+def build_headers(task: AnyTask) -> dict[str, Any]:
+    """Return the headers that store the task's options that have no column in the run's row."""
+    run_after = None if task.run_after is None else task.run_after.isoformat()
+    return {HEADER: {"backend": task.backend, "run_after": run_after}}
+
+
+def build_result(run: WorkflowStatus) -> TaskResult[..., Any]:
+    """Build the TaskResult of a run. Raise ImportError if the task does not exist in this release."""
+    task = _rebuild_task(run.name, run.queue, run.priority, run.headers)
+    args, kwargs = serializer.decode_call(run.input, run.serialization)
+    failed = run.failed_attempts or []
+    forgotten = max(run.attempt - (run.status == Status.ERROR) - len(failed), 0)
+    starts = [datetime.fromisoformat(attempt["started_at"]) for attempt in failed]
+    result = TaskResult(
+        task=task,
+        id=run.id,
+        status=STATUSES[run.status],
+        enqueued_at=run.created_at,
+        started_at=_match_use_tz(starts[0]) if starts else run.started_at,
+        finished_at=run.completed_at,
+        last_attempted_at=run.started_at or (_match_use_tz(starts[-1]) if starts else None),
+        args=list(args),
+        kwargs=kwargs,
+        backend=task.backend,
+        errors=[_build_error(attempt["error"]) for attempt in failed] + _get_final_errors(run),
+        worker_ids=[UNKNOWN_WORKER] * forgotten + list(_list_workers(run, failed)),
+    )
+    if run.status == Status.SUCCESS and run.output is not None:
+        object.__setattr__(result, "_return_value", serializer.decode(run.output, run.serialization))
+    return result
+
+
+def build_first_result(run: Run, args: list[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
+    """Build the TaskResult of a run that was just claimed, without a query."""
+    task = _rebuild_task(run.name, run.queue, -run.rank, run.headers)
+    return TaskResult(
+        task=task,
+        id=run.id,
+        status=TaskResultStatus.RUNNING,
+        enqueued_at=_match_use_tz(run.created_at),
+        started_at=_match_use_tz(run.started_at),
+        finished_at=None,
+        last_attempted_at=_match_use_tz(run.started_at),
+        args=args,
+        kwargs=kwargs,
+        backend=task.backend,
+        errors=[],
+        worker_ids=[UNKNOWN_WORKER if run.executor is None else str(run.executor)],
+    )
+
+
+def _build_error(recorded: str) -> TaskError:
+    failure = summary(recorded)
+    path = failure.type if "." in failure.type else f"builtins.{failure.type}"
+    return TaskError(exception_class_path=path, traceback=failure.traceback or failure.message)
+
+
+def _get_final_errors(run: WorkflowStatus) -> list[TaskError]:
+    is_failed = STATUSES[run.status] is TaskResultStatus.FAILED
+    return [_build_error(run.error)] if is_failed and run.error is not None else []
+
+
+def _list_workers(run: WorkflowStatus, failed: list[dict[str, Any]]) -> Iterator[str]:
+    """Yield the worker id of each attempt. The same id may appear more than once."""
+    yield from (attempt["executor"] or UNKNOWN_WORKER for attempt in failed)
+    if run.started_at is not None:
+        yield str(run.executor_id or run.last_executor or UNKNOWN_WORKER)
+
+
+def import_task(name: str) -> AnyTask:
+    """Return the task at a stored dotted path. Raise ImportError if there is none."""
+    module_name, _, attribute = name.rpartition(".")
+    found = find_stored(module_name, attribute)
+    if not isinstance(found, Task):
+        raise TaskNotFound(f"module {module_name!r} has no task {attribute!r}")
+    return found
+
+
+def _rebuild_task(name: str, queue: str, priority: int, headers: str | dict[str, Any]) -> AnyTask:
+    """Rebuild the task as it was enqueued. Skip validation, because its queue may no longer be configured."""
+    declared = import_task(name)
+    stored = (json.loads(headers) if isinstance(headers, str) else headers).get(HEADER) or {}
+    run_after = stored.get("run_after")
+    changes = {
+        "priority": priority,
+        "queue_name": queue,
+        "backend": stored.get("backend", declared.backend),
+        "run_after": None if run_after is None else datetime.fromisoformat(run_after),
+    }
+    if all(getattr(declared, name) == value for name, value in changes.items()):
+        return declared
+    task: AnyTask = object.__new__(type(declared))
+    for field in fields(declared):
+        object.__setattr__(task, field.name, changes.get(field.name, getattr(declared, field.name)))
+    return task
+
+
+def _match_use_tz(instant: datetime) -> datetime:
+    """Make a datetime naive if USE_TZ is off, as the ORM does."""
+    return instant if settings.USE_TZ else timezone.make_naive(instant, timezone.get_default_timezone())
