@@ -6,10 +6,10 @@ use those variants.
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Iterable, Iterator
+from collections.abc import AsyncIterator, Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, overload
 
 from django_durable.core.options import Options
 from django_durable.exceptions import InvalidOption
@@ -20,6 +20,11 @@ from django_durable.workflows.runtime.driver import perform, twin
 
 if TYPE_CHECKING:
     from django_durable.workflows.calls.handle import Handle
+
+T = TypeVar("T")
+T2 = TypeVar("T2")
+T3 = TypeVar("T3")
+T4 = TypeVar("T4")
 
 # The implementations need the models, which may not be loaded yet when this module is imported. Each function
 # therefore imports its implementation when it is called.
@@ -126,7 +131,23 @@ def aread_stream(workflow_id: str | Handle, key: str, position: int = 0) -> Asyn
     return streams.aread_stream(address_of(workflow_id), key, position)
 
 
-def gather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]:
+# Results of different types are annotated as a tuple, like those of asyncio.gather(), so that each keeps its
+# type when the list is unpacked.
+@overload
+def gather(*runs: Handle[T], return_exceptions: Literal[False] = False) -> list[T]: ...
+@overload
+def gather(*runs: Handle[T], return_exceptions: bool) -> list[T | Exception]: ...
+@overload
+def gather(run1: Handle[T], run2: Handle[T2], /) -> tuple[T, T2]: ...  # type: ignore[overload-overlap]
+@overload
+def gather(run1: Handle[T], run2: Handle[T2], run3: Handle[T3], /) -> tuple[T, T2, T3]: ...  # type: ignore[overload-overlap]
+@overload
+def gather(  # type: ignore[overload-overlap]
+    run1: Handle[T], run2: Handle[T2], run3: Handle[T3], run4: Handle[T4], /
+) -> tuple[T, T2, T3, T4]: ...
+@overload
+def gather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]: ...
+def gather(*runs: str | Handle, return_exceptions: bool = False) -> Sequence[Any]:
     """Wait for all the runs to end, and return their results in the order given.
 
     If any of them failed, raise the first error in that order. With `return_exceptions=True`, return the
@@ -137,6 +158,10 @@ def gather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]:
     return perform("gather()", lambda: gathering.gather(runs, return_exceptions=return_exceptions))
 
 
+@overload
+def wait_first(*runs: Handle[T]) -> Handle[T]: ...
+@overload
+def wait_first(*runs: str | Handle) -> Handle: ...
 def wait_first(*runs: str | Handle) -> Handle:
     """Wait until one of the runs has ended, and return its handle. The other runs continue."""
     from django_durable.workflows.calls import gather as gathering

@@ -4,10 +4,22 @@ from __future__ import annotations
 
 import functools
 import inspect
-from collections.abc import Callable, Iterable
-from datetime import timedelta
+from collections.abc import Callable, Coroutine, Iterable, Mapping
+from datetime import datetime, timedelta
 from types import ModuleType
-from typing import TYPE_CHECKING, Any, Generic, ParamSpec, TypeVar, overload
+from typing import (
+    TYPE_CHECKING,
+    Any,
+    Concatenate,
+    Generic,
+    Literal,
+    ParamSpec,
+    Self,
+    TypedDict,
+    TypeVar,
+    Unpack,
+    overload,
+)
 
 from asgiref.sync import markcoroutinefunction, sync_to_async
 
@@ -58,7 +70,36 @@ OTHER_CALLS = {
 RUN_CALLS = ("enqueue", "aenqueue", "enqueue_many", "aenqueue_many", "start", "astart", "using", "debounce")
 
 P = ParamSpec("P")
-R = TypeVar("R")
+Q = ParamSpec("Q")
+R = TypeVar("R", covariant=True)  # what the function returns, which is a coroutine if it is async
+T = TypeVar("T")
+
+# Each method with a result has two overloads. The first matches an async function and unwraps its coroutine.
+Async = Coroutine[Any, Any, T]
+Calls = Iterable[tuple[tuple[Any, ...], dict[str, Any]]]
+Backoff = float | Callable[[int, Any], timedelta | float]
+
+
+class UsingOptions(TypedDict, total=False):
+    """The keyword arguments of `using()`."""
+
+    id: str | None
+    queue: str | None
+    priority: int | None
+    partition_key: str | None
+    limit_key: str | None
+    deduplication_id: str | None
+    delay: timedelta | float | None
+    run_at: datetime | None
+    expires_in: timedelta | float | None
+    expires_at: datetime | None
+    timeout: timedelta | float | None
+    deadline: datetime | None
+    max_attempts: int | None
+    app_version: str | None
+    attributes: Mapping[str, Any]
+    on_conflict: Literal["return_existing", "reject"]
+    on_duplicate: Literal["reject", "return_existing"]
 
 
 @functools.cache
@@ -69,7 +110,7 @@ def _children() -> ModuleType:
     return children
 
 
-class Enqueuer(Generic[P]):
+class Enqueuer(Generic[P, R]):
     """A workflow function together with the options for the runs that it enqueues."""
 
     do_not_call_in_templates = True
@@ -78,10 +119,14 @@ class Enqueuer(Generic[P]):
         self.declaration = declaration
         self.options = options
 
-    def using(self, **options: Any) -> Enqueuer[P]:
+    def using(self, **options: Unpack[UsingOptions]) -> Enqueuer[P, R]:
         """Return a copy with these options changed. Raise InvalidOption or InvalidIdentifier for bad ones."""
         return Enqueuer(self.declaration, self.options.changed(**options))
 
+    @overload
+    def enqueue(self: Enqueuer[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs) -> Handle[T]: ...
+    @overload
+    def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle[R]: ...
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
         """Enqueue a run as part of the caller's transaction. If that rolls back, the run is discarded."""
         self.declaration.check_call(args, kwargs)
@@ -89,8 +134,10 @@ class Enqueuer(Generic[P]):
         handle: Handle = _children().enqueue(self.declaration.name, options, (args, kwargs))
         return handle
 
-    aenqueue = twin(enqueue)
-
+    @overload
+    def start(self: Enqueuer[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs) -> Handle[T]: ...
+    @overload
+    def start(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle[R]: ...
     def start(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
         """Start a run in this process once the caller's transaction commits.
 
@@ -102,33 +149,29 @@ class Enqueuer(Generic[P]):
         options = self.declaration.options_of(self.options, args, kwargs)
         return inline.start(self.declaration.name, options, (args, kwargs))
 
+    @overload
+    async def astart(self: Enqueuer[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs) -> Handle[T]: ...
+    @overload
+    async def astart(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle[R]: ...
     async def astart(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
         return await sync_to_async(lambda: self.start(*args, **kwargs))()
 
-    def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> Any:
+    def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R:
         """Start a child run from inside a workflow body, and wait for its result."""
         self.declaration.check_call(args, kwargs)
         declaration = self.declaration
-        return _children().call(
+        result: R = _children().call(
             declaration.name,
             declaration.options_of(self.options, args, kwargs),
             (args, kwargs),
             is_async=declaration.is_async,
             function=getattr(declaration.function, "__name__", declaration.name),
         )
-
-    acall = twin(__call__, "acall")
-
-    if not TYPE_CHECKING:  # so that type checkers still report unknown attributes
-
-        def __getattr__(self, name: str) -> Any:
-            instead = OTHER_CALLS.get(name)
-            hint = f"; use .{instead}" if instead else ""
-            raise AttributeError(f"a workflow function has no attribute {name!r}{hint}")
+        return result
 
     def debounce(
         self, key: str, period: timedelta | float, max_wait: timedelta | float | None = None
-    ) -> Debounced[P]:
+    ) -> Debounced[P, R]:
         """Combine the enqueues that share a key and a queue into a single run.
 
         The run starts once there has been no call for `period`, but no later than `max_wait` after the first
@@ -136,7 +179,11 @@ class Enqueuer(Generic[P]):
         """
         return Debounced(self, key, period, max_wait)
 
-    def enqueue_many(self, calls: Iterable[tuple[tuple[Any, ...], dict[str, Any]]]) -> list[Handle]:
+    @overload
+    def enqueue_many(self: Enqueuer[P, Async[T]], calls: Calls) -> list[Handle[T]]: ...
+    @overload
+    def enqueue_many(self, calls: Calls) -> list[Handle[R]]: ...
+    def enqueue_many(self, calls: Calls) -> list[Handle]:
         """Enqueue a run for each (args, kwargs) pair in `calls`, inserting 1,000 runs per statement."""
         checked = [_call(number, call) for number, call in enumerate(calls)]
         for args, kwargs in checked:
@@ -144,16 +191,51 @@ class Enqueuer(Generic[P]):
         handles: list[Handle] = _children().enqueue_many(self.declaration.name, self.options, checked)
         return handles
 
-    aenqueue_many = twin(enqueue_many)
+    if TYPE_CHECKING:  # mypy loses the overloads in twin().
+
+        @overload
+        async def aenqueue(
+            self: Enqueuer[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs
+        ) -> Handle[T]: ...
+        @overload
+        async def aenqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle[R]: ...
+        async def aenqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Any: ...
+
+        @overload
+        async def aenqueue_many(self: Enqueuer[P, Async[T]], calls: Calls) -> list[Handle[T]]: ...
+        @overload
+        async def aenqueue_many(self, calls: Calls) -> list[Handle[R]]: ...
+        async def aenqueue_many(self, calls: Calls) -> Any: ...
+
+        @overload
+        async def acall(self: Enqueuer[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs) -> T: ...
+        @overload
+        async def acall(self, /, *args: P.args, **kwargs: P.kwargs) -> R: ...
+        async def acall(self, /, *args: P.args, **kwargs: P.kwargs) -> Any: ...
+
+    else:
+        aenqueue = twin(enqueue)
+        aenqueue_many = twin(enqueue_many)
+        acall = twin(__call__, "acall")
+
+        # Hidden from type checkers, so that they still report unknown attributes.
+        def __getattr__(self, name: str) -> Any:
+            instead = OTHER_CALLS.get(name)
+            hint = f"; use .{instead}" if instead else ""
+            raise AttributeError(f"a workflow function has no attribute {name!r}{hint}")
 
 
-class Debounced(Generic[P]):
+class Debounced(Generic[P, R]):
     """The result of `debounce()`. Its `enqueue()` postpones the key's run and replaces its arguments."""
 
-    def __init__(self, enqueuer: Enqueuer[P], *rule: Any) -> None:
+    def __init__(self, enqueuer: Enqueuer[P, R], *rule: Any) -> None:
         self.enqueuer = enqueuer
         self.rule = rule
 
+    @overload
+    def enqueue(self: Debounced[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs) -> Handle[T]: ...
+    @overload
+    def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle[R]: ...
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
         """Postpone the key's delayed run, or create it, and return its handle.
 
@@ -174,10 +256,21 @@ class Debounced(Generic[P]):
             )
         return handle
 
-    aenqueue = twin(enqueue)
+    if TYPE_CHECKING:
+
+        @overload
+        async def aenqueue(
+            self: Debounced[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs
+        ) -> Handle[T]: ...
+        @overload
+        async def aenqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle[R]: ...
+        async def aenqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Any: ...
+
+    else:
+        aenqueue = twin(enqueue)
 
 
-class Workflow(Enqueuer[P], Generic[P, R]):
+class Workflow(Enqueuer[P, R]):
     """A function decorated with `@workflow`."""
 
     def __init__(self, declaration: WorkflowDeclaration) -> None:
@@ -248,16 +341,30 @@ class Step(Generic[P, R]):
             result = context.call_step(context, self.declaration, args, kwargs)
         return result
 
-    acall = twin(__call__, "acall")
-
+    @overload
+    def __get__(self, instance: None, owner: type | None = None) -> Self: ...
+    @overload
+    def __get__(self: Step[Concatenate[T, Q], R], instance: T, owner: type | None = None) -> Step[Q, R]: ...
+    @overload
+    def __get__(self, instance: object, owner: type | None = None) -> Any: ...
     def __get__(self, instance: object, owner: type | None = None) -> Any:
         return self if instance is None else BoundStep(self, instance)
 
     def __repr__(self) -> str:
         return f"<step {self.name}>"
 
-    if not TYPE_CHECKING:  # so that type checkers still report unknown attributes
+    if TYPE_CHECKING:
 
+        @overload
+        async def acall(self: Step[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs) -> T: ...
+        @overload
+        async def acall(self, /, *args: P.args, **kwargs: P.kwargs) -> R: ...
+        async def acall(self, /, *args: P.args, **kwargs: P.kwargs) -> Any: ...
+
+    else:
+        acall = twin(__call__, "acall")
+
+        # Hidden from type checkers, so that they still report unknown attributes.
         def __getattr__(self, name: str) -> Any:
             if name in RUN_CALLS or name in OTHER_CALLS:
                 raise AttributeError(
@@ -268,21 +375,21 @@ class Step(Generic[P, R]):
 
 
 @overload
-def step(function: Callable[P, R], /) -> Step[P, R]: ...
+def step(function: Callable[P, T], /) -> Step[P, T]: ...
 @overload
 def step(
     *,
     name: str | None = None,
     atomic: bool = False,
     max_attempts: int = 1,
-    interval: float = 1.0,
-    backoff: float | Callable[..., Any] = 2.0,
-    max_interval: float = 3600.0,
+    interval: timedelta | float = 1.0,
+    backoff: Backoff = 2.0,
+    max_interval: timedelta | float = 3600.0,
     retry_on: RetryOn | None = None,
     timeout: timedelta | float | None = None,
     isolated: bool = False,
     max_memory: int | None = None,
-) -> Callable[[Callable[P, R]], Step[P, R]]: ...
+) -> Callable[[Callable[P, T]], Step[P, T]]: ...
 def step(
     function: Callable[..., Any] | None = None,
     /,
@@ -290,9 +397,9 @@ def step(
     name: str | None = None,
     atomic: bool = False,
     max_attempts: int = 1,
-    interval: float = 1.0,
-    backoff: float | Callable[..., Any] = 2.0,
-    max_interval: float = 3600.0,
+    interval: timedelta | float = 1.0,
+    backoff: Backoff = 2.0,
+    max_interval: timedelta | float = 3600.0,
     retry_on: RetryOn | None = None,
     timeout: timedelta | float | None = None,
     isolated: bool = False,
@@ -311,9 +418,9 @@ def step(
     refuse_unknown("step", unknown, STEP_OPTIONS)
     retries = RetryPolicy(
         max_attempts=max_attempts,
-        interval=interval,
+        interval=interval,  # type: ignore[arg-type]
         backoff=backoff,
-        max_interval=max_interval,
+        max_interval=max_interval,  # type: ignore[arg-type]
         retry_on=retry_on,
     )
 
@@ -334,7 +441,7 @@ def _step_name(function: Callable[..., Any], name: str | None) -> str:
 
 
 @overload
-def workflow(function: Callable[P, R], /) -> Workflow[P, R]: ...
+def workflow(function: Callable[P, T], /) -> Workflow[P, T]: ...
 @overload
 def workflow(
     *,
@@ -343,13 +450,13 @@ def workflow(
     priority: int | None = None,
     timeout: timedelta | float | None = None,
     max_attempts: int = 1,
-    backoff: float | Callable[..., Any] = 2.0,
+    backoff: Backoff = 2.0,
     retry_on: RetryOn | None = None,
     aliases: Iterable[str] = (),
     limit_key: str | None = None,
     partition_key: str | None = None,
     schedulable: bool = False,
-) -> Callable[[Callable[P, R]], Workflow[P, R]]: ...
+) -> Callable[[Callable[P, T]], Workflow[P, T]]: ...
 def workflow(
     function: Callable[..., Any] | None = None,
     /,
@@ -359,7 +466,7 @@ def workflow(
     priority: int | None = None,
     timeout: timedelta | float | None = None,
     max_attempts: int = 1,
-    backoff: float | Callable[..., Any] = 2.0,
+    backoff: Backoff = 2.0,
     retry_on: RetryOn | None = None,
     aliases: Iterable[str] = (),
     limit_key: str | None = None,
