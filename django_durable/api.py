@@ -241,8 +241,34 @@ aset_event = twin(set_event)
 aget_event = twin(get_event)
 awrite_stream = twin(write_stream)
 aclose_stream = twin(close_stream)
-agather = twin(gather)
-await_first = twin(wait_first, "await_first")
+
+if TYPE_CHECKING:  # mypy loses the overloads in twin().
+
+    @overload
+    async def agather(*runs: Handle[T], return_exceptions: Literal[False] = False) -> list[T]: ...
+    @overload
+    async def agather(*runs: Handle[T], return_exceptions: bool) -> list[T | Exception]: ...
+    @overload
+    async def agather(run1: Handle[T], run2: Handle[T2], /) -> tuple[T, T2]: ...  # type: ignore[overload-overlap]
+    @overload
+    async def agather(run1: Handle[T], run2: Handle[T2], run3: Handle[T3], /) -> tuple[T, T2, T3]: ...  # type: ignore[overload-overlap]
+    @overload
+    async def agather(  # type: ignore[overload-overlap]
+        run1: Handle[T], run2: Handle[T2], run3: Handle[T3], run4: Handle[T4], /
+    ) -> tuple[T, T2, T3, T4]: ...
+    @overload
+    async def agather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]: ...
+    async def agather(*runs: Any, **options: Any) -> Any: ...
+
+    @overload
+    async def await_first(*runs: Handle[T]) -> Handle[T]: ...
+    @overload
+    async def await_first(*runs: str | Handle) -> Handle: ...
+    async def await_first(*runs: Any) -> Any: ...
+
+else:
+    agather = twin(gather)
+    await_first = twin(wait_first, "await_first")
 
 
 def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **kwargs: Any) -> Handle:

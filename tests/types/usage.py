@@ -121,6 +121,7 @@ async def async_children() -> None:
     assert_type(await agather(number, number), list[int])
     assert_type(await agather(number, text), tuple[int, str])
     assert_type(await await_first(number, number), Handle[int])
+    assert_type(await await_first(number, text), Handle[Any])
 
 
 def wrong_arguments() -> None:
