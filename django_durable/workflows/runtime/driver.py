@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial, wraps
-from typing import Any, ParamSpec, TypeVar
+from typing import Any, ParamSpec, TypeVar, cast
 
 from asgiref.sync import async_to_sync, markcoroutinefunction, sync_to_async
 from django.core.exceptions import SynchronousOnlyOperation
@@ -51,6 +51,10 @@ LOST = (Superseded, Suspended, DeadlinePassed)
 
 wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
 
+# Eager mode, which only tests use, adds a hook that receives the name and value of each call outside a run.
+after_calls: list[Callable[[str, Any], None]] = []
+is_eager: ContextVar[bool] = ContextVar("durable_is_eager", default=False)  # set while it executes runs
+
 
 @dataclass(slots=True)
 class _Finished:
@@ -74,6 +78,8 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     context = current()
     if context is None:
         warn_if_thread_of_body()
+        if after_calls and enclosing_workflow() is None:
+            begin = partial(_begin_with_hooks, call, begin)
     is_awaited = is_async or wants_coroutine.get()
     if context is not None and context.is_async:
         if not is_awaited:
@@ -91,6 +97,13 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
         raise AwaitNeeded(call, instead or f"a{call}") from None
 
 
+def _begin_with_hooks(call: str, begin: Callable[[], DurableCall]) -> Operation:
+    value = yield from cast(Operation, begin())  # Only bodies make the other kinds of call.
+    for hook in after_calls:
+        hook(call, value)
+    return value
+
+
 def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], DurableCall]) -> Awaitable[Any]:
     numbers = context.numbering.noted = []
     try:
@@ -106,7 +119,7 @@ def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], Durabl
 def is_plain_call() -> bool:
     """Return whether the caller is sync code outside any run, where the call can be made directly."""
     warn_if_thread_of_body()
-    return enclosing_workflow() is None and not wants_coroutine.get() and not is_on_loop()
+    return enclosing_workflow() is None and not (wants_coroutine.get() or after_calls or is_on_loop())
 
 
 def is_on_loop() -> bool:
