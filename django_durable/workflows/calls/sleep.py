@@ -90,11 +90,16 @@ def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
     # A longer sleep needn't wait for the commit, because its timer is written with the suspension.
     if seconds <= settings().suspend_after:
         context.await_checkpoints()
-    while (left := seconds_left(context, until)) > 0:
-        yield Pause(left) if left <= settings().suspend_after else Wait(until=instant(until))
+    yield from sleep_until(context, until)
     if context.numbering.body.tasks and not context.deliveries.has(number):
         yield Pause(0)  # A replay begins on the event loop. Yielding moves the write below to a thread.
         note_end(context, number, until)
+
+
+def sleep_until(context: WorkflowContext, until: float) -> Operation:
+    """Wait until a Unix time on the database's clock. A long wait suspends the run."""
+    while (left := seconds_left(context, until)) > 0:
+        yield Pause(left) if left <= settings().suspend_after else Wait(until=instant(until))
 
 
 def poll_until(

@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Any, NamedTuple
+from typing import Any
 from uuid import uuid4
 
-from django.db import transaction
+from django.db.transaction import atomic
 
 from django_durable.database import routing
 from django_durable.exceptions import ControlFlow, StepRetriesExhausted, StepTimeout
 from django_durable.instrumentation import Span, report
-from django_durable.payloads.errors import describe, restore
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.replay.records import AwaitAttempt, Operation, Pause, Raised
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, running_step
@@ -24,145 +22,127 @@ from django_durable.workflows.steps.isolated import call_isolated
 
 KEPT_ERRORS = 10  # how many of a step's latest errors are kept
 
-Body = Callable[[], Any]
-Result = tuple[Any, BaseException | None]
+Result = tuple[Any, BaseException | None]  # a value, or None and an error
 
 
-class StepOutcome(NamedTuple):
-    """The value or error that a step's caller gets; `seconds` covers all attempts."""
+class StepCall:
+    """One call of a step, with all its attempts. The subclasses in `call.py` record it in a run's history."""
 
-    value: Any
-    error: BaseException | None
-    attempts: int
-    seconds: float
-
-
-class Attempts:
-    """Counts the failed attempts of one step, keeps the last few errors, and decides when to stop."""
-
-    def __init__(
-        self, step: StepDeclaration, workflow_id: str | None = None, number: int | None = None
-    ) -> None:
+    def __init__(self, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
         self.step = step
-        self.workflow_id = workflow_id
-        self.number = number
+        self.function = (
+            partial(call_isolated, step, args, kwargs)
+            if step.isolated
+            else partial(step.function, *args, **kwargs)
+        )
         self.failures = 0
         self.errors: list[BaseException] = []
-        self._records: list[str] = []
-        self.started = time.monotonic()
+        self._started = time.monotonic()
 
-    def start(self) -> None:
-        """Restart the step's clock, because an async call may be awaited long after it was made."""
-        self.started = time.monotonic()
+    def restart_clock(self) -> None:
+        """Measure the step's duration from now on. An async call may be awaited long after it was made."""
+        self._started = time.monotonic()
 
     @property
     def seconds(self) -> float:
-        return time.monotonic() - self.started
+        return time.monotonic() - self._started
 
-    def count(self, error: BaseException | None) -> int:
-        """Return the number of attempts of a step that ended with `error`, which is None on success."""
-        return self.failures + (error is None)
+    def run(self, first: Result | None = None) -> Operation:
+        """Make attempts until the step has a result. `first` is the result of an attempt already made."""
+        while True:
+            if first is not None:
+                (value, error), first = first, None
+            elif self.step.is_async or self.step.isolated:
+                value, error = yield AwaitAttempt(self.attempt_async())
+            else:
+                value, error = self.attempt()
+            if error is None:
+                return self.finish(value, None)
+            if (yield from self.recover(error)):
+                continue
+            self.failures += 1
+            self.errors = [*self.errors, error][-KEPT_ERRORS:]
+            policy, is_retryable = self.step.retries, self.is_retryable(error)
+            if not (is_retryable and policy.should_retry(self.failures, error)):
+                self._report(error, None)
+                if is_retryable and self.failures >= max(policy.max_attempts, 2):
+                    error = StepRetriesExhausted(self.step.name, self.errors, self.failures)
+                return self.finish(None, error)
+            delay = policy.delay(self.failures, error)
+            self._report(error, delay)
+            yield from self.back_off(delay)
 
-    def context(self, limit: asyncio.Timeout | None = None) -> StepContext:
-        """Return the context of the next attempt; `limit` is the timeout of an async step."""
+    def attempt(self) -> Result:
+        try:
+            return self.invoke(), None
+        except ControlFlow:
+            raise
+        except BaseException as error:  # Even SystemExit fails the step instead of ending the worker.
+            return None, error
+
+    async def attempt_async(self) -> Result:
+        step = self.step
+        limit = None if step.isolated or step.timeout is None else asyncio.timeout(step.timeout)
+        try:
+            with running_step(self.build_context(limit)):
+                if limit is None:
+                    return await self.function(), None
+                async with limit:
+                    return await self.function(), None
+        except ControlFlow:
+            raise
+        except BaseException as error:
+            if limit is not None and limit.expired() and isinstance(error, TimeoutError):
+                return None, StepTimeout(step.name, step.timeout or 0)
+            task = asyncio.current_task()
+            if isinstance(error, asyncio.CancelledError) and task is not None and task.cancelling():
+                raise
+            return None, error
+
+    def invoke(self) -> Any:
+        """Call a sync step's function once."""
+        if self.step.atomic:
+            with atomic(routing.current()), running_step(self.build_context()):
+                return self.function()
+        with running_step(self.build_context()):
+            return self.function()
+
+    def get_position(self) -> tuple[str | None, int | None]:
+        """Return the id of the run and the number of the step, if the call is recorded."""
+        return None, None
+
+    def build_context(self, limit: asyncio.Timeout | None = None) -> StepContext:
+        """Return the context of the next attempt. `limit` is the timeout of an async step."""
         due = None if self.step.timeout is None else time.monotonic() + self.step.timeout
-        number = None if self.number is None else int(self.number)
-        return StepContext(self.workflow_id, number, self.step.name, self.failures + 1, due, limit)
+        return StepContext(*self.get_position(), self.step.name, self.failures + 1, due, limit)
 
-    def record_last_error(self) -> list[str]:
-        """Serialize the latest error, and return all the serialized errors that are kept."""
-        self._records = [*self._records, describe(self.errors[-1])][-KEPT_ERRORS:]
-        return self._records
+    def recover(self, error: BaseException) -> Operation:
+        """Return whether to repeat the attempt without counting it, after waiting if necessary."""
+        return False
+        yield
 
-    def go_on(self, records: Sequence[str], failures: int | None) -> None:
-        """Restore the failures of an earlier execution. Older releases kept all errors and no count."""
-        self.failures = len(records) if failures is None else failures
-        self._records = list(records[-KEPT_ERRORS:])
-        self.errors = [restore(record) for record in self._records]
+    def is_retryable(self, error: BaseException) -> bool:
+        return True
 
-    def failed(self, error: BaseException, *, again: bool = True) -> StepOutcome | float:
-        """Count a failure. Return the step's outcome, or the seconds until the next attempt."""
-        self.errors = [*self.errors, error][-KEPT_ERRORS:]
-        self.failures += 1
-        tries = self.failures
-        if again and self.step.retries.should_retry(tries, error):
-            pause = self.step.retries.delay(tries, error)
-            self._report(error, pause)
-            return pause
-        self._report(error, None)
-        spent = again and tries > 1 and tries >= self.step.retries.max_attempts
-        return self._end(None, StepRetriesExhausted(self.step.name, self.errors, tries) if spent else error)
+    def back_off(self, seconds: float) -> Operation:
+        """Wait before the next attempt."""
+        yield Pause(seconds)
 
-    def _report(self, error: BaseException, pause: float | None) -> None:
-        """Report a failed attempt. `pause` is None if it was the last one.
+    def finish(self, value: Any, error: BaseException | None) -> Any:
+        """Return what the caller gets: the value, or `Raised`."""
+        return value if error is None else Raised(error)
+
+    def _report(self, error: BaseException, delay: float | None) -> None:
+        """Report a failed attempt. `delay` is None if it was the last one.
 
         Outside a run, the last attempt isn't reported, because its error is raised to the caller.
         """
-        run = enclosing_workflow()
-        if pause is not None or run is not None:
-            facts = {"step": self.step.name, "attempt": self.failures, "next_in": pause}
+        context = enclosing_workflow()
+        if delay is not None or context is not None:
+            facts = {"step": self.step.name, "attempt": self.failures, "next_in": delay}
             facts |= {"max_attempts": self.step.retries.max_attempts}
-            facts |= {} if run is None else {"id": run.run.id, "workflow": run.run.name}
+            facts |= {} if context is None else {"id": context.run.id, "workflow": context.run.name}
             report(Span("step.failed", facts, self.seconds, error))
-
-    def succeeded(self, value: Any) -> StepOutcome:
-        return self._end(value, None)
-
-    def ended(self, result: Result) -> StepOutcome | float:
-        value, error = result
-        return self._end(value, None) if error is None else self.failed(error)
-
-    def _end(self, value: Any, error: BaseException | None) -> StepOutcome:
-        return StepOutcome(value, error, self.count(error), self.seconds)
-
-
-def body_of(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Body:
-    """Bind the step's function to its arguments. For an isolated step, the call must be awaited."""
-    if step.isolated:
-        return partial(call_isolated, step, args, kwargs)
-    return partial(step.function, *args, **kwargs)
-
-
-def try_once(attempts: Attempts, body: Body) -> Operation:
-    """Make one attempt and return (value, error). An async body is yielded for the caller to await."""
-    if attempts.step.is_async or attempts.step.isolated:
-        result: Result = yield AwaitAttempt(acall_once(attempts, body))
-        return result
-    return call_once(attempts, body)
-
-
-def call_once(attempts: Attempts, body: Body) -> Result:
-    try:
-        with running_step(attempts.context()):
-            return body(), None
-    except ControlFlow:
-        raise
-    except BaseException as error:  # Even SystemExit fails the step instead of ending the worker.
-        return None, error
-
-
-async def acall_once(attempts: Attempts, body: Body) -> Result:
-    step = attempts.step
-    limit = None if step.isolated or step.timeout is None else asyncio.timeout(step.timeout)
-    try:
-        with running_step(attempts.context(limit)):
-            if limit is None:
-                return await body(), None
-            async with limit:
-                return await body(), None
-    except ControlFlow:
-        raise
-    except BaseException as error:
-        if limit is not None and limit.expired() and isinstance(error, TimeoutError):
-            return None, StepTimeout(step.name, step.timeout or 0)
-        if isinstance(error, asyncio.CancelledError) and _is_being_cancelled():
-            raise
-        return None, error
-
-
-def _is_being_cancelled() -> bool:
-    task = asyncio.current_task()
-    return task is not None and task.cancelling() > 0
 
 
 def call_plainly(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
@@ -173,34 +153,21 @@ def call_plainly(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str,
     if step.needs_idempotency_key and step.lacks_idempotency_key(args, kwargs):
         kwargs = {**kwargs, "idempotency_key": str(uuid4())}
     warn_if_thread_of_body()
-    body = body_of(step, args, kwargs)
-    return _acall_plainly(step, body) if step.is_async else perform(step.name, lambda: _plainly(step, body))
+    call = StepCall(step, args, kwargs)
+    return _drive_on_loop(call) if step.is_async else perform(step.name, call.run)
 
 
-async def _acall_plainly(step: StepDeclaration, body: Body) -> Any:
-    attempts = Attempts(step)
-    while isinstance(ended := attempts.ended(await acall_once(attempts, body)), float):
-        await asyncio.sleep(ended)
-    if ended.error is not None:
-        raise ended.error
-    return ended.value
-
-
-def _plainly(step: StepDeclaration, body: Body) -> Operation:
-    attempts = Attempts(step)
-    once = _try_in_transaction if step.atomic else try_once
-    while isinstance(ended := attempts.ended((yield from once(attempts, body))), float):
-        yield Pause(ended)
-    return ended.value if ended.error is None else Raised(ended.error)
-
-
-def _try_in_transaction(attempts: Attempts, body: Body) -> Operation:
-    """Make one attempt of an atomic step, and roll it back if it fails."""
-    try:
-        with transaction.atomic(using=routing.current()), running_step(attempts.context()):
-            return body(), None
-    except ControlFlow:
-        raise
-    except BaseException as error:
-        return None, error
-    yield
+async def _drive_on_loop(call: StepCall) -> Any:
+    """Run an unrecorded async step. It sends no queries of its own, so it needs no thread."""
+    call.restart_clock()
+    operation, answer = call.run(), None
+    while True:
+        try:
+            turn = operation.send(answer)
+        except StopIteration as end:
+            result = end.value
+            break
+        answer = await (turn.body if isinstance(turn, AwaitAttempt) else asyncio.sleep(turn.seconds))
+    if isinstance(result, Raised):
+        raise result.error
+    return result
