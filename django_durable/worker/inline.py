@@ -36,9 +36,8 @@ from django_durable.runs import enqueue
 from django_durable.runs.checkpoints import Ending
 from django_durable.runs.results import DirectRecorder
 from django_durable.worker.services.heartbeat import Lease, Registration
-from django_durable.workflows.body import due_of
 from django_durable.workflows.calls.handle import Handle
-from django_durable.workflows.runner import DELAY_AFTER_CRASH, Runner
+from django_durable.workflows.runner import DELAY_AFTER_CRASH, Execution, Runner
 from django_durable.workflows.runtime.context import current
 from django_durable.workflows.runtime.fencing import guarded
 
@@ -208,7 +207,7 @@ def _execute(run: Run, using: str) -> None:
 @contextmanager
 def _deadline_kept(run: Run, using: str) -> Iterator[None]:
     """Cancel the run at its deadline with a timer, as there may be no worker to do it."""
-    due = due_of(run)
+    due = Execution(run).due
     if due is None:
         yield
         return

@@ -21,6 +21,8 @@ from django_durable.database import routing
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 
+ASYNC_SLOTS = 1000
+
 HANDED_ON = {
     "queues": "--queue",
     "exclude": "--exclude",
@@ -260,7 +262,7 @@ class WorkerOptions:
     queues: tuple[str, ...] = ()
     exclude: tuple[str, ...] = ()
     slots: int = 10
-    async_slots: int = 1000
+    async_slots: int = ASYNC_SLOTS
     poll_interval: float = 1.0
     shutdown_timeout: float = 25.0
     burst: bool = False

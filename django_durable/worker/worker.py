@@ -12,7 +12,6 @@
 from __future__ import annotations
 
 import logging
-import math
 import os
 import sys
 import time
@@ -41,12 +40,11 @@ from django_durable.worker.services.maintenance import (
     SyncSchedules,
 )
 from django_durable.worker.services.monitors import (
+    CheckOwnership,
     LeaveFrozenServer,
     ReportBlockedLoop,
-    ReportHeldSlots,
     ReportOldWorkers,
     ReportUnservedQueues,
-    StopLostRuns,
     Watchdog,
 )
 from django_durable.worker.services.poller import AdoptStrayRuns, Poller, WriteAndClaim
@@ -84,7 +82,7 @@ class WorkerThreads:
             self.using, wake=lambda: self._wake("poller", self.capacity_notices)
         )
         self.slots = self._slots()
-        self.held_slots = ReportHeldSlots(self.slots, self.using)
+        self.ownership = CheckOwnership(self.slots, self.using)
         self.heartbeat = self._heartbeat()
         self.served_queues = self._served_queues()
         self.suspects = Suspects(self.using, lambda: self.slots.owned, self._suspects_turned_away)
@@ -168,7 +166,7 @@ class WorkerThreads:
             self.releaser,
             self.using,
             async_slots=self.options.async_slots,
-            most=math.inf if self.options.max_tasks is None else self.options.max_tasks,
+            max_runs=self.options.max_tasks,
             on_slot_free=lambda: self.poller.slot_freed(),
             on_end=self._run_ended,
             on_superseded=lambda: self.stray_runs.search_soon(),
@@ -188,7 +186,7 @@ class WorkerThreads:
             self.options.heartbeat_file,
             on_change=self._wake_poller,
             on_worker_count=self._set_worker_count,
-            is_stuck=lambda: self.held_slots.are_all_held,
+            is_stuck=lambda: self.ownership.stuck_since is not None,
         )
 
     def _served_queues(self) -> ServedQueues:
@@ -209,8 +207,7 @@ class WorkerThreads:
             thread(
                 "heartbeat",
                 self.heartbeat,
-                StopLostRuns(self.slots.runner.executions, self.using),
-                self.held_slots,
+                self.ownership,
                 self.failover,
                 ReportBlockedLoop(self.slots.event_loop),
                 longest_pause=min(LONGEST_PAUSE, self.settings.lease / PAUSES_PER_LEASE),
@@ -336,7 +333,7 @@ class ExitCondition:
         changed either. The order of the reads matters: first the poll, then the count, then the owned runs.
         Each read catches what the previous one missed.
         """
-        last, taken = self.threads.poller.last_full_poll, self.threads.slots.counts.done["claimed"]
+        last, taken = self.threads.poller.last_full_poll, self.threads.slots.active.totals["claimed"]
         if not self.threads.is_drained or taken != self._taken:
             self._awaited_poll, self._taken = None, taken
         elif self._awaited_poll is None:
@@ -444,7 +441,7 @@ class Worker:
             logger.warning(message, self.options.poll_interval, lease, extra=_event("seldom"))
 
     def _close(self, seconds: float) -> None:
-        done = dict(self.threads.slots.counts.done)
+        done = dict(self.threads.slots.active.totals)
         given_back = done.pop("released", 0)
         counts = ", ".join(f"{count} {word}" for word, count in done.items()) or "nothing claimed"
         extra = _event("end", seconds=seconds, released=given_back, **done)

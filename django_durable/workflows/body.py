@@ -10,12 +10,11 @@ import asyncio
 import threading
 import time
 import traceback
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable
 from typing import Any
 
 from asgiref.sync import async_to_sync
 
-from django_durable.core.run import Run
 from django_durable.exceptions import ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import looked_up_at_once
@@ -27,144 +26,116 @@ from django_durable.workflows.runtime.tasks import tasks_as_branches
 from django_durable.workflows.runtime.threads import in_thread
 
 
-class Arguments:
-    """The arguments of a run, decoded on demand.
+class Body:
+    """One call of a workflow function. As a context manager, it decides how the call ends.
 
-    They may refer to the rows of a tenant, so they are decoded only after the run's context is restored. If
-    that fails, the exception is also kept in `error`, so that the caller can tell it from an error of the
-    body.
+    The arguments may refer to the rows of a tenant, so they are decoded only after the run's context is
+    restored. If that fails, the exception is kept in `argument_error`, to tell it from an error of the body.
     """
 
-    def __init__(self, run: Run, check: Callable[..., object] | None = None) -> None:
-        self._run = run
-        self._check = check
-        self.error: BaseException | None = None
+    __slots__ = ("argument_error", "context", "declaration")
 
-    def decode(self) -> Call:
-        return self._attempt(self._decode)
+    def __init__(self, context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
+        self.context = context
+        self.declaration = declaration
+        self.argument_error: BaseException | None = None
 
-    async def adecode(self) -> Call:
-        """Decode the arguments and fetch their model instances, which can't load lazily on an event loop."""
-        if serializer.is_plain_text(self._run.input, self._run.serialization):
-            return self.decode()
-        return await in_thread(lambda: self._attempt(self._decode_and_fetch))
+    def call(self) -> Any:
+        """Call the body on this thread and return its result."""
+        if self.declaration.is_async:
+            return async_to_sync(self.acall)()
+        run, thread_id = self.context.run, threading.get_ident()
+        with self, running_workflow(self.context), restored(run.headers, run.id):
+            args, kwargs = self._decode()
+            sync_bodies[thread_id] = run
+            try:
+                return self.declaration.function(*args, **kwargs)
+            except BaseException as error:
+                # Close the body's generators now. Outside the run, their final calls would not be recorded.
+                traceback.clear_frames(error.__traceback__)
+                raise
+            finally:
+                sync_bodies.pop(thread_id, None)
 
-    def _attempt(self, decode: Callable[[], Call]) -> Call:
-        try:
-            call = decode()
-            if self._check is not None:
-                self._check(*call)
-        except BaseException as error:
-            self.error = error
-            raise
-        return call
+    async def acall(self) -> Any:
+        """Call an async body on the running loop and return its result."""
+        context, run = self.context, self.context.run
+        with self, running_workflow(context), restored(run.headers, run.id):
+            is_plain = serializer.is_plain_text(run.input, run.serialization)
+            args, kwargs = self._decode() if is_plain else await in_thread(self._decode_and_fetch)
+            context.threads.add(threading.get_ident())
+            try:
+                with tasks_as_branches(context):
+                    body = self._await_body(args, kwargs)
+                    return await (body if context.due is None else _await_until(context.due, body, run.id))
+            finally:
+                context.is_over = True
+                # Cancel the branches that outlived the body. Tasks that made no durable call keep running, as
+                # they would on any event loop.
+                if context.numbering.has_tasks and (tasks := context.branches.that_called()):
+                    for task in tasks:
+                        task.cancel()
+                    await asyncio.wait(tasks)
+
+    def __enter__(self) -> None:
+        watch_connections()
+
+    def __exit__(self, kind: object, error: BaseException | None, _: object) -> None:
+        """Raise the error that ended the execution (`context.broken_by`), even if the body caught it.
+
+        If the body returned or is suspended for a sleep, its last checkpoint may not be committed yet. After
+        any other exception, wait for that commit.
+        """
+        context = self.context
+        if error is None:
+            refuse_to_end(context)
+            if context.broken_by is not None:
+                raise context.broken_by
+            return
+        if not (isinstance(error, Suspended) and error.wait.is_sleep):
+            context.await_checkpoints()
+        ending = context.broken_by or _unwrap_control_flow(error)
+        if ending is not error:
+            raise ending from None
 
     def _decode(self) -> Call:
-        return serializer.decode_call(self._run.input, self._run.serialization)
+        run = self.context.run
+        try:
+            args, kwargs = serializer.decode_call(run.input, run.serialization)
+            if not self.context.is_dry_run:
+                self.declaration.check_call(args, kwargs)
+        except BaseException as error:
+            self.argument_error = error
+            raise
+        return args, kwargs
 
     def _decode_and_fetch(self) -> Call:
+        """Decode the arguments and fetch their model instances, which can't load lazily on an event loop."""
         with looked_up_at_once():
             return self._decode()
 
-
-def due_of(run: Run) -> float | None:
-    """Convert the run's deadline from the database's clock to this process's monotonic clock."""
-    if run.deadline_us is None:
-        return None
-    return time.monotonic() + (run.deadline_us - run.started_us) / 1_000_000
-
-
-def call_body(context: WorkflowContext, declaration: WorkflowDeclaration, arguments: Arguments) -> Any:
-    """Call the body and return its result.
-
-    If the execution was ended by an error (`context.broken_by`), raise that error even if the body caught it.
-
-    When the body returns or is suspended for a sleep, its last checkpoint may not be committed yet. After any
-    other exception, this function waits for the commit.
-    """
-    if declaration.is_async:
-        return async_to_sync(acall_body)(context, declaration, arguments)
-    try:
-        with running_workflow(context), restored(context.run.headers, context.run.id):
-            value = _call_blocking(context.run, declaration, *arguments.decode())
-    except BaseException as error:
-        if not (isinstance(error, Suspended) and error.wait.is_sleep):
-            context.await_checkpoints()
-        meant = _meant(context, error)
-        if meant is error:
+    async def _await_body(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+        """Await the body. If it raises, close its async generators while they still belong to the run."""
+        try:
+            return await self.declaration.function(*args, **kwargs)
+        except BaseException as error:
+            before = set(self.context.branches.tasks)
+            traceback.clear_frames(error.__traceback__)
+            await asyncio.sleep(0)  # Let the loop start the tasks that close the generators, in order.
+            if closing := set(filter(_ends_a_generator, self.context.branches.tasks.keys() - before)):
+                await asyncio.wait(closing)
             raise
-        raise meant from None
-    refuse_to_end(context)
-    if context.broken_by is not None:
-        raise context.broken_by
-    return value
 
 
-async def acall_body(context: WorkflowContext, declaration: WorkflowDeclaration, arguments: Arguments) -> Any:
-    """Call an async body on the running loop, as `call_body` calls a sync one."""
-    try:
-        with running_workflow(context), restored(context.run.headers, context.run.id):
-            value = await _call_async(context, declaration, *await arguments.adecode())
-    except BaseException as error:
-        meant = _meant(context, error)
-        if meant is error:
-            raise
-        raise meant from None
-    refuse_to_end(context)
-    if context.broken_by is not None:
-        raise context.broken_by
-    return value
-
-
-def _call_blocking(
-    run: Run, declaration: WorkflowDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
-) -> Any:
-    watch_connections()
-    thread_id = threading.get_ident()
-    sync_bodies[thread_id] = run
-    try:
-        return declaration.function(*args, **kwargs)
-    except BaseException as error:
-        # Close the body's generators now. Outside the run, their final calls would not be recorded.
-        traceback.clear_frames(error.__traceback__)
-        raise
-    finally:
-        sync_bodies.pop(thread_id, None)
-
-
-def _meant(context: WorkflowContext, error: BaseException) -> BaseException:
-    """Return the error to raise for a body that ended with `error`.
-
-    The error that ended the execution takes precedence. A ControlFlow exception that is alone in an exception
-    group is unwrapped.
-    """
-    if context.broken_by is not None:
-        return context.broken_by
+def _unwrap_control_flow(error: BaseException) -> BaseException:
+    """Return the ControlFlow exception that is alone in an exception group, or else the error itself."""
     inner = error
     while isinstance(inner, BaseExceptionGroup) and len(inner.exceptions) == 1:
         inner = inner.exceptions[0]
     return inner if isinstance(inner, ControlFlow) else error
 
 
-async def _call_async(
-    context: WorkflowContext,
-    declaration: WorkflowDeclaration,
-    args: tuple[Any, ...],
-    kwargs: dict[str, Any],
-) -> Any:
-    watch_connections()
-    context.threads.add(threading.get_ident())
-    try:
-        with tasks_as_branches(context):
-            body = _call_and_end_generators(context, declaration, args, kwargs)
-            return await (body if context.due is None else _until(context.due, body, context.run.id))
-    finally:
-        context.is_over = True
-        if context.numbering.has_tasks:
-            await _end(context.branches.that_called())
-
-
-async def _until(due: float, body: Awaitable[Any], workflow_id: str) -> Any:
+async def _await_until(due: float, body: Awaitable[Any], workflow_id: str) -> Any:
     limit = asyncio.timeout(max(due - time.monotonic(), 0))
     try:
         async with limit:
@@ -175,31 +146,5 @@ async def _until(due: float, body: Awaitable[Any], workflow_id: str) -> Any:
         raise
 
 
-async def _call_and_end_generators(
-    context: WorkflowContext, declaration: WorkflowDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
-) -> Any:
-    try:
-        return await declaration.function(*args, **kwargs)
-    except BaseException as error:
-        before = set(context.branches.tasks)
-        traceback.clear_frames(error.__traceback__)
-        await asyncio.sleep(0)  # Let the loop start the tasks that close the generators, in order.
-        ends = {task for task in context.branches.tasks.keys() - before if _ends_a_generator(task)}
-        if ends:
-            await asyncio.wait(ends)
-        raise
-
-
 def _ends_a_generator(task: asyncio.Task[Any]) -> bool:
     return type(task.get_coro()).__name__ == "async_generator_athrow"
-
-
-async def _end(tasks: set[asyncio.Task[Any]]) -> None:
-    """Cancel the branches that outlived the body, and wait for them to finish.
-
-    Tasks that made no durable call aren't passed here. They keep running, as they would on any event loop.
-    """
-    for task in tasks:
-        task.cancel()
-    if tasks:
-        await asyncio.wait(tasks)

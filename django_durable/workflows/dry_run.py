@@ -28,9 +28,9 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, summary
 from django_durable.payloads.redaction import redacted_failure, redacts
-from django_durable.registry import WorkflowDeclaration, workflows
+from django_durable.registry import workflows
 from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt, StoredCheckpoint
-from django_durable.workflows.body import Arguments, call_body
+from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.calls.results import EndedRun
 from django_durable.workflows.replay.history import read_history
@@ -194,20 +194,19 @@ def replay(workflow_id: str, using: str) -> Replay:
             atomic_depth=depth(using),
             is_async=declaration.is_async,
         )
-        arguments = Arguments(context.run)
-        end = _end(context, declaration, arguments)
-    if arguments.error is not None:
-        raise arguments.error
+        body = Body(context, declaration)
+        end = _end(body)
+    if body.argument_error is not None:
+        raise body.argument_error
     divergence = _written(refusals, context) or _divergence(row, context, end)
     stopped_at = "" if context.stopped_at is None else str(context.stopped_at)
     count = sum(number > 0 for number in history)
     return Replay(workflow_id, row.name, count, min(context.calls, count), divergence, stopped_at)
 
 
-def _end(context: ReplayContext, declaration: WorkflowDeclaration, arguments: Arguments) -> End:
+def _end(body: Body) -> End:
     try:
-        value = call_body(context, declaration, arguments)
-        return End(serializer.encode(value, "the result", context.run.serialization))
+        return End(serializer.encode(body.call(), "the result", body.context.run.serialization))
     except BaseException as error:
         return End(error=error)
 

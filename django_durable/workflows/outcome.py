@@ -1,4 +1,4 @@
-"""Decides whether an error fails, cancels or defers its run.
+"""Turns the result or error of a body into an outcome: the run succeeds, fails, waits or is deferred.
 
 A worker that lacks a run's workflow, patch or serializer defers the run for other workers. Such runs keep
 their positions, which may be at the front of the queue, so their delays are spread out. Otherwise a worker
@@ -16,10 +16,22 @@ from datetime import timedelta
 from typing import Any
 
 from django_durable.core.options import duration
-from django_durable.core.run import Cancelled, Deferred, Failed, NoLongerOwned, Outcome, Run
-from django_durable.database.retry import retry_on_outage, transaction
+from django_durable.core.run import (
+    Cancelled,
+    Completed,
+    Deferred,
+    Failed,
+    NoLongerOwned,
+    Outcome,
+    Run,
+    Wait,
+    Waiting,
+)
+from django_durable.database.retry import is_outage, retry_on_outage, transaction, wait_for_database
+from django_durable.diagnostics.starvation import warn_of_starvation
 from django_durable.exceptions import (
     Cancel,
+    ContinuedAsNew,
     DeadlinePassed,
     Fail,
     InvalidOption,
@@ -27,7 +39,10 @@ from django_durable.exceptions import (
     PayloadTooLarge,
     Snooze,
     Superseded,
+    Suspended,
     UnexpectedStep,
+    UnknownPatch,
+    UnknownSerialization,
     UnknownWorkflow,
     WorkflowCancelled,
 )
@@ -38,6 +53,10 @@ from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.ownership import lock_own_run
 from django_durable.runs.restart import go_on
+from django_durable.runs.waits import SuspendResult, suspend
+from django_durable.workflows.body import Body
+from django_durable.workflows.calls.enqueues import mark_suspended
+from django_durable.workflows.calls.versioning import restart
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.guards import warn_once
 
@@ -57,27 +76,77 @@ SKIPPING = "Many runs of the unknown workflow %r are queued, so this worker stop
 logger = logging.getLogger("django_durable.worker")
 
 
-def outcome_of(error: BaseException, context: WorkflowContext, declaration: WorkflowDeclaration) -> Outcome:
+def conclude(body: Body, value: Any = None, error: BaseException | None = None) -> Outcome | None:
+    """Turn the body's value or error into an outcome. Return None if the body must be called again.
+
+    Raise if this worker lacks the run's code, or if a signal receiver rejects a suspension or a retry.
+    """
+    context, run = body.context, body.context.run
+    if error is None:
+        try:
+            return Completed(
+                serializer.encode(value, f"the result of workflow {run.name!r}", run.serialization)
+            )
+        except BaseException as unserializable:
+            error = unserializable
+    if error is body.argument_error:
+        return _reject_arguments(context, error)
+    if isinstance(error, Suspended):
+        mark_suspended(context)
+        return _suspend(run, error.wait, context.using)
+    if isinstance(error, UnknownPatch):
+        raise error
+    if isinstance(error, ContinuedAsNew):
+        return restart(run, error, context.using)
+    if context.lost_connections.wait(error):
+        return None
+    return _handle_error(error, context, body.declaration)
+
+
+def _reject_arguments(context: WorkflowContext, error: BaseException) -> Outcome | None:
+    """Fail a run whose arguments are unusable, unless an outage kept a model instance from loading."""
+    if isinstance(error, UnknownSerialization):
+        raise error
+    if not is_outage(error, context.using):
+        return Failed(serializer.encode_error(error), error)
+    wait_for_database(context.using)
+    return None
+
+
+def _suspend(run: Run, wait: Wait, using: str) -> Outcome | None:
+    if wait.is_sleep:
+        return Waiting(wait)
+    match retry_on_outage(lambda: suspend(run.fence, wait, using), using):
+        case SuspendResult.HAS_COME:
+            return None
+        case SuspendResult.SUPERSEDED:
+            return NoLongerOwned()
+    retry_on_outage(lambda: warn_of_starvation(run, wait.runs, using), using)
+    return Waiting(wait, is_written=True)
+
+
+def _handle_error(
+    error: BaseException, context: WorkflowContext, declaration: WorkflowDeclaration
+) -> Outcome:
     """Return the outcome for an error. Before a retry, drop the failed steps from the history."""
     origin = context.origin_of(error)
     try:
-        outcome = _judged(error, context.run, declaration, origin)
+        outcome = _classify(error, context.run, declaration, origin)
     except BaseException as fault:  # Inspecting the user's exception raised another one.
-        unreadable = _unreadable(error, fault)
-        return Failed(serializer.encode_error(unreadable), unreadable)
-    if isinstance(error, Snooze) and _only_replayed(context):
+        substitute = InvalidOption(
+            f"the body ended with {type_name(type(error))}, and inspecting that raised "
+            f"{type_name(type(fault))}; raise it with plain values"
+        ).with_traceback(error.__traceback__)
+        return Failed(serializer.encode_error(substitute), substitute)
+    # Warn if the execution made durable calls, and all of them were already recorded.
+    if isinstance(error, Snooze) and context.calls and context.numbering.last in context.history:
         warn_once(context.run, "snoozed_after_replay", SNOOZED_AFTER_REPLAY)
     if isinstance(outcome, Deferred) and outcome.failures and origin is not None:
-        return _retried(context, origin, outcome)
+        return _retry(context, origin, outcome)
     return outcome
 
 
-def _only_replayed(context: WorkflowContext) -> bool:
-    """Return whether the execution made durable calls and all of them were already recorded."""
-    return context.calls > 0 and context.numbering.last in context.history
-
-
-def _judged(
+def _classify(
     error: BaseException, run: Run, declaration: WorkflowDeclaration, origin: FailureOrigin | None
 ) -> Outcome:
     match error:
@@ -86,20 +155,20 @@ def _judged(
         case DeadlinePassed():
             return Cancelled(serializer.encode_error(WorkflowCancelled(run.id, DEADLINE)))
         case Snooze():
-            return _snoozed(error.delay)
+            return _snooze(error.delay)
         case Cancel():
             return Cancelled(serializer.encode_error(WorkflowCancelled(run.id, error.reason)))
         case Fail() | UnexpectedStep() | NotSerializable() | PayloadTooLarge():
-            return Failed(_encoded(error, origin), error)
+            return Failed(_encode(error, origin), error)
     failures = run.attempt + 1
     if failures < run.max_attempts and declaration.retries.allows(error):
         return Deferred(
-            declaration.retries.delay(failures, error), failures=1, error=_encoded(error, origin), cause=error
+            declaration.retries.delay(failures, error), failures=1, error=_encode(error, origin), cause=error
         )
-    return Failed(_encoded(error, origin), error)
+    return Failed(_encode(error, origin), error)
 
 
-def _snoozed(delay: Any) -> Outcome:
+def _snooze(delay: Any) -> Outcome:
     try:
         length = duration("the delay of Snooze", delay)
         if length is None:
@@ -109,33 +178,24 @@ def _snoozed(delay: Any) -> Outcome:
     return Deferred(length.total_seconds(), forgiven=1)
 
 
-def _encoded(error: BaseException, origin: FailureOrigin | None) -> str:
+def _encode(error: BaseException, origin: FailureOrigin | None) -> str:
     return serializer.encode_error(error, None if origin is None else {"origin": origin.written()})
 
 
-def _unreadable(error: BaseException, fault: BaseException) -> InvalidOption:
-    """Build a substitute for an error that cannot be inspected, with only its type and traceback."""
-    explained = InvalidOption(
-        f"the body ended with {type_name(type(error))}, and inspecting that raised "
-        f"{type_name(type(fault))}; raise it with plain values"
-    )
-    return explained.with_traceback(error.__traceback__)
-
-
-def _retried(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -> Outcome:
+def _retry(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -> Outcome:
     """Drop the failed steps before the run is deferred.
 
     If the worker crashes in between, the steps are repeated, just as they would be by the retry.
     """
     delay = timedelta(seconds=retry.seconds)
     try:
-        retry_on_outage(lambda: _drop(context, origin, delay), context.using)
+        retry_on_outage(lambda: _drop_steps(context, origin, delay), context.using)
     except Superseded:
         return NoLongerOwned()
     return retry
 
 
-def _drop(context: WorkflowContext, origin: FailureOrigin, delay: timedelta) -> None:
+def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: timedelta) -> None:
     with transaction(context.using):
         server, _ = lock_own_run(context.fence, context.using)
         go_on({context.run.id: origin}, context.using, delay=delay)

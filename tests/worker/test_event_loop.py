@@ -7,7 +7,6 @@ import socket
 import threading
 import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from contextvars import ContextVar
 
 import pytest
@@ -17,11 +16,10 @@ from django.db import connection, transaction
 from django_durable import Status, control, step, workflow
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.models import WorkflowStatus
-from django_durable.worker.pool.event_loop import AsyncRuns, EventLoop
+from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread
-from django_durable.worker.services.monitors import ReportBlockedLoop, StopLostRuns
-from django_durable.worker.services.writer import ResultWriter
-from django_durable.workflows.runner import Execution, Runner
+from django_durable.worker.services.monitors import CheckOwnership, ReportBlockedLoop
+from django_durable.worker.services.writer import Releaser, ResultWriter
 from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -39,14 +37,17 @@ class Worker:
         self.job_thread.start()
         self.ended = threading.Condition()
         self.outcomes = []
-        self.loop = EventLoop("default", database_threads=2)
-        self.runner = Runner(self.recorder, "default", self.loop.await_step)
-        self.runs = AsyncRuns(self.runner, self.loop)
+        self.slots = Slots(1, self.recorder, Releaser("default"), "default", on_end=self.note)
+        self.loop = self.slots.event_loop
 
-    def note(self, execution, held):
+    def note(self, run, outcome):
         with self.ended:
-            self.outcomes.append((execution.run.id, execution.outcome, held))
+            self.outcomes.append(outcome)
             self.ended.notify_all()
+
+    def stop(self):
+        for execution in self.slots.active.copy():
+            execution.stop()
 
     def claim(self, *handles):
         claimed = claim_ready(len(handles))
@@ -57,7 +58,7 @@ class Worker:
         """Claim and begin these runs."""
         claimed = self.claim(*handles)
         for run in claimed:
-            self.runs.submit(Execution(run, self.note))
+            self.slots.submit(run)
         return claimed
 
     def run(self, *handles):
@@ -71,12 +72,14 @@ class Worker:
             assert self.ended.wait_for(lambda: len(self.outcomes) >= count, LONGEST)
 
     def close(self):
-        assert self.runs.join(time.monotonic() + LONGEST)
+        self.slots.close()
+        assert self.slots.join(time.monotonic() + LONGEST)
         assert self.job_thread.stop(LONGEST)
 
 
 @pytest.fixture
-def worker() -> Iterator[Worker]:
+def worker(monkeypatch) -> Iterator[Worker]:
+    monkeypatch.setattr("django_durable.worker.pool.event_loop.DATABASE_THREADS", 2)
     worker = Worker()
     yield worker
     worker.close()
@@ -183,13 +186,13 @@ def test_a_body_that_is_stopped_ends_in_its_finally_and_records_nothing_more(wor
             await note("a step")
 
     handle = waits.enqueue()
-    runs = worker.start(handle)
+    worker.start(handle)
     assert entered.wait(LONGEST)
     control.cancel([handle.id])
-    worker.runner.executions.stop(run.fence for run in runs)
+    worker.stop()
     worker.await_ends(1)
     assert seen == ["cancelled"]
-    assert (handle.status, worker.outcomes[0][2]) == (Status.CANCELLED, False)
+    assert (handle.status, worker.slots.active.totals["superseded"]) == (Status.CANCELLED, 1)
 
 
 def test_a_run_that_is_still_running_when_the_worker_ends_is_not_settled(worker):
@@ -206,7 +209,7 @@ def test_a_run_that_is_still_running_when_the_worker_ends_is_not_settled(worker)
     handle = waits.enqueue()
     worker.start(handle)
     assert entered.wait(LONGEST)
-    assert worker.runs.join(time.monotonic())
+    assert worker.slots.join(time.monotonic())
     assert (handle.status, ended) == (Status.PENDING, [True])
 
 
@@ -222,7 +225,7 @@ def test_a_run_that_was_cancelled_is_stopped_where_it_awaits(worker):
             seen.append("cancelled")
             raise
 
-    watch = StopLostRuns(worker.runner.executions, "default")
+    watch = CheckOwnership(worker.slots, "default")
     cancelled, goes_on = waits.enqueue(), waits.enqueue()
     for handle in (cancelled, goes_on):
         entered.clear()
@@ -233,7 +236,7 @@ def test_a_run_that_was_cancelled_is_stopped_where_it_awaits(worker):
     watch.tick()
     worker.await_ends(1)
     assert seen == ["cancelled"]
-    assert [run.workflow_id for run in worker.runner.executions.fences] == [goes_on.id]
+    assert [run.id for run in worker.slots.owned] == [goes_on.id]
     control.cancel([goes_on.id])
     watch.tick()
 
@@ -247,7 +250,7 @@ def test_the_check_for_lost_runs_makes_no_query_for_runs_that_just_started(worke
         while not let_go.is_set():
             await asyncio.sleep(0.01)
 
-    watch = StopLostRuns(worker.runner.executions, "default")
+    watch = CheckOwnership(worker.slots, "default")
     worker.start(waits.enqueue(), waits.enqueue())
     assert begun.wait(LONGEST)
     for questions in (0, 1):
@@ -292,8 +295,7 @@ def test_async_steps_of_a_blocking_body_run_on_the_same_loop(worker):
         return [where(), where()]
 
     handle = blocking.enqueue()
-    (run,) = worker.claim(handle)
-    worker.runner.execute(Execution(run, worker.note))
+    worker.start(handle)
     worker.await_ends(1)
     assert handle.result() == [worker.loop.thread_id] * 2
 
@@ -314,13 +316,10 @@ def test_a_sync_body_is_stopped_when_its_run_is_lost_during_an_async_step(worker
     def blocking():
         waits()
 
-    (run,) = worker.claim(blocking.enqueue())
-    slot = threading.Thread(target=worker.runner.run, args=(run,))
-    slot.start()
+    worker.start(blocking.enqueue())
     assert entered.wait(LONGEST)
-    worker.runner.executions.stop([run.fence])
-    slot.join(LONGEST)
-    assert not slot.is_alive()
+    worker.stop()
+    worker.await_ends(1)
     worker.loop.submit(asyncio.sleep(0)).result(LONGEST)
     assert seen == ["cancelled"]
 
@@ -369,15 +368,8 @@ def test_a_cancel_reaches_a_step_that_the_body_does_not_await_itself(worker, kin
 
         async_to_sync(awaits)()
 
-    is_async = kind.startswith("task")
-    (run,) = worker.claim((in_a_task if is_async else in_a_sync_body).enqueue())
-    execution = Execution(run, worker.note)
-    with ThreadPoolExecutor() as slot:
-        if is_async:
-            worker.runs.submit(execution)
-        else:
-            slot.submit(worker.runner.execute, execution)
-        assert entered.wait(LONGEST)
-        execution.stop()
-        assert left.wait(LONGEST)
-        worker.await_ends(1)
+    worker.start((in_a_task if kind.startswith("task") else in_a_sync_body).enqueue())
+    assert entered.wait(LONGEST)
+    worker.stop()
+    assert left.wait(LONGEST)
+    worker.await_ends(1)

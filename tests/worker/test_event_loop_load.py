@@ -47,7 +47,7 @@ def loop(monkeypatch):
     loop = Loop()
     monkeypatch.setattr(event_loop_load, "time", loop)
     monkeypatch.setattr(event_loop_load, "asyncio", loop)
-    loop.load = LoopLoad(loop.runs, lambda: loop.wakes.append(loop.load.capacity))
+    loop.load = LoopLoad(loop.runs.__len__, lambda: loop.wakes.append(loop.load.capacity))
     loop.load.watch()
     return loop
 
@@ -103,7 +103,7 @@ def test_a_full_loop_holds_back_only_queues_without_sync_runs(monkeypatch):
     waits.enqueue()
     watch.tick()
     assert watch.taken == ["default"]
-    assert (watch.pool.capacity("default"), watch.pool.capacity("sync")) == (0, 4)
+    assert (watch.pool.capacity("default"), watch.pool.capacity("sync")) == (0, 5)
 
 
 def test_a_busy_loop_takes_larger_batches_only_while_its_runs_are_short(loop):

@@ -11,7 +11,7 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.core.run import Run
+from django_durable.core.run import Completed, Run
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker.pool.slots import Slots
@@ -40,17 +40,44 @@ class Lease:
     executor: UUID | None = None
 
 
+class StillThreads:
+    """Holds the executions that a thread pool was given. Those beyond its size are waiting for a thread."""
+
+    def __init__(self, size: int) -> None:
+        self.size = size
+        self.executions = []
+
+    def __len__(self) -> int:
+        return len(self.executions[self.size :])
+
+    def add(self, *executions: Execution) -> bool:
+        self.executions += executions
+        return True
+
+    def take_back(self) -> list[Execution]:
+        self.executions, waiting = self.executions[: self.size], self.executions[self.size :]
+        return waiting
+
+    def close(self) -> None:
+        pass
+
+
 class StillPool(Slots):
     """Slots that are taken and never run anything, until they are told that it ended."""
 
-    def submit(self, *runs: Run) -> bool:
-        if not self._is_open:
-            return False
-        self.counts.note_claimed(runs)
-        for execution in map(Execution, runs):
-            self._owned[execution] = execution.run
-            self._busy.add(execution)
-        return True
+    def __init__(self, *args: object) -> None:
+        super().__init__(*args)
+        self.threads = self._threads = StillThreads(self.sync_slots)
+        self.event_loop.call = lambda function: None
+
+    def _read_histories(self, ids: list[str]) -> dict:
+        return {}
+
+    def end_body(self, execution: Execution) -> None:
+        self.threads.executions.remove(execution)
+        self.active.move(execution, "sync ended")
+        self.ended += 1
+        execution.outcome = Completed("1")
 
     def end(self, run: Run) -> None:
         """As the row says it: the run is over, its slot and limits are free."""
@@ -61,9 +88,9 @@ class StillPool(Slots):
             claim_seq=None,
             completed_at=Now(),
         )
-        (execution,) = [each for each in self._busy if each.fence == run.fence]
-        self._busy.remove(execution)
-        self._end(execution, "succeeded")
+        (execution,) = [each for each in self.threads.executions if each.fence == run.fence]
+        self.end_body(execution)
+        execution.written(True)
 
     @property
     def taken(self) -> list[str]:
@@ -124,7 +151,7 @@ def test_a_freed_slot_wakes_the_poller_and_is_filled():
     assert watch.wakes == 1
     watch.tick()
     assert len(watch.taken) == 1
-    assert watch.pool.counts.done["claimed"] == 2
+    assert watch.pool.active.totals["claimed"] == 2
 
 
 def test_a_freed_slot_does_not_wake_a_poller_that_already_has_free_slots():
@@ -355,7 +382,7 @@ def test_a_run_that_ends_in_this_worker_frees_its_place_for_the_next_claim_at_on
     assert watch.wakes == 1
     watch.tick()
     assert len(watch.taken) == 1
-    assert watch.pool.counts.done["claimed"] == 2
+    assert watch.pool.active.totals["claimed"] == 2
 
 
 def test_the_poller_claims_no_more_than_worker_concurrency_until_a_run_ends():
@@ -367,7 +394,7 @@ def test_the_poller_claims_no_more_than_worker_concurrency_until_a_run_ends():
     assert len(watch.taken) == 1
     watch.pool.end(watch.pool.owned[0])
     watch.tick()
-    assert watch.pool.counts.done["claimed"] == 2
+    assert watch.pool.active.totals["claimed"] == 2
 
 
 def test_a_waiting_run_is_claimed_when_it_wakes(clock):

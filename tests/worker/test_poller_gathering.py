@@ -7,7 +7,6 @@ import math
 import pytest
 
 from django_durable import Status
-from django_durable.core.run import Completed, Run
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint, Ending
 from django_durable.worker.pool.slots import LONGEST_AHEAD, STALLED
@@ -40,11 +39,9 @@ class Full(Watch):
         return self.write_and_claim.tick()
 
     def end(self, count: int) -> None:
-        for execution in [each for each in self.pool._owned if each in self.pool._busy][:count]:
-            self.pool._busy.remove(execution)
-            self.pool.ended += 1
-            then = lambda held, ended=execution: self.pool._end(ended, "succeeded")  # noqa: E731
-            self.recorder.end(Ending(execution.fence, Completed("1")), then)
+        for execution in self.pool.threads.executions[:count]:
+            self.pool.end_body(execution)
+            self.recorder.end(Ending(execution.fence, execution.outcome), execution.written)
 
 
 @pytest.fixture
@@ -103,16 +100,6 @@ def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full,
 def given_back(full, monkeypatch, clock):
     """Runs are claimed ahead and wait for a slot; those that are released come here."""
     given_back = []
-    submit = full.pool.submit
-
-    def wait_where_slots_are_taken(*runs: Run) -> bool:
-        for run in runs:
-            submit(run)
-            if len(full.pool.busy) > SLOTS:
-                full.pool._threads._waiting.append(list(full.pool._owned)[-1])
-        return True
-
-    monkeypatch.setattr(full.pool, "submit", wait_where_slots_are_taken)
     monkeypatch.setattr(full.pool.releaser, "hand_over", given_back.extend)
     ahead(full, monkeypatch, clock)
     assert full.pool.unstarted

@@ -15,7 +15,7 @@ from django.db import connection, connections, transaction
 from django.utils import timezone, translation
 from psycopg import IsolationLevel
 
-from django_durable import Snooze, Status, workflow
+from django_durable import Snooze, Status, control, sleep, step, workflow, workflow_id
 from django_durable.core.run import Run
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
@@ -116,12 +116,16 @@ def test_slots_are_taken_before_a_body_begins_and_free_when_it_ends(house):
     for run in claim(2):
         house.pool.submit(run)
     assert house.pool.free_slots == 0
-    assert house.pool.counts.in_queue("default") == 2
+    assert house.pool.active.in_queue("default") == 2
     gate.await_entries(2)
     gate.opened.set()
     house.await_idle()
-    assert house.pool.counts.in_queue("default") == 0
-    assert house.pool.counts.done == {"claimed": 2, "succeeded": 2}
+    assert house.pool.active.in_queue("default") == 0
+    assert house.pool.active.totals == {"claimed": 2, "succeeded": 2}
+
+
+def cancel_itself() -> None:
+    step(name="test.pool.cancel")(lambda: len(control.cancel([workflow_id()])))()
 
 
 def snooze() -> None:
@@ -144,11 +148,17 @@ def own() -> None:
     raise Own
 
 
+def test_each_outcome_is_counted_under_its_label(house):
+    house.run(lambda: None, lambda: 1 / 0, snooze, lambda: sleep(60), cancel_itself)
+    labels = ["succeeded", "failed", "deferred", "suspended", "superseded"]
+    assert house.pool.active.totals == {"claimed": 5, **dict.fromkeys(labels, 1)}
+
+
 @pytest.mark.parametrize("body", [snooze, leave, interrupt, own, lambda: 1 / 0, lambda: object()])
 def test_a_slot_is_freed_for_the_next_run_however_its_body_ends(house, body):
     _, second = house.run(body, lambda: "fine")
     assert second == Status.SUCCESS
-    assert house.pool.counts.in_queue("default") == 0
+    assert house.pool.active.in_queue("default") == 0
     assert house.pool.free_slots == 1
     assert len([thread for thread in threading.enumerate() if thread.name.startswith("durable-slot")]) == 1
 
@@ -357,7 +367,7 @@ def test_closed_slots_start_nothing_and_return_their_unstarted_runs(house):
     assert house.pool.owned == [first]
     gate.opened.set()
     house.await_idle()
-    assert house.pool.counts.done == {"claimed": 2, "released": 1, "succeeded": 1}
+    assert house.pool.active.totals == {"claimed": 2, "released": 1, "succeeded": 1}
 
 
 def test_outcomes_that_cannot_be_written_hold_back_further_claims():
@@ -403,7 +413,7 @@ class TestNoThreadLeft:
         echo.enqueue_many([((number,), {}) for number in range(4)])
         assert all(house.pool.submit(run) for run in claim(4))
         house.await_idle()
-        assert house.pool.counts.done["succeeded"] == 4
+        assert house.pool.active.totals["succeeded"] == 4
 
     def test_a_run_is_refused_if_no_thread_can_be_started(self, house):
         house, started = house

@@ -8,11 +8,17 @@ import pytest
 
 from django_durable import control
 from django_durable.models import Executor, Queue
-from django_durable.worker.services.monitors import ReportHeldSlots, ReportUnservedQueues
+from django_durable.worker.services.monitors import SLOT_STUCK_AFTER, CheckOwnership, ReportUnservedQueues
 from tests.factories import ExecutorFactory, QueueFactory
+from tests.still_clock import StillClock
 from tests.worker.test_poller import Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture
+def clock(monkeypatch) -> StillClock:
+    return StillClock(monkeypatch, "worker.services.monitors")
 
 
 @pytest.fixture
@@ -20,37 +26,43 @@ def watch() -> Watch:
     ready(2)
     watch = Watch(slots=2)
     watch.tick()
+    for execution in watch.pool.active.copy():
+        execution.started_at = 0.0
     return watch
 
 
-def test_a_cancelled_run_whose_body_goes_on_is_named_once(watch, caplog):
-    held = ReportHeldSlots(watch.pool, "default")
-    held.tick()
+def test_a_cancelled_run_whose_body_keeps_running_is_logged_once(watch, clock, caplog):
+    check = CheckOwnership(watch.pool, "default")
+    check.tick()
     lost = watch.pool.owned[0]
     control.cancel([lost.id])
-    for _ in range(3):
-        held.tick()
+    check.tick()
+    assert not caplog.records
+    for _ in range(2):
+        clock.now += 2 * SLOT_STUCK_AFTER
+        check.tick()
     (record,) = caplog.records
     assert (record.event, record.workflow_id, record.held) == ("slot_held", lost.id, 1)
-    assert not held.are_all_held
+    assert check.stuck_since is None
 
 
-def test_the_worker_reports_when_cancelled_runs_hold_all_its_slots(watch, caplog):
-    held = ReportHeldSlots(watch.pool, "default")
-    held.tick()
+def test_the_worker_reports_when_cancelled_runs_hold_all_its_slots(watch, clock, caplog):
+    check = CheckOwnership(watch.pool, "default")
+    check.tick()
     control.cancel([run.id for run in watch.pool.owned])
-    held.tick()
-    assert held.are_all_held
+    for _ in range(3):
+        check.tick()
+        clock.now += 2 * SLOT_STUCK_AFTER
+    assert check.stuck_since is not None
     assert [record.event for record in caplog.records].count("all_slots_held") == 1
-    for run in watch.pool.owned:
-        watch.pool.end(run)
-    held.tick()
-    assert not held.are_all_held
+    watch.pool.end(watch.pool.owned[0])
+    check.tick()
+    assert check.stuck_since is None
 
 
-def test_the_check_for_held_slots_makes_no_query_if_no_run_has_lasted_long(watch, django_assert_num_queries):
+def test_the_ownership_check_makes_no_query_if_no_run_has_lasted_long(watch, django_assert_num_queries):
     with django_assert_num_queries(0):
-        ReportHeldSlots(watch.pool, "default").tick()
+        CheckOwnership(watch.pool, "default").tick()
 
 
 def test_a_worker_that_has_not_registered_yet_reports_no_queue_as_unserved(caplog):

@@ -23,9 +23,9 @@ from django_durable.worker.services.poller import FullPoll
 from django_durable.worker.services.timing import LISTENING_INTERVAL
 from django_durable.worker.signals import StopRequests
 from django_durable.worker.worker import Worker, resident_megabytes
+from django_durable.workflows.runner import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.lifecycle.workers import until
-from tests.races.executions import running
 from tests.testapp.workflows import echo, two_steps
 from tests.worker_jobs import claim_ready
 
@@ -69,14 +69,15 @@ def test_a_burst_executes_the_runs_that_its_runs_enqueue():
 
 def test_a_burst_polls_again_after_a_run_started_and_ended_between_two_checks():
     supervisor = Worker(WorkerOptions(using="default", burst=True), StopRequests())
-    poller, counts = supervisor.threads.poller, supervisor.threads.slots.counts
-    run = running()
+    poller, active = supervisor.threads.poller, supervisor.threads.slots.active
+    echo.enqueue(1)
+    execution = Execution(*claim_ready(1))
     assert not supervisor.exit_condition.is_met()
-    counts.note_claimed([run])
+    active.add([execution], "sync")
     poller.last_full_poll = FullPoll(
         1, found=False
     )  # it looked while the run was about to put another in line
-    counts.note_ended(run, "succeeded")
+    active.remove(execution, "succeeded")
     assert not supervisor.exit_condition.is_met()
     assert not supervisor.exit_condition.is_met()
     poller.last_full_poll = FullPoll(2, found=False)

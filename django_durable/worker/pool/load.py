@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 import math
 import time
-from collections.abc import Callable, Sized
+from collections.abc import Callable
 
 THROUGHPUT_SAMPLE = 0.1  # minimum seconds per sample, because runs end in batches
 ENOUGH = 100  # While the rate is unknown, a sample ends early after this many runs.
@@ -50,10 +50,10 @@ class Throughput:
 
 
 class LoopLoad:
-    """Limits how many `runs` a loop has, and calls `on_capacity` when it can take more."""
+    """Limits how many runs a loop has, and calls `on_capacity` when it can take more."""
 
-    def __init__(self, runs: Sized, on_capacity: Callable[[], None]) -> None:
-        self._runs = runs
+    def __init__(self, count_runs: Callable[[], int], on_capacity: Callable[[], None]) -> None:
+        self._count_runs = count_runs
         self._on_capacity = on_capacity
         self.ended = 0  # how many bodies have ended on the loop
         self._throughput = Throughput()
@@ -64,7 +64,7 @@ class LoopLoad:
 
     @property
     def capacity(self) -> int:
-        count = len(self._runs)
+        count = self._count_runs()
         least = FEWEST_RUNS + int(self._throughput.per_second * BRIEF)
         return max(min(least - count, LARGEST_BATCH), min(self._allowed - count, RUNS_PER_IDLE_SAMPLE), 0)
 
@@ -85,7 +85,7 @@ class LoopLoad:
         self._passed = self._passed * weight + now - began
         self._sampled_at, self._is_sampling = now, False
         spare = 1 - self._worked / (BUSY * self._passed)
-        self._allowed = len(self._runs) + math.ceil(RUNS_PER_IDLE_SAMPLE * spare) if spare > 0 else 0
+        self._allowed = self._count_runs() + math.ceil(RUNS_PER_IDLE_SAMPLE * spare) if spare > 0 else 0
         if self.capacity:
             self._on_capacity()
         self.watch()

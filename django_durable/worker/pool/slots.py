@@ -7,8 +7,9 @@ import math
 import threading
 import time
 from collections import Counter
-from collections.abc import Callable, Collection, Sequence
-from typing import TYPE_CHECKING
+from collections.abc import Callable
+from functools import partial
+from typing import TYPE_CHECKING, Literal
 
 from django.db import Error
 
@@ -17,29 +18,28 @@ from django_durable.core.run import (
     Completed,
     Deferred,
     Failed,
-    Fence,
     Outcome,
     Parked,
     Run,
     Waiting,
 )
-from django_durable.exceptions import UnknownWorkflow
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import Recorder, StoredCheckpoint
+from django_durable.runs.checkpoints import Recorder
 from django_durable.runs.headers import default_context
+from django_durable.worker.options import ASYNC_SLOTS
 from django_durable.worker.pool.connections import leave_clean, refresh
-from django_durable.worker.pool.event_loop import AsyncRuns, EventLoop
-from django_durable.worker.pool.load import Throughput
-from django_durable.worker.pool.threads import SlotThreads
+from django_durable.worker.pool.event_loop import EventLoop
+from django_durable.worker.pool.load import LoopLoad, Throughput
+from django_durable.worker.pool.threads import ThreadPool
 from django_durable.workflows.replay.history import read_short_histories
-from django_durable.workflows.runner import Execution, Runner
+from django_durable.workflows.runner import Execution, History, Runner
 
 if TYPE_CHECKING:
     from django_durable.worker.services.writer import Releaser
-CACHE_SECONDS = 60.0  # seconds for which a queue is expected to have more runs of the same kind
-BOTH = (True, False)
 
-WORDS: dict[type, str] = {
+CACHE_SECONDS = 60.0  # seconds for which a queue is expected to have more runs of the same kind
+
+LABELS: dict[type, str] = {  # how the worker's last log line counts each outcome
     Completed: "succeeded",
     Failed: "failed",
     Cancelled: "cancelled",
@@ -47,8 +47,6 @@ WORDS: dict[type, str] = {
     Deferred: "deferred",
     Waiting: "suspended",
 }
-
-ASYNC_SLOTS = 1000
 
 BATCH = 0.06  # seconds of work that a single claim takes ahead of the free slots
 LARGEST_BATCH = 400
@@ -60,66 +58,61 @@ LONGEST_AHEAD = 0.5
 logger = logging.getLogger("django_durable.worker")
 
 
-class AsyncQueues:
-    """Tracks which kinds of runs each queue has had: True for async, False for sync.
-
-    A queue that hasn't been seen yet may have both.
-    """
-
-    def __init__(self) -> None:
-        self._seen: dict[str, dict[bool, float]] = {}
-
-    def note(self, queue: str, is_async: bool) -> None:
-        """Record that a run of this kind was claimed from the queue."""
-        self._seen.setdefault(queue, {})[is_async] = time.monotonic()
-
-    def of(self, queue: str) -> Collection[bool]:
-        seen = self._seen.get(queue)
-        if seen is None:
-            return BOTH
-        if len(seen) > 1:
-            latest = max(seen.values())
-            for kind in [kind for kind, instant in seen.items() if latest - instant > CACHE_SECONDS]:
-                del seen[kind]
-        return tuple(seen)
+# A sync run takes a slot from its claim until its body ends. An async run keeps its slot until its outcome is
+# written.
+State = Literal["sync", "sync ended", "async", "async ended"]
 
 
-def is_async(workflow: str) -> bool:
-    try:
-        return workflows.get(workflow).is_async
-    except UnknownWorkflow:
-        return False  # The run will be deferred without being executed.
-
-
-class RunCounts:
-    """Thread-safe run counters. A queue's count may briefly be too high, but is never too low."""
+class ActiveRuns:
+    """The executions whose outcome hasn't been written yet, each with its state. Thread-safe."""
 
     def __init__(self) -> None:
-        self.done: Counter[str] = Counter()
-        self._queues: Counter[str] = Counter()
+        self.in_state: Counter[State] = Counter()
+        self.totals: Counter[str] = Counter()  # how many runs were claimed, and how they ended
+        self._in_queue: Counter[str] = Counter()
+        self._states: dict[Execution, State] = {}
         self._lock = threading.Lock()
 
-    def note_claimed(self, runs: Sequence[Run]) -> None:
-        with self._lock:
-            self._queues.update([run.queue for run in runs])
-            self.done["claimed"] += len(runs)
+    def __len__(self) -> int:
+        return len(self._states)
 
-    def note_ended(self, run: Run, what_became: str) -> None:
-        with self._lock:
-            self._queues[run.queue] -= 1
-            self.done[what_became] += 1
+    def __contains__(self, execution: Execution) -> bool:
+        return execution in self._states
 
     def in_queue(self, queue: str) -> int:
-        return self._queues[queue]
+        return self._in_queue[queue]
 
+    def copy(self) -> dict[Execution, State]:
+        return self._states.copy()
 
-def word_for(outcome: Outcome, held: bool) -> str:
-    """Return the word under which the worker's last log line counts this outcome."""
-    return WORDS[type(outcome)] if held else "superseded"
+    def add(self, executions: list[Execution], state: State) -> None:
+        with self._lock:
+            self.in_state[state] += len(executions)
+            self._in_queue.update([execution.run.queue for execution in executions])
+            self.totals["claimed"] += len(executions)
+            self._states.update(dict.fromkeys(executions, state))
+
+    def move(self, execution: Execution, state: State) -> None:
+        """Change the state of an execution, unless it has already been removed."""
+        with self._lock:
+            if execution in self._states:
+                self.in_state[state] += 1
+                self.in_state[self._states[execution]] -= 1
+                self._states[execution] = state
+
+    def remove(self, execution: Execution, label: str) -> bool:
+        """Remove an execution and count it under `label`. Return False if it has already been removed."""
+        with self._lock:
+            if execution not in self._states:
+                return False
+            self.totals[label] += 1
+            self._in_queue[execution.run.queue] -= 1
+            self.in_state[self._states.pop(execution)] -= 1
+            return True
 
 
 class Slots:
-    """Executes up to `sync_slots` sync and `async_slots` async runs at a time, and `most` in total."""
+    """Executes up to `sync_slots` sync and `async_slots` async runs at a time, and `max_runs` in total."""
 
     def __init__(
         self,
@@ -129,59 +122,78 @@ class Slots:
         using: str,
         *,
         async_slots: int = ASYNC_SLOTS,
-        most: float = math.inf,
+        max_runs: int | None = None,
         on_slot_free: Callable[[], None] = lambda: None,
         on_end: Callable[[Run, Outcome | None], None] = lambda run, outcome: None,
         on_superseded: Callable[[], None] = lambda: None,
     ) -> None:
         self.sync_slots = sync_slots
         self.async_slots = async_slots
-        self.most = most
-        self.counts = RunCounts()
+        self.max_runs = max_runs
+        self.active = self.counts = ActiveRuns()
         self.ended = 0  # approximate number of sync bodies that have ended
         self.releaser = releaser
         self.on_slot_free = on_slot_free
         self.on_end = on_end
         self.on_superseded = on_superseded
-        self._defaults = default_context(using)
         self.event_loop = EventLoop(using)
         self.runner = Runner(recorder, using, self.event_loop.await_step)
-        self._async_runs = AsyncRuns(self.runner, self.event_loop, on_slot_free)
-        self._async_owned: set[Execution] = set()
-        self._async_queues = AsyncQueues()
-        self._threads = SlotThreads(sync_slots, self._occupy)
-        self._busy: set[Execution] = set()
-        self._owned: dict[Execution, Run] = {}
+        self._defaults = default_context(using)
+        self._load = LoopLoad(lambda: self.active.in_state["async"], on_slot_free)
+        # For each queue, when it last had a sync run (False) and an async run (True).
+        self._kinds: dict[str, dict[bool, float]] = {}
+        self._threads = ThreadPool("slot", sync_slots, self._execute)
         self._lock = threading.Lock()
         self._is_open = True
 
     @property
     def free_slots(self) -> int:
         """The number of free sync slots. Each unwritten outcome beyond `sync_slots` takes one."""
-        return self._at_most(self.sync_slots - len(self._busy) - max(0, self.unwritten - self.sync_slots))
+        count = self.active.in_state
+        return self._limit(self.sync_slots - count["sync"] - max(0, count["sync ended"] - self.sync_slots))
 
     @property
     def free_async_slots(self) -> int:
-        """The number of free async slots. An async run keeps its slot until its outcome is written."""
-        return self._at_most(self.async_slots - len(self._async_owned))
+        count = self.active.in_state
+        return self._limit(self.async_slots - count["async"] - count["async ended"])
+
+    @property
+    def unstarted(self) -> int:
+        """The number of sync runs that are waiting for a thread."""
+        return len(self._threads)
+
+    @property
+    def is_spent(self) -> bool:
+        """Whether the worker has claimed its maximum number of runs."""
+        return self._limit(1) < 1
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether every run has ended and its outcome has been written."""
+        return not self.active
+
+    @property
+    def owned(self) -> list[Run]:
+        """The runs whose outcome hasn't been written yet."""
+        return [execution.run for execution in self.active.copy()]
 
     def capacity(self, queue: str) -> int:
         """Return how many runs of this queue can start now, whether a claim returns sync or async ones."""
+        kinds = self._predict_kinds(queue)
         # The loop's load limits only queues without sync runs, so that a busy loop doesn't hold those up.
-        if self.has_only_async_runs(queue):
-            return min(self.free_async_slots, self._async_runs.load.capacity)
-        free = {True: self.free_async_slots, False: self.free_slots}
-        return min(free[is_async] for is_async in self._async_queues.of(queue))
+        if all(kinds):
+            return min(self.free_async_slots, self._load.capacity)
+        return min(self.free_slots, self.free_async_slots) if any(kinds) else self.free_slots
 
     def has_only_async_runs(self, queue: str) -> bool:
-        return all(self._async_queues.of(queue))
+        return all(self._predict_kinds(queue))
 
     def has_few_slots(self, enough: int) -> bool:
         """Return whether less than 1/`enough` of the slots are free, for each kind of slot in use."""
-        kinds = []
-        if self._async_owned:
+        count, kinds = self.active.in_state, []
+        if count["async"] or count["async ended"]:
             kinds.append(self.free_async_slots < self.async_slots // enough)
-        if self._busy:
+        if count["sync"]:
             kinds.append(self.free_slots < self.sync_slots // enough)
         return bool(kinds) and all(kinds)
 
@@ -194,66 +206,32 @@ class Slots:
         free = {True: self.free_async_slots, False: max(self.free_slots, ahead)}
         kinds = {name: is_async(name) for name in {run.name for run in runs}}
         for queue, kind in {(run.queue, kinds[run.name]) for run in runs}:
-            self._async_queues.note(queue, kind)
-        refused: list[Run] = []
+            self._kinds.setdefault(queue, {})[kind] = time.monotonic()
+        surplus: list[Run] = []
         for kind in set(kinds.values()):
             alike, count = [run for run in runs if kinds[run.name] == kind], max(free[kind], 0)
-            refused += alike[count:] if count and self.submit(*alike[:count]) else alike
-        if refused:
-            self.releaser.hand_over(refused)
-
-    def _histories(self, ids: list[str]) -> dict[str, dict[int, StoredCheckpoint]]:
-        try:
-            return read_short_histories(ids, self.runner.using) if ids else {}
-        except Error as error:  # The runs are already claimed, so they must start anyway.
-            logger.warning(
-                "%d runs each read their own history, as one query for all failed: %s", len(ids), error
-            )
-            return {}
-
-    def _at_most(self, free: int) -> int:
-        return free if self.most == math.inf else min(free, int(self.most) - self.counts.done["claimed"])
-
-    @property
-    def is_spent(self) -> bool:
-        """Whether the worker has claimed its maximum number of runs."""
-        return self.counts.done["claimed"] >= self.most
-
-    @property
-    def is_idle(self) -> bool:
-        """Whether every run has ended and its outcome has been written."""
-        return not self._owned
-
-    @property
-    def owned(self) -> list[Run]:
-        """The runs whose outcome hasn't been written yet."""
-        return list(self._owned.values())
-
-    @property
-    def busy(self) -> dict[Fence, Run]:
-        """The sync runs whose body has not ended."""
-        return {execution.fence: execution.run for execution in self._busy.copy()}
+            surplus += alike[count:] if count and self.submit(*alike[:count]) else alike
+        if surplus:
+            self.releaser.hand_over(surplus)
 
     def submit(self, *runs: Run) -> bool:
         """Execute runs that are all sync or all async.
 
         Return False if the slots are closed or no thread can be started. The caller must then release them.
         """
-        histories = self._histories([run.id for run in runs if run.has_history])
+        histories = self._read_histories([run.id for run in runs if run.has_history])
         executions = [Execution(run, self._written, histories.get(run.id)) for run in runs]
         with self._lock:
             if not self._is_open:
                 return False
-            self.counts.note_claimed(runs)
-            self._owned.update(zip(executions, runs, strict=True))
             if is_async(runs[0].name):
-                self._async_owned.update(executions)
-                self._async_runs.submit(*executions)
+                self.active.add(executions, "async")
+                self.event_loop.call(partial(self._start_tasks, executions))
                 return True
-            self._busy.update(executions)
-        if self._threads.add(executions):
-            return True
-        self._without(executions)
+            self.active.add(executions, "sync")
+            if self._threads.add(*executions):
+                return True
+        self._forget(executions)
         return False
 
     def close(self) -> list[Run]:
@@ -262,40 +240,38 @@ class Slots:
             self._is_open = False
             unstarted = self._threads.take_back()
             self._threads.close()
-        return self._without(unstarted)
+        return self._forget(unstarted)
 
     def release_unstarted(self) -> None:
-        self.releaser.hand_over(self._without(self._threads.take_back()))
-
-    @property
-    def unstarted(self) -> int:
-        return len(self._threads)
-
-    @property
-    def unwritten(self) -> int:
-        """The number of sync runs that have ended and are waiting for their outcome to be written."""
-        return len(self._owned) - len(self._async_owned) - len(self._busy)
-
-    def _without(self, unstarted: list[Execution]) -> list[Run]:
-        self._busy.difference_update(unstarted)
-        for execution in unstarted:
-            self._end(execution, "released")
-        return [execution.run for execution in unstarted]
+        self.releaser.hand_over(self._forget(self._threads.take_back()))
 
     def disown(self, runs: list[Run]) -> None:
-        """Forget runs that were released while their bodies were still running, and cancel the async ones."""
+        """Forget runs that were released while their bodies were still running, and stop those bodies."""
         fences = {run.fence for run in runs}
-        for execution in self._owned.copy():
-            if execution.fence in fences:
-                execution.stop()
-                self._end(execution, "released")
+        self._forget([execution for execution in self.active.copy() if execution.fence in fences])
 
     def join(self, deadline: float) -> bool:
         """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""
-        is_quiet = self._threads.join(deadline)
-        return self._async_runs.join(deadline) and is_quiet
+        have_ended = self._threads.join(deadline)
+        return self.event_loop.close(deadline, self._stop_all) and have_ended
 
-    def _occupy(self, execution: Execution) -> None:
+    def _limit(self, free: int) -> int:
+        return free if self.max_runs is None else min(free, self.max_runs - self.active.totals["claimed"])
+
+    def _predict_kinds(self, queue: str) -> list[bool]:
+        """Return whether the queue's next runs may be async (True) or sync (False). A new queue has both."""
+        seen = self._kinds.get(queue, {}).copy() or {True: 0.0, False: 0.0}
+        latest = max(seen.values())
+        return [kind for kind, seen_at in seen.items() if latest - seen_at <= CACHE_SECONDS]
+
+    def _read_histories(self, ids: list[str]) -> dict[str, History]:
+        try:
+            return read_short_histories(ids, self.runner.using) if ids else {}
+        except Error as error:  # The runs are already claimed, so they must start anyway.
+            logger.warning("Could not read %d histories; each run reads its own history: %s", len(ids), error)
+            return {}
+
+    def _execute(self, execution: Execution) -> None:
         try:
             refresh()
             self._defaults.copy().run(self.runner.execute, execution)
@@ -303,24 +279,52 @@ class Slots:
             self.runner.defer_crashed(execution, error)
         finally:
             leave_clean()
-            self._busy.discard(execution)
+            self.active.move(execution, "sync ended")
             self.ended += 1
             self.on_slot_free()
 
-    def _written(self, execution: Execution, held: bool) -> None:
-        if not held and execution in self._owned:
-            self.releaser.free_place(execution.run)
-        self._end(execution, word_for(execution.outcome, held), execution.outcome)
-        if not held:
-            self.on_superseded()
+    def _start_tasks(self, executions: list[Execution]) -> None:
+        for execution in executions:
+            self.event_loop.start_task(self._aexecute(execution))
+        self._load.watch()
 
-    def _end(self, execution: Execution, what_became: str, outcome: Outcome | None = None) -> None:
-        run = self._owned.pop(execution, None)
-        self._async_owned.discard(execution)
-        if run is not None:
-            self.counts.note_ended(run, what_became)
-            self.on_end(run, outcome)
+    async def _aexecute(self, execution: Execution) -> None:
+        try:
+            await self.runner.aexecute(execution)
+        except BaseException as error:  # The loop must survive anything that a body raises.
+            self.runner.defer_crashed(execution, error)
+        finally:
+            self.active.move(execution, "async ended")
+            self._load.ended += 1
+
+    def _stop_all(self) -> None:
+        for execution in self.active.copy():
+            execution.stop()
+
+    def _written(self, execution: Execution, was_owned: bool) -> None:
+        if was_owned:
+            return self._remove(execution, LABELS[type(execution.outcome)], execution.outcome)
+        if execution in self.active:
+            self.releaser.free_place(execution.run)
+        self._remove(execution, "superseded", execution.outcome)
+        self.on_superseded()
+
+    def _forget(self, executions: list[Execution]) -> list[Run]:
+        """Stop tracking executions whose runs are being released, and return those runs."""
+        for execution in executions:
+            execution.stop()
+            self._remove(execution, "released")
+        return [execution.run for execution in executions]
+
+    def _remove(self, execution: Execution, label: str, outcome: Outcome | None = None) -> None:
+        if self.active.remove(execution, label):
+            self.on_end(execution.run, outcome)
             self.on_slot_free()  # The unwritten outcome may have been holding back claims.
+
+
+def is_async(workflow: str) -> bool:
+    # A run of an unknown workflow is deferred without being executed.
+    return workflows.knows(workflow) and workflows.get(workflow).is_async
 
 
 class ClaimAhead:
@@ -334,7 +338,7 @@ class ClaimAhead:
     @property
     def count(self) -> int:
         """The number of runs that the next claim should take in addition to the free slots."""
-        if self.slots.most != math.inf:
+        if self.slots.max_runs is not None:
             return 0
         batch = min(int(self.throughput.per_second * BATCH), LARGEST_BATCH)
         return batch if self.slots.unstarted <= (BATCHES_AHEAD - 1) * batch else 0

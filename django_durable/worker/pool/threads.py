@@ -1,6 +1,6 @@
 """The threads that execute sync runs and the blocking calls of async runs.
 
-When a thread takes a run and sees that more are waiting, it wakes or starts another thread. As a result,
+When a thread takes an item and sees that more are waiting, it wakes or starts another thread. As a result,
 short runs use only a few threads, with little contention, while runs that block get a thread each.
 
 Each thread for blocking calls has one connection to each database, which the async runs share. A call that
@@ -18,9 +18,8 @@ from concurrent.futures import Executor, Future
 from contextvars import copy_context
 from functools import partial
 from queue import Empty, SimpleQueue
-from typing import Any, ParamSpec, TypeVar
+from typing import Any, Generic, ParamSpec, TypeVar
 
-from asgiref.sync import SyncToAsync, ThreadSensitiveContext
 from django.db import Error, connections
 
 from django_durable.database import tenants
@@ -33,22 +32,29 @@ from django_durable.worker.pool.connections import (
     leave_clean,
     refresh,
 )
-from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import current
 
 P = ParamSpec("P")
 R = TypeVar("R")
+T = TypeVar("T")
 
 logger = logging.getLogger("django_durable.worker")
 
 
-class SlotThreads:
-    """Up to `most` threads, each of which calls `execute` with one run at a time."""
+class ThreadPool(Generic[T]):
+    """Up to `size` threads, started on demand, each of which calls `handle` with one item at a time.
 
-    def __init__(self, most: int, execute: Callable[[Execution], object]) -> None:
-        self.most = most
-        self._execute = execute
-        self._waiting: deque[Execution] = deque()
+    Unlike the threads of a `ThreadPoolExecutor`, they close their database connections while they are idle.
+    """
+
+    def __init__(
+        self, name: str, size: int, handle: Callable[[T], object], *, daemon: bool | None = None
+    ) -> None:
+        self.name = name
+        self.size = size
+        self.daemon = daemon
+        self._handle = handle
+        self._waiting: deque[T] = deque()
         self._threads: list[threading.Thread] = []
         self._sleeping = 0
         self._wakes: SimpleQueue[None] = SimpleQueue()
@@ -57,29 +63,26 @@ class SlotThreads:
         self._lock = threading.Lock()  # guards changes to `_threads` and `_sleeping`
 
     def __len__(self) -> int:
-        """Return the number of runs that no thread has started."""
+        """Return the number of items that no thread has started."""
         return len(self._waiting)
 
-    def add(self, runs: list[Execution]) -> bool:
-        """Queue the runs for the threads. Return False if no thread exists or can be started."""
-        self._waiting.extend(runs)
+    def add(self, *items: T) -> bool:
+        """Queue the items. Return False if no thread exists or can be started."""
+        self._waiting.extend(items)
         self._wake_another()
-        if self._threads:
-            return True
-        self._waiting.clear()
-        return False
+        with self._lock:  # The first thread may be starting.
+            if not self._threads:
+                self._waiting.clear()
+            return bool(self._threads)
 
-    def take_back(self) -> list[Execution]:
-        """Remove and return the runs that no thread has started."""
-        runs: list[Execution] = []
-        while (run := self._next()) is not None:
-            runs.append(run)
-        return runs
+    def take_back(self) -> list[T]:
+        """Remove and return the items that no thread has started."""
+        return list(iter(self._take, None))
 
     def close(self) -> None:
-        """Let each thread end once no runs are waiting."""
+        """Let each thread end once no items are waiting."""
         self._is_open = False
-        for _ in range(self.most):
+        for _ in range(self.size):
             self._wakes.put(None)
 
     def join(self, deadline: float) -> bool:
@@ -88,7 +91,7 @@ class SlotThreads:
             thread.join(max(0.0, deadline - time.monotonic()))
         return not any(thread.is_alive() for thread in self._threads)
 
-    def _next(self) -> Execution | None:
+    def _take(self) -> T | None:
         try:
             return self._waiting.popleft()
         except IndexError:
@@ -101,21 +104,22 @@ class SlotThreads:
         if self._sleeping:
             self._is_one_waking = True
             self._wakes.put(None)
-        elif len(self._threads) < self.most:
-            self._start_one()
+        elif len(self._threads) < self.size:
+            self._start_thread()
 
-    def _start_one(self) -> None:
+    def _start_thread(self) -> None:
         with self._lock:
-            if len(self._threads) >= self.most:
+            if len(self._threads) >= self.size:
                 return
             self._is_one_waking = True
-            thread = threading.Thread(target=self._work, name=f"durable-slot-{len(self._threads) + 1}")
+            name = f"durable-{self.name}-{len(self._threads) + 1}"
+            thread = threading.Thread(target=self._work, name=name, daemon=self.daemon)
             try:
                 thread.start()
             except RuntimeError as error:  # The OS is out of threads. The existing ones keep working.
                 self._is_one_waking = False
                 extra = {"event": "no_thread", "threads": len(self._threads)}
-                logger.error("no thread can be started for another slot: %s", error, extra=extra)
+                logger.error("Could not start the thread %s: %s", name, error, extra=extra)
             else:
                 self._threads.append(thread)
 
@@ -124,10 +128,10 @@ class SlotThreads:
         try:
             while True:
                 self._is_one_waking = False
-                while (run := self._next()) is not None:
+                while (item := self._take()) is not None:
                     if self._waiting:
                         self._wake_another()
-                    self._execute(run)
+                    self._handle(item)
                 if not self._is_open:
                     return
                 self._sleep()
@@ -135,108 +139,64 @@ class SlotThreads:
             connections.close_all()
 
     def _sleep(self) -> None:
-        """Block until a run may be waiting."""
+        """Block until an item may be waiting."""
         with self._lock:
             self._sleeping += 1
         try:
             while not self._waiting:
                 try:
-                    self._wakes.get(timeout=idle_timeout())
+                    return self._wakes.get(timeout=idle_timeout())
                 except Empty:
                     close_idle()
-                else:
-                    return
         finally:
             with self._lock:
                 self._sleeping -= 1
 
 
-class DatabaseThreads:
-    """Up to `count` threads for the blocking calls of async runs, started on demand."""
+class SerialExecutor(Executor):
+    """Executes the blocking calls of one async run in order, each on any free thread of the pool."""
 
-    def __init__(self, count: int, using: str) -> None:
-        self.count = count
-        self.using = using
-        self._calls: SimpleQueue[_BlockingCall | None] = SimpleQueue()
-        self._threads: list[threading.Thread] = []
-        self._lock = threading.Lock()
-        self._under_way = 0
-
-    def serve_this_task(self) -> None:
-        """Route the thread-sensitive calls of the current task and its subtasks to these threads."""
-        context = ThreadSensitiveContext()
-        SyncToAsync.thread_sensitive_context.set(context)
-        SyncToAsync.context_to_thread_executor[context] = OneAtATime(self)
-
-    def put(self, call: _BlockingCall) -> None:
-        with self._lock:
-            self._under_way += 1
-            if self._under_way > len(self._threads) and len(self._threads) < self.count:
-                self._start_thread()
-        self._calls.put(call)
-
-    def close(self) -> None:
-        """Stop the threads once the pending calls are done."""
-        for _ in self._threads:
-            self._calls.put(None)
-
-    def join(self, deadline: float) -> bool:
-        """Wait for the threads until the monotonic `deadline`. Return False if one is still busy."""
-        for thread in self._threads:
-            thread.join(max(0.0, deadline - time.monotonic()))
-        return not any(thread.is_alive() for thread in self._threads)
-
-    def _start_thread(self) -> None:
-        name = f"durable-database-{len(self._threads) + 1}"
-        thread = threading.Thread(target=self._work, name=name, daemon=True)
-        thread.start()
-        self._threads.append(thread)
-
-    def _work(self) -> None:
-        adopt_thread()
-        try:
-            while True:
-                try:
-                    call = self._calls.get(timeout=idle_timeout())
-                except Empty:
-                    close_idle()
-                    continue
-                if call is None:
-                    return
-                call.make(self.using)
-                with self._lock:
-                    self._under_way -= 1
-        finally:
-            connections.close_all()
-
-
-class OneAtATime(Executor):
-    """Executes the calls of one run in sequence, each on any free thread."""
-
-    def __init__(self, threads: DatabaseThreads) -> None:
-        self._threads = threads
-        self._waiting: deque[_BlockingCall] = deque()
-        self._is_busy = False
+    def __init__(self, pool: ThreadPool[SerialExecutor], using: str) -> None:
+        self._pool = pool
+        self._using = using
+        self._calls: deque[tuple[Future[Any], Callable[[], Any]]] = deque()  # The first one is in progress.
         self._lock = threading.Lock()
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         future: Future[R] = Future()
-        call = _BlockingCall(future, partial(tenants.bind(function), *args, **kwargs), self._next)
         with self._lock:
-            if self._is_busy:
-                self._waiting.append(call)
-                return future
-            self._is_busy = True
-        self._threads.put(call)
+            self._calls.append((future, partial(tenants.bind(function), *args, **kwargs)))
+            if len(self._calls) == 1 and not self._pool.add(self):
+                self._calls.clear()
+                raise RuntimeError("Could not start a thread for a blocking call.")
         return future
 
-    def _next(self) -> None:
-        with self._lock:
-            if not self._waiting:
-                self._is_busy = False
-                return
-            call = self._waiting.popleft()
-        self._threads.put(call)
+    def run_next(self) -> None:
+        try:
+            if self._calls[0][0].set_running_or_notify_cancel():
+                self._run(*self._calls[0])
+        finally:
+            with self._lock:
+                self._calls.popleft()
+                if self._calls:
+                    self._pool.add(self)
+
+    def _run(self, future: Future[Any], function: Callable[[], Any]) -> None:
+        refresh()
+        watch_connection(self._using)
+        try:
+            result = function()
+            for connection in connections.all(initialized_only=True):
+                if connection.in_atomic_block or (connection.connection and not connection.get_autocommit()):
+                    raise TransactionLeftOpen(connection.alias)
+        except BaseException as error:
+            remember_outage(error, self._using)
+            leave_clean()
+            future.set_exception(error)
+            del future  # Break the reference cycle: the error's traceback holds this frame.
+        else:
+            leave_clean()
+            future.set_result(result)
 
 
 class ClosingThreads(tenants.TenantThreadPool):
@@ -264,42 +224,3 @@ class ClosingThreads(tenants.TenantThreadPool):
         if current() is not None:
             return super().submit(copy_context().run, call_and_close)
         return super().submit(call_and_close)
-
-
-class _BlockingCall:
-    """A blocking call, and the callback to run when it has ended."""
-
-    __slots__ = ("_function", "_future", "_then")
-
-    def __init__(self, future: Future[Any], function: Callable[[], Any], then: Callable[[], None]) -> None:
-        self._future = future
-        self._function = function
-        self._then = then
-
-    def make(self, using: str) -> None:
-        try:
-            if self._future.set_running_or_notify_cancel():
-                self._make(using)
-        finally:
-            self._then()
-
-    def _make(self, using: str) -> None:
-        refresh()
-        watch_connection(using)
-        try:
-            result = self._function()
-            _refuse_open_transaction()
-        except BaseException as error:
-            remember_outage(error, using)
-            leave_clean()
-            self._future.set_exception(error)
-            del self  # Break the reference cycle: the error's traceback holds this frame.
-        else:
-            leave_clean()
-            self._future.set_result(result)
-
-
-def _refuse_open_transaction() -> None:
-    for connection in connections.all(initialized_only=True):
-        if connection.in_atomic_block or (connection.connection and not connection.get_autocommit()):
-            raise TransactionLeftOpen(connection.alias)

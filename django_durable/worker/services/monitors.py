@@ -29,7 +29,6 @@ from django.db.backends.signals import connection_created
 from psycopg import Connection
 
 from django_durable.core import formats
-from django_durable.core.run import Fence, Run
 from django_durable.database import statements
 from django_durable.diagnostics.reasons import AbleWorkers
 from django_durable.models import Executor, Queue
@@ -37,18 +36,18 @@ from django_durable.runs.ownership import still_owned
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import Job, JobThread, cut
-from django_durable.workflows.runner import Executions
+from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 
-CHECK_INTERVAL = 5.0  # seconds between checks of the slots
 MINUTE = 60.0
-SLOT_HELD = (
-    "workflow %s %s was cancelled, timed out or given to another worker, and its code still runs here "
-    "after %.0f s: %d of %d slots are held this way"
+SLOT_STUCK_AFTER = 5.0  # seconds that a body may take to return after its run is lost
+SLOT_STUCK = (
+    "Workflow %s %s was cancelled, timed out or taken over %.0f s ago, but its code is still running. "
+    "%d of %d slots are stuck this way."
 )
-ALL_HELD = (
-    "every slot is held by a run that has ended elsewhere, so this worker does nothing: restart it. "
-    "Its heartbeat file is not touched any more"
+ALL_STUCK = (
+    "All slots are stuck in runs that were cancelled, timed out or taken over, so this worker cannot start "
+    "sync runs. It no longer touches its heartbeat file."
 )
 UNSERVED = "queue %r has queued runs and no worker serves it: start one, or see --queue and --exclude"
 
@@ -77,37 +76,46 @@ logger = logging.getLogger("django_durable.worker")
 body_logger = logging.getLogger("django_durable.bodies")
 
 
-class ReportHeldSlots(Job):
-    """Logs slots that are held by runs that the worker has lost.
+class CheckOwnership(Job):
+    """Stops the executions of runs that the worker no longer owns, and reports those that keep their slot.
 
-    It queries only for runs that have been executing for at least one interval.
+    One query per interval checks all runs that have been executing for at least one interval.
     """
 
-    name = "held slots"
+    name = "ownership check"
 
     def __init__(self, slots: Slots, using: str) -> None:
         self.using = using
-        self.are_all_held = False
+        self.stuck_since: float | None = None  # monotonic time since which all sync slots have been stuck
         self._slots = slots
-        self._since: dict[Fence, float] = {}
-        self._reported: set[Fence] = set()
+        self._running: set[Execution] = set()
+        self._lost_at: dict[Execution, float] = {}
+        self._stuck: set[Execution] = set()
 
     def tick(self) -> float:
-        now, busy = time.monotonic(), self._slots.busy
-        self._since = {fence: self._since.get(fence, now) for fence in busy}
-        long = {fence for fence, since in self._since.items() if since < now}
-        held = long - still_owned(long, self.using)
-        for fence in held - self._reported:
-            self._report(busy[fence], now - self._since[fence], len(held))
-        self._reported = held
-        if len(held) >= self._slots.sync_slots and not self.are_all_held:
-            logger.error(ALL_HELD, extra={"event": "all_slots_held", "slots": len(held)})
-        self.are_all_held = len(held) >= self._slots.sync_slots
-        return CHECK_INTERVAL
+        now, states = time.monotonic(), self._slots.active.copy()
+        before, self._running = self._running, {each for each in states if each.started_at is not None}
+        checked = before & self._running
+        owned = still_owned({execution.fence for execution in checked}, self.using)
+        self._lost_at = {each: self._lost_at.get(each, now) for each in checked if each.fence not in owned}
+        for execution in self._lost_at:
+            execution.stop()
+        overdue = {each for each, lost_at in self._lost_at.items() if now - lost_at >= SLOT_STUCK_AFTER}
+        self._report({execution for execution in overdue if states[execution] == "sync"}, now)
+        return INTERVAL
 
-    def _report(self, run: Run, seconds: float, held: int) -> None:
-        extra = {"event": "slot_held", "workflow_id": run.id, "workflow": run.name, "held": held}
-        logger.warning(SLOT_HELD, run.name, run.id, seconds, held, self._slots.sync_slots, extra=extra)
+    def _report(self, stuck: set[Execution], now: float) -> None:
+        slots = self._slots.sync_slots
+        for execution in stuck - self._stuck:
+            run, seconds = execution.run, now - self._lost_at[execution]
+            extra = {"event": "slot_held", "workflow_id": run.id, "workflow": run.name, "held": len(stuck)}
+            logger.warning(SLOT_STUCK, run.name, run.id, seconds, len(stuck), slots, extra=extra)
+        self._stuck = stuck
+        if len(stuck) < slots:
+            self.stuck_since = None
+        elif self.stuck_since is None:
+            self.stuck_since = now
+            logger.error(ALL_STUCK, extra={"event": "all_slots_held", "slots": slots})
 
 
 class ReportUnservedQueues(Job):
@@ -135,27 +143,6 @@ class ReportUnservedQueues(Job):
     def _with_work(self, queues: list[str]) -> set[str]:
         params = {"queues": queues, "version": None, "newest": True, "skipped": None}
         return {row[0] for row in statements.fetch("select_queues_with_work", params, self.using)}
-
-
-class StopLostRuns(Job):
-    """Stops the executions of runs that the worker no longer owns.
-
-    One query per interval checks all runs that have been executing for at least one interval.
-    """
-
-    name = "lost runs"
-
-    def __init__(self, executions: Executions, using: str) -> None:
-        self.using = using
-        self._executions = executions
-        self._before: set[Fence] = set()
-
-    def tick(self) -> float:
-        under_way = self._executions.fences
-        long = under_way & self._before
-        self._before = under_way
-        self._executions.stop(long - still_owned(long, self.using))
-        return INTERVAL
 
 
 class ReportBlockedLoop(Job):
