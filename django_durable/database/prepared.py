@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import re
 import time
+from collections.abc import Iterable
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 from weakref import WeakKeyDictionary, proxy
@@ -28,20 +29,27 @@ if TYPE_CHECKING:
     # The models must load without psycopg, so that its absence can be reported.
     from psycopg import Connection
 
-GONE = "26000"  # The prepared statement does not exist.
-LOST = frozenset({GONE, "0A000", "42P05"})  # missing, changed result type, or duplicate name
-LIFETIME = 5.0  # seconds
-# The plans of these statements suit a table of any size, and a caller or a run waits for each execution.
-NEVER_EXPIRE = frozenset({"insert_run", "update_claimed_from_front"})
+MISSING = "26000"  # The prepared statement does not exist.
+UNUSABLE = frozenset({MISSING, "0A000", "42P05"})  # missing, changed result type, or duplicate name
 IDLE, IN_ERROR = 0, 3  # transaction states of libpq
-NOT_PLANNED = frozenset({"listen"})
-SETTINGS = ("set_plans_and_timeouts", "set_plans_as_before", "set_sorts_forbidden", "set_sorts_allowed")
+LIFETIME = 5.0  # seconds
+SETTINGS = (
+    "set_read_committed",
+    "set_plans_and_timeouts",
+    "set_plans_as_before",
+    "set_sorts_forbidden",
+    "set_sorts_allowed",
+)
+# The plans of these statements suit a table of any size, and a caller or a run waits for each execution.
+NEVER_EXPIRE = frozenset({"insert_run", "update_claimed_from_front", *SETTINGS})
+NEVER_PREPARED = frozenset({"listen", "set_read_committed"})
 _PARAMETER = re.compile(r"%\((\w+)\)s")
 
 
 class Prepared(NamedTuple):
-    """The SQL that prepares, executes and deallocates a statement; `use` has named placeholders."""
+    """The SQL that prepares, executes and deallocates the statement `text`; `use` has named placeholders."""
 
+    text: str
     make: str
     use: str
     drop: str
@@ -53,19 +61,7 @@ class Prepared(NamedTuple):
         numbered = _PARAMETER.sub(lambda found: f"${numbers[found[1]]}", text).replace("%%", "%")
         given = ", ".join(f"%({found})s" for found in numbers)
         use = f"EXECUTE {plan} ({given})" if given else f"EXECUTE {plan}"
-        return cls(f"PREPARE {plan} AS {numbered}", use, f"DEALLOCATE {plan}")
-
-
-class StatementTexts(NamedTuple):
-    """The SQL to send for some statements, and for the SETTINGS statements that surround them."""
-
-    statements: tuple[str, ...]
-    settings: tuple[str, ...]
-    uses_plans: bool
-
-
-def unplanned(names: tuple[str, ...]) -> StatementTexts:
-    return StatementTexts(tuple(map(sql.load, names)), tuple(map(sql.load, SETTINGS)), uses_plans=False)
+        return cls(text, f"PREPARE {plan} AS {numbered}", use, f"DEALLOCATE {plan}")
 
 
 class PreparedStatements:
@@ -73,96 +69,72 @@ class PreparedStatements:
 
     def __init__(self, raw: Connection[Any], *, may_keep: bool = True) -> None:
         """Track the connection `raw`. `may_keep` is False if a connection pool resets its session."""
-        # With a strong reference, `_of` would keep every connection alive.
+        # With a strong reference, `_by_connection` would keep every connection alive.
         self._raw: Connection[Any] = proxy(raw)
-        self._since: dict[str, float] = {}  # when each statement was first sent, or its plan was made
-        self._made: dict[str, str] = {}  # the SQL of each prepared statement
-        self._left: list[str] = []  # pending DEALLOCATEs of unusable plans
-        self._settings: tuple[str, ...] = ()  # the SQL that executes the SETTINGS
-        self.keeps_settings = self.has_settings = False  # see `statements.setting_once`
-        self._has_time_limits = True
+        self._since: dict[str, float] = {}  # when each statement was first sent, or its plan last expired
+        self._prepared: dict[str, Prepared] = {}
+        self._unusable: list[Prepared] = []  # plans that have yet to be deallocated
         self._generation = 0
         self._is_direct: bool | None = None if may_keep else False
+        self.keeps_settings = self.has_settings = False  # see `statements.setting_once`
 
-    def texts(self, names: tuple[str, ...]) -> StatementTexts:
-        """Return the SQL to send for these statements, after preparing any that are due."""
-        if (
-            self._raw.pgconn.transaction_status == IN_ERROR
-        ):  # A failed transaction also rejects PREPARE and DEALLOCATE.
-            return unplanned(names)
-        now = time.monotonic()
-        texts = tuple(self._text(name, now) for name in names)
-        if self._made.keys().isdisjoint(names):
-            return unplanned(names)
-        # insert_run has only one possible plan, so it needs the settings only if the session has time limits.
-        needs_none = names == ("insert_run",) and not self._has_time_limits
-        return StatementTexts(texts, () if needs_none else self._settings, uses_plans=True)
+    def get_texts(self, names: Iterable[str]) -> dict[str, str]:
+        """Return the SQL to send for each statement, after preparing those that are being repeated."""
+        texts = {name: sql.load(name) for name in names}
+        if self._is_direct is False or self._raw.pgconn.transaction_status == IN_ERROR:
+            return texts  # A failed transaction rejects PREPARE and DEALLOCATE too.
+        now, repeated = time.monotonic(), {}
+        for name, text in texts.items():
+            since, plan = self._since.get(name), self._prepared.get(name)
+            has_expired = since is None or (now - since >= LIFETIME and name not in NEVER_EXPIRE)
+            if has_expired or (plan is not None and plan.text != text):
+                self._since[name] = now
+                if plan is not None:
+                    self._raw.execute(self._prepared.pop(name).drop)
+            elif plan is not None:
+                texts[name] = plan.use
+            elif name not in NEVER_PREPARED:
+                repeated[name] = Prepared.of(f"durable_{name}_{self._generation}", text)
+        return texts | self._prepare(repeated) if repeated else texts
 
-    def forget_all(self, error: Error) -> bool:
-        """Forget all plans after one was lost.
+    def _prepare(self, plans: dict[str, Prepared]) -> dict[str, str]:
+        if self._is_direct is None:
+            row = self._raw.execute(sql.load("select_server_process")).fetchone()
+            self._is_direct = row is not None and row[0] == self._raw.info.backend_pid
+        if not self._is_direct:
+            return {}
+        drops, self._unusable = [plan.drop for plan in self._unusable], []
+        self._raw.execute(";\n".join([*drops, *(plan.make for plan in plans.values())]))
+        self._prepared |= plans
+        return {name: plan.use for name, plan in plans.items()}
 
-        Return whether the query can be sent again, which is the case if no transaction is open.
+    def recover(self, error: Error) -> bool:
+        """Forget all plans if the error says that one is missing or unusable.
+
+        Return whether the query should be sent again, which is possible only outside a transaction.
         """
-        is_gone = get_sqlstate(error) == GONE
-        self._left = [] if is_gone else [*self._left, *(self._prepared(name).drop for name in self._made)]
+        code = get_sqlstate(error)
+        if code not in UNUSABLE or not self._is_direct:
+            return False
+        self._unusable = [] if code == MISSING else [*self._unusable, *self._prepared.values()]
         self._since.clear()
-        self._made.clear()
+        self._prepared.clear()
         self._generation += 1
         return self._raw.pgconn.transaction_status == IDLE
 
-    def _text(self, name: str, now: float) -> str:
-        text = sql.load(name)
-        since = self._since.get(name)
-        has_expired = since is None or (now - since >= LIFETIME and name not in NEVER_EXPIRE)
-        if has_expired or self._made.get(name, text) != text:
-            self._since[name] = now
-            self._drop(name)
-            return text
-        if name in NOT_PLANNED or (name not in self._made and not self._make(name, text)):
-            return text
-        return self._prepared(name).use
 
-    def _make(self, name: str, text: str) -> bool:
-        if self._is_direct is None:
-            self._is_direct = self._ask_who_serves()
-        if self._is_direct:
-            new = [one for one in (*SETTINGS, name) if one not in self._made]
-            self._made.update({one: sql.load(one) for one in new})
-            left, self._left = self._left, []
-            try:
-                self._raw.execute(";\n".join([*left, *(self._prepared(one).make for one in new)]))
-            except BaseException:  # Statements that failed to be prepared must not be used.
-                for one in new:
-                    del self._made[one]
-                raise
-            self._settings = tuple(self._prepared(one).use for one in SETTINGS)
-        return self._is_direct
-
-    def _drop(self, name: str) -> None:
-        if name in self._made:
-            drop = self._prepared(name).drop
-            del self._made[name]
-            self._raw.execute(drop)
-
-    def _prepared(self, name: str) -> Prepared:
-        return Prepared.of(f"durable_{name}_{self._generation}", self._made[name])
-
-    def _ask_who_serves(self) -> bool:
-        row = self._raw.execute(sql.load("select_server_process")).fetchone()
-        self._has_time_limits = row is None or row[1]
-        return row is not None and bool(row[0] == self._raw.info.backend_pid)
+_by_connection: WeakKeyDictionary[Connection[Any], PreparedStatements] = WeakKeyDictionary()
 
 
-_of: WeakKeyDictionary[Connection[Any], PreparedStatements] = WeakKeyDictionary()
-
-
-def plans(connection: BaseDatabaseWrapper) -> PreparedStatements:
+def get_plans(connection: BaseDatabaseWrapper) -> PreparedStatements:
     """Return the plans of this connection's current session. The connection must be open."""
     raw = connection.connection
-    found = _of.get(raw)
-    if found is None:
-        found = _of[raw] = PreparedStatements(raw, may_keep=not _resets_sessions(connection))
-    return found
+    plans = _by_connection.get(raw)
+    if plans is None:
+        pool = connection.settings_dict.get("OPTIONS", {}).get("pool")
+        resets_sessions = isinstance(pool, dict) and pool.get("reset") is not None
+        plans = _by_connection[raw] = PreparedStatements(raw, may_keep=not resets_sessions)
+    return plans
 
 
 def is_behind_pooler(connection: BaseDatabaseWrapper) -> bool:
@@ -175,14 +147,3 @@ def server_process(connection: BaseDatabaseWrapper) -> int:
     with connection.cursor() as cursor:
         cursor.execute(sql.load("select_server_process"))
         return int(cursor.fetchone()[0])
-
-
-def _resets_sessions(connection: BaseDatabaseWrapper) -> bool:
-    """Return whether a psycopg pool calls a `reset` function on returned connections."""
-    pool = connection.settings_dict.get("OPTIONS", {}).get("pool")
-    return isinstance(pool, dict) and pool.get("reset") is not None
-
-
-def says_lost(error: Error) -> bool:
-    """Return whether the error says that a prepared statement is missing or unusable."""
-    return get_sqlstate(error) in LOST

@@ -11,11 +11,9 @@ which would take most of a batch's time.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from datetime import datetime
-from functools import lru_cache, partial
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -26,10 +24,40 @@ from django.utils import timezone
 
 from django_durable import sql
 from django_durable.database.errors import mark_own_errors
-from django_durable.database.prepared import StatementTexts, plans, says_lost, unplanned
+from django_durable.database.prepared import PreparedStatements, get_plans
 
-Statement = tuple[str, Mapping[str, Any]]  # a statement, by its name, and its parameters
+Statement = tuple[str, Mapping[str, Any]]  # the name of a statement, and its parameters
+Script = Sequence[tuple[str, Mapping[str, Any] | None]]  # Statements that change settings have None.
 Rows = list[tuple[Any, ...]]
+
+UNSORTED = frozenset(
+    {
+        "update_claimed_from_front",
+        "update_claimed_after_cursor",
+        "select_waiting_runs",
+        "select_waiting_except_full",
+        "select_waiting_groups",
+        "select_waiting_after_cursor",
+        "select_waiting_of_groups_after_cursor",
+        "select_new_arrivals",
+        "select_waiting_groups_and_priorities",
+        "select_waiting_priorities",
+        "update_outcomes_without_waiting",
+        "select_next_due_times",
+    }
+)
+# An enqueue has only one possible plan, and is subject to the same timeouts as the code that calls it.
+NEEDS_NO_SETTINGS = frozenset({"insert_run"})
+ROWS_A_STATEMENT = 1000
+# A character may take four bytes, and PostgreSQL closes the connection if a statement exceeds 1 GiB.
+CHARACTERS_A_STATEMENT = 4 * 1024 * 1024
+
+
+class Result(NamedTuple):
+    """The rows that a statement returned, and how many it changed."""
+
+    rows: Rows
+    rowcount: int
 
 
 class ClockTimestamp(models.Func):
@@ -64,95 +92,110 @@ def is_storable(text: str) -> bool:
 
 def fetch(name: str, params: Mapping[str, Any], using: str) -> Rows:
     """Run the statement `name` and return its rows."""
-    return fetch_all([(name, params)], using)[0]
+    return send([(name, params)], using)[0].rows
 
 
-def fetch_all(queries: Sequence[Statement], using: str) -> list[Rows]:
-    """Run statements in order, each with its own snapshot, in one round trip if possible."""
-    connection = connections[using]
-    with connection.cursor() as cursor, mark_own_errors():
-        if not _takes_several_statements(connection):
-            return [rows for rows, _ in _send_one_by_one(queries, cursor, connection)]
-        answers = _send(queries, cursor, connection)
-        with connection.wrap_database_errors:
-            return list(_rows(cursor.cursor, answers))
+def fetch_all(statements: Sequence[Statement], using: str) -> list[Rows]:
+    """Run statements as `send` does, and return the rows of each."""
+    return [result.rows for result in send(statements, using)]
 
 
 def change(name: str, params: Mapping[str, Any], using: str) -> int:
     """Run the statement `name` and return how many rows it changed."""
+    return send([(name, params)], using)[0].rowcount
+
+
+def send(statements: Sequence[Statement], using: str) -> list[Result]:
+    """Run statements in order, in one transaction, and in one round trip if the connection allows it.
+
+    Unless the caller has a transaction open, each statement gets its own snapshot.
+    """
     connection = connections[using]
     with connection.cursor() as cursor, mark_own_errors():
-        if not _takes_several_statements(connection):
-            ((_, count),) = _send_one_by_one([(name, params)], cursor, connection)
-            return count
-        (answer,) = _send([(name, params)], cursor, connection)
-        for _ in range(answer):
-            cursor.nextset()
-        return int(cursor.rowcount)
+        is_open = not connection.get_autocommit()
+        plans = get_plans(connection)
+        script = _add_settings(statements, plans, is_open=is_open)
+        if _can_join_statements(connection):
+            return _send_joined(script, plans, cursor)
+        with _sync_pipeline(connection), nullcontext() if is_open else transaction.atomic(using):
+            return list(_send_separately(script, cursor))
 
 
 @contextmanager
 def setting_once(using: str) -> Iterator[None]:
     """Send the planner settings only once in the block. Its transaction must not run project queries."""
-    known = plans(connections[using])
-    known.keeps_settings = True
+    plans = get_plans(connections[using])
+    plans.keeps_settings = True
     try:
         yield
     finally:
-        known.keeps_settings = known.has_settings = False
+        plans.keeps_settings = plans.has_settings = False
 
 
-def _send(queries: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper) -> tuple[int, ...]:
-    """Send statements as one query, prepared if possible. Return the indexes of their result sets."""
-    known = plans(connection)
-    names = tuple(name for name, _ in queries)
-    params = parameters([params for _, params in queries])
-    is_open = not connection.get_autocommit()
-    joined = partial(compose, names, sets=not known.has_settings, keeps=known.keeps_settings, is_open=is_open)
-    known.has_settings = known.keeps_settings
-    uses_plans = True
+def _add_settings(statements: Sequence[Statement], plans: PreparedStatements, *, is_open: bool) -> Script:
+    """Surround statements with the settings they need. These end with the transaction, or are restored."""
+    if len(statements) == 1 and statements[0][0] in NEEDS_NO_SETTINGS:
+        return statements
+    script: list[tuple[str, Mapping[str, Any] | None]] = []
+    if len(statements) > 1 and not is_open:
+        script.append(("set_read_committed", None))
+    if not plans.has_settings:
+        script.append(("set_plans_and_timeouts", None))
+    plans.has_settings = plans.keeps_settings
+    may_sort = True
+    for statement in statements:
+        if may_sort == (statement[0] in UNSORTED):
+            may_sort = not may_sort
+            script.append(("set_sorts_allowed" if may_sort else "set_sorts_forbidden", None))
+        script.append(statement)
+    if is_open and not may_sort:
+        script.append(("set_sorts_allowed", None))
+    if is_open and not plans.keeps_settings:
+        script.append(("set_plans_as_before", None))
+    return script
+
+
+def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list[Result]:
+    names = [name for name, _ in script]
     try:
-        with connection.wrap_database_errors:
-            texts = known.texts(names)
-        uses_plans = texts.uses_plans
-        sending = joined(texts)
-        cursor.execute(sending.text, params)
+        with cursor.db.wrap_database_errors:
+            texts = plans.get_texts(names)
+        cursor.execute(*_join(script, texts))
     except Error as error:
-        if not (uses_plans and says_lost(error)) or not known.forget_all(error):
+        if not plans.recover(error):
             raise
-        sending = joined(unplanned(names))
-        cursor.execute(sending.text, params)
-    return sending.answers
+        cursor.execute(*_join(script, {name: sql.load(name) for name in names}))
+    results, raw = [], cursor.cursor  # All results have arrived, so the driver's cursor can be read directly.
+    with cursor.db.wrap_database_errors:
+        for _, params in script:
+            if params is not None:
+                results.append(Result(raw.fetchall() if raw.pgresult.nfields else [], raw.rowcount))
+            raw.nextset()
+    return results
 
 
-def _send_one_by_one(
-    queries: Sequence[Statement], cursor: Any, connection: BaseDatabaseWrapper
-) -> list[tuple[Rows, int]]:
-    """Return each statement's rows and row count. The planner settings require a transaction."""
-    is_within = connection.in_atomic_block
-    with _synchronized(connection), nullcontext() if is_within else transaction.atomic(connection.alias):
-        cursor.execute(sql.load("set_plans_and_timeouts"))
-        answers = [_send_alone(name, params, cursor, connection) for name, params in queries]
-        if is_within:
-            cursor.execute(sql.load("set_plans_as_before"))
-    return answers
+def _join(script: Script, texts: Mapping[str, str]) -> tuple[str, Mapping[str, Any]]:
+    """Return one query and its parameters. If several statements have some, their names get a prefix."""
+    given = [params for _, params in script if params]
+    if len(given) <= 1:
+        return ";\n".join([texts[name] for name, _ in script]), given[0] if given else {}
+    parts, merged = [], {}
+    for index, (name, params) in enumerate(script):
+        parts.append(texts[name].replace("%(", f"%({index}_"))
+        merged.update({f"{index}_{key}": value for key, value in (params or {}).items()})
+    return ";\n".join(parts), merged
 
 
-def _send_alone(
-    name: str, params: Mapping[str, Any], cursor: Any, connection: BaseDatabaseWrapper
-) -> tuple[Rows, int]:
-    if name in UNSORTED:
-        cursor.execute(sql.load("set_sorts_forbidden"))
-    with _synchronized(connection):
-        cursor.execute(sql.load(name), params)
-    answer = (cursor.fetchall() if cursor.description else [], int(cursor.rowcount))
-    if name in UNSORTED:
-        cursor.execute(sql.load("set_sorts_allowed"))
-    return answer
+def _send_separately(script: Script, cursor: Any) -> Iterator[Result]:
+    for name, params in script:
+        with _sync_pipeline(cursor.db):
+            cursor.execute(sql.load(name), params)
+        if params is not None:
+            yield Result(cursor.fetchall() if cursor.description else [], cursor.rowcount)
 
 
 @contextmanager
-def _synchronized(connection: BaseDatabaseWrapper) -> Iterator[None]:
+def _sync_pipeline(connection: BaseDatabaseWrapper) -> Iterator[None]:
     """In psycopg's pipeline mode, wait for all results before and after the block.
 
     Entering and leaving a nested pipeline has that effect.
@@ -162,25 +205,13 @@ def _synchronized(connection: BaseDatabaseWrapper) -> Iterator[None]:
         yield
 
 
-def _rows(cursor: Any, answers: Sequence[int]) -> Iterator[Rows]:
-    """Yield the chosen result sets. They have all arrived, so the driver's cursor can be read directly."""
-    for index in range(answers[-1] + 1):
-        if index:
-            cursor.nextset()
-        if index in answers:
-            yield cursor.fetchall() if cursor.pgresult.nfields else []
-
-
 def sends_together(using: str) -> bool:
     """Return whether statements are sent as one query, which is one transaction in autocommit mode."""
-    return _takes_several_statements(connections[using])
+    return _can_join_statements(connections[using])
 
 
-def _takes_several_statements(connection: BaseDatabaseWrapper) -> bool:
-    """Return whether a query may have several statements.
-
-    Server-side binding and pipeline mode both forbid that.
-    """
+def _can_join_statements(connection: BaseDatabaseWrapper) -> bool:
+    """Return whether a query may have several statements. Server-side binding and pipelines forbid that."""
     if _is_in_pipeline(connection):
         return False
     options = connection.settings_dict.get("OPTIONS", {})
@@ -200,74 +231,15 @@ def refuse_undone(what: str, using: str) -> None:
     is_broken = connection.connection.info.transaction_status.name == "INERROR"
     if connection.needs_rollback or is_broken:
         raise TransactionManagementError(
-            "A receiver of the signal 'transition' swallowed an error of the database, which undoes the "
-            f"{what}. Let it run its statements in an atomic() of its own, or let the error pass."
+            "A receiver of the signal 'transition' swallowed a database error, which rolls back the "
+            f"{what}. Wrap its queries in their own atomic() block, or let the error propagate."
         )
-
-
-UNSORTED = frozenset(
-    {
-        "update_claimed_from_front",
-        "update_claimed_after_cursor",
-        "select_waiting_runs",
-        "select_waiting_except_full",
-        "select_waiting_groups",
-        "select_waiting_after_cursor",
-        "select_waiting_of_groups_after_cursor",
-        "select_new_arrivals",
-        "select_waiting_groups_and_priorities",
-        "select_waiting_priorities",
-        "update_outcomes_without_waiting",
-        "select_next_due_times",
-    }
-)
-_PARAMETER = re.compile(r"%\((?=\w+\)s)")
-
-
-class Batch(NamedTuple):
-    """A query of several statements, and the indexes of the result sets that the caller wants."""
-
-    text: str
-    answers: tuple[int, ...]
-
-
-@lru_cache(maxsize=512)
-def compose(
-    names: tuple[str, ...], texts: StatementTexts, *, sets: bool, keeps: bool, is_open: bool
-) -> Batch:
-    """Join statements into one query, with placeholders renamed to match `parameters`.
-
-    If `sets` is true, the query begins by applying the planner settings. In an open transaction, it restores
-    the previous settings at the end, unless `keeps` is true.
-    """
-    if not texts.settings:
-        return Batch(texts.statements[0], (0,))
-    plan_in_general, plan_as_before, forbid_sorts, allow_sorts = texts.settings
-    parts = [plan_in_general] * sets
-    answers = []
-    is_forbidden = False
-    for index, (name, text) in enumerate(zip(names, texts.statements, strict=True)):
-        if is_forbidden != (name in UNSORTED):
-            parts.append(allow_sorts if is_forbidden else forbid_sorts)
-            is_forbidden = not is_forbidden
-        answers.append(len(parts))
-        parts.append(text if len(names) == 1 else _PARAMETER.sub(f"%({index}_", text))
-    if is_open:
-        parts += [allow_sorts] * is_forbidden + ([] if keeps else [plan_as_before])
-    return Batch(";\n".join(parts), tuple(answers))
-
-
-def parameters(given: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
-    """Merge the parameters of several statements, prefixing each name with its statement's index."""
-    if len(given) == 1:
-        return given[0]
-    return {f"{index}_{name}": value for index, params in enumerate(given) for name, value in params.items()}
 
 
 def text_array(values: Iterable[str | None]) -> str:
     """Return the values as a text[] literal."""
     quoted = [
-        _NULL if value is None else '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
+        "NULL" if value is None else '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
         for value in values
     ]
     return "{" + ",".join(quoted) + "}"
@@ -280,14 +252,7 @@ def uuid_array(values: Iterable[UUID]) -> str:
 
 def plain_array(values: Iterable[object]) -> str:
     """Return an array literal of numbers, which need no quotes."""
-    return "{" + ",".join([_NULL if value is None else str(value) for value in values]) + "}"
-
-
-_NULL = "NULL"
-ROWS_A_STATEMENT = 1000
-# A character may take four bytes in the statement, and PostgreSQL closes the connection if a statement
-# exceeds 1 GiB.
-CHARACTERS_A_STATEMENT = 4 * 1024 * 1024
+    return "{" + ",".join(["NULL" if value is None else str(value) for value in values]) + "}"
 
 
 def batch_slices(sizes: Sequence[int]) -> Iterator[slice]:

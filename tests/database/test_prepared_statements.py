@@ -17,7 +17,7 @@ from django.test.utils import CaptureQueriesContext
 from django_durable import sql
 from django_durable.claims.claimer import Claimer
 from django_durable.database import statements
-from django_durable.database.prepared import LIFETIME, SETTINGS, Prepared, plans
+from django_durable.database.prepared import LIFETIME, SETTINGS, Prepared, get_plans
 from django_durable.models import Limit, Queue
 from tests.benchmarks.data_sets import LOAD_READY
 from tests.mutants import in_sql
@@ -104,13 +104,23 @@ class TestPlansAreKept:
             clock[0] += LIFETIME
         assert sum(kept()["insert_run_0"]) == 3
 
-    @pytest.mark.parametrize("limit", ["lock_timeout", "statement_timeout"])
-    def test_an_enqueue_in_a_session_with_short_time_limits_still_sets_the_planner(self, clock, limit):
-        run(f"SET {limit} = '5s'")
-        with closing(connection), CaptureQueriesContext(connection) as sent:
+    def test_an_enqueue_is_a_single_statement_that_changes_no_setting(self, clock):
+        with transaction.atomic(), CaptureQueriesContext(connection) as sent:
             for _ in range(3):
                 echo.enqueue(1)
-        assert "set_plans_and_timeouts" in sent[-1]["sql"]
+        assert ["INSERT" in text and "set_config" not in text for text in texts(sent)] == [True] * 3
+
+    @pytest.mark.parametrize("server_side_binding", [False, True])
+    def test_statements_that_are_sent_together_run_at_read_committed(self, monkeypatch, server_side_binding):
+        in_sql("select_time", "clock_timestamp()", "current_setting('transaction_isolation')")(monkeypatch)
+        monkeypatch.setitem(connection.settings_dict["OPTIONS"], "server_side_binding", server_side_binding)
+        connection.close()
+        with closing(connection):
+            run("SET default_transaction_isolation = serializable")
+            for _ in range(3):
+                assert (
+                    statements.fetch_all([("select_time", {})] * 2, "default") == [[("read committed",)]] * 2
+                )
 
     def test_a_claim_sets_the_planner_once_and_restores_its_settings(self, clock):
         Queue.objects.set("default", concurrency=5)
@@ -227,7 +237,7 @@ def test_nothing_is_prepared_where_a_pool_resets_its_sessions(clock, monkeypatch
     connection.ensure_connection()
     with monkeypatch.context() as pooled:
         pooled.setitem(connection.settings_dict, "OPTIONS", {"pool": pool})
-        plans(connection)
+        get_plans(connection)
     assert [limits_of("mail") for _ in range(3)] == [[], [], []]
     assert kept() == ({"select_queue_limits_0": (2, 0)} if keeps else {})
 

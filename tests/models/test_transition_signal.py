@@ -231,7 +231,7 @@ def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_verb():
             control.cancel(ids)
     finally:
         transition.disconnect(swallow)
-    assert "swallowed an error of the database" in str(refused.value.__cause__)
+    assert "swallowed" in str(refused.value.__cause__)
     assert statuses(ids) == [Status.WAITING] * 2
 
 

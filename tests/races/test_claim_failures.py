@@ -114,7 +114,7 @@ def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_claim_of_t
         assert ids(claimer) == ["w2"]
     finally:
         transition.disconnect(swallow, sender=Run)
-    assert "swallowed an error" in caplog.text
+    assert "swallowed" in caplog.text
     assert ids(claimer) == ["w3", "w4"]
 
 

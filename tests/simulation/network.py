@@ -68,7 +68,7 @@ class Connection(psycopg.Connection):
             session.plans._since = AlwaysRepeated()
         session.plans._raw = proxy(self)
         session.plans.keeps_settings = session.plans.has_settings = False
-        prepared._of[self] = session.plans
+        prepared._by_connection[self] = session.plans
 
     def send(self, query: str, execute: Callable[[], Any]) -> Any:
         return self.network.send(self, query, execute)
