@@ -17,6 +17,7 @@ from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from django.core.exceptions import ImproperlyConfigured
 from django.db import Error, connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.transaction import TransactionManagementError
@@ -90,6 +91,16 @@ def is_storable(text: str) -> bool:
         return False
 
 
+def require_postgresql(connection: BaseDatabaseWrapper) -> None:
+    """Raise ImproperlyConfigured for another kind of database. A shell or a test may have run no checks."""
+    if connection.vendor != "postgresql":
+        raise ImproperlyConfigured(
+            f"django_durable needs PostgreSQL, but the database {connection.alias!r} is "
+            f"{connection.display_name}. Use PostgreSQL in DATABASES. To test tasks without it, use "
+            "django_durable.tasks.ImmediateBackend in TASKS."
+        )
+
+
 def fetch(name: str, params: Mapping[str, Any], using: str) -> Rows:
     """Run the statement `name` and return its rows."""
     return send([(name, params)], using)[0].rows
@@ -111,6 +122,7 @@ def send(statements: Sequence[Statement], using: str) -> list[Result]:
     Unless the caller has a transaction open, each statement gets its own snapshot.
     """
     connection = connections[using]
+    require_postgresql(connection)
     with connection.cursor() as cursor, mark_own_errors():
         is_open = not connection.get_autocommit()
         plans = get_plans(connection)

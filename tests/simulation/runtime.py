@@ -200,7 +200,7 @@ class Runtime:
         ]
         notices = import_module("django_durable.database.notifications")
         notices._throttle = notices.Throttle(notices.PER_SECOND)
-        import_module("django_durable.diagnostics.starvation")._counting_those_that_wait.cache_clear()
+        import_module("django_durable.diagnostics.starvation")._get_concurrency_with_waiting.cache_clear()
 
     def _install(self, module: ModuleType) -> None:
         for name, value in list(vars(module).items()):
