@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from django_durable.models.executor import AppVersion, Executor
+from django_durable.models.executor import AppVersion, Executor, LostWorker
 from django_durable.models.history import Event, EventHistory, Message, StepOutput, StreamEntry
 from django_durable.models.limit import Limit, RateStart
 from django_durable.models.queue import DEFAULT_QUEUE, Queue
@@ -16,6 +16,7 @@ __all__ = [
     "EventHistory",
     "Executor",
     "Limit",
+    "LostWorker",
     "Message",
     "Queue",
     "RateStart",

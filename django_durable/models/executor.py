@@ -15,6 +15,8 @@ from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.models.base import OnPostgreSQL
 from django_durable.models.fields import KeyField
 
+LOST_WORKERS_KEPT = timedelta(days=1)
+
 
 class ExecutorQuerySet(models.QuerySet["Executor"]):
     def alive(self) -> Self:
@@ -48,6 +50,8 @@ class Executor(models.Model):
     format = models.SmallIntegerField(
         default=formats.current, db_default=2, db_comment="Newest format of runs that its release can execute"
     )
+    slots = models.IntegerField(null=True, db_comment="How many sync runs it can execute at once")
+    async_slots = models.IntegerField(null=True, db_comment="How many async runs it can execute at once")
     started_at = models.DateTimeField()
     heartbeat_at = models.DateTimeField()
     lease_expires_at = models.DateTimeField()
@@ -67,6 +71,36 @@ class Executor(models.Model):
         """Return whether the worker's startup options allow it to claim runs from this queue."""
         is_selected = not self.queues or queue in self.queues
         return self.is_worker and is_selected and queue not in self.excluded_queues
+
+
+class LostWorkerQuerySet(models.QuerySet["LostWorker"]):
+    def recent(self) -> Self:
+        """Return the workers that were lost in the last day, newest first."""
+        return self.filter(recovered_at__gt=ClockTimestamp() - Seconds(LOST_WORKERS_KEPT)).order_by(
+            "-recovered_at"
+        )
+
+
+class LostWorker(models.Model):
+    """A worker whose lease expired. Recovery deletes its `Executor` and leaves this record for operators."""
+
+    id = models.UUIDField(primary_key=True)
+    hostname = models.TextField()
+    pid = models.IntegerField()
+    app_version = models.TextField(null=True)
+    started_at = models.DateTimeField()
+    heartbeat_at = models.DateTimeField()
+    recovered_at = models.DateTimeField()
+    runs = models.BigIntegerField(db_comment="How many of its runs were requeued or parked")
+
+    objects = LostWorkerQuerySet.as_manager()
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_lost_worker"
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"{self.hostname}:{self.pid}"
 
 
 class AppVersion(models.Model):

@@ -283,6 +283,9 @@ class WorkflowStatus(models.Model):
     failed_attempts = models.JSONField(
         null=True, editable=False, db_comment="Attempts that a retry followed: executor, started_at, error"
     )
+    activity = models.JSONField(
+        null=True, editable=False, db_comment="Latest commands and recoveries, oldest first: event, at, ..."
+    )
     claim_seq = models.BigIntegerField(
         null=True, editable=False, db_comment="Order of claims; null unless it takes a place in limits"
     )
@@ -296,6 +299,7 @@ class WorkflowStatus(models.Model):
     created_at = models.DateTimeField(_("created at"))
     updated_at = models.DateTimeField()
     delay_until = models.DateTimeField(_("delay until"), null=True)
+    due_at = models.DateTimeField(null=True, editable=False, db_comment="When its last delay ended")
     expires_at = models.DateTimeField(
         _("expires at"), null=True, db_comment="Cancelled if not started by then"
     )

@@ -6,7 +6,10 @@ doesn't allow the change. It raises an exception for such a run only if that was
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import partial
 from typing import Any
 
@@ -23,6 +26,7 @@ from django_durable.exceptions import (
     WorkflowIDInUse,
     WorkflowNotFound,
 )
+from django_durable.exceptions.messages import excerpt, legible
 from django_durable.models.transitions import announce, together
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.errors import describe
@@ -32,7 +36,36 @@ from django_durable.runs.waits import wake_waiters
 
 BEHIND_ALL = 2**31 - 1  # higher than any step number
 
+LONGEST_ACTIVITY_TEXT = 1_000
+
 PARENT_CANCELLED = "its parent was cancelled"
+
+_actor: ContextVar[str | None] = ContextVar("django_durable_actor", default=None)
+
+
+@contextmanager
+def acting_as(user: str) -> Iterator[None]:
+    """Attribute the activity that is recorded inside the block to this user."""
+    token = _actor.set(user)
+    try:
+        yield
+    finally:
+        _actor.reset(token)
+
+
+def record_activity(entries: Mapping[str, Mapping[str, object]], using: str) -> None:
+    """Append an entry to the activity of each run, by id. Every entry needs the key "event"."""
+    if entries:
+        signed = [{**entry, "by": _actor.get()} for entry in entries.values()]
+        texts = [
+            json.dumps({key: _make_storable(value) for key, value in entry.items() if value is not None})
+            for entry in signed
+        ]
+        statements.change("update_activity", {"ids": list(entries), "entries": texts}, using)
+
+
+def _make_storable(value: object) -> object:
+    return value if isinstance(value, int) else legible(excerpt(str(value), LONGEST_ACTIVITY_TEXT))
 
 
 def check_step(name: str, value: object) -> int:
@@ -147,7 +180,16 @@ def fork(
     storable = storable_ids(ids)
     copies = [new_id or uuid7() for _ in storable]
     given = {"ids": storable, "copies": copies, "app_version": app_version, "step": first}
-    made = [copy for (copy,) in statements.fetch("insert_forks", given, using)]
+    originals = dict(zip(copies, storable, strict=True))
+
+    def write() -> list[str]:
+        made = [copy for (copy,) in statements.fetch("insert_forks", given, using)]
+        record_activity(
+            {originals[copy]: {"event": "fork", "run": copy, "step": from_step} for copy in made}, using
+        )
+        return made
+
+    made = run_in_transaction(write, using)
     if len(ids) == 1 and not made:
         raise _refused_fork(ids[0], new_id, using)
     notify_workers(using)
@@ -176,6 +218,15 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
     if changed:
         notify_workers(using)
     return changed
+
+
+def end_back_off(ids: Sequence[str], *, using: str) -> list[str]:
+    """Make the next attempt of these runs, or of their failed steps, due now. Return the changed ids."""
+    params = {"ids": storable_ids(ids)}
+    rows = run_in_transaction(lambda: statements.fetch("update_back_off_ended", params, using), using)
+    if rows:
+        notify_workers(using)
+    return [workflow_id for (workflow_id,) in rows]
 
 
 def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, using: str) -> list[str]:

@@ -10,10 +10,11 @@ import logging
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import timedelta
 from itertools import islice
+from typing import Any
 
 from django.db import IntegrityError
 
-from django_durable.core.states import sources
+from django_durable.core.states import Status, sources
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing, statements
 from django_durable.database.notifications import notify_workers
@@ -21,9 +22,9 @@ from django_durable.database.retry import run_in_transaction
 from django_durable.exceptions import Deduplicated
 from django_durable.models.transitions import announce
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.payloads.errors import beside
+from django_durable.payloads.errors import beside, root_cause
 from django_durable.runs.checkpoints import FailureOrigin
-from django_durable.runs.commands import changed_rows, check_step, storable_ids
+from django_durable.runs.commands import changed_rows, check_step, record_activity, storable_ids
 from django_durable.runs.enqueue import with_call_hash
 
 RUNS_A_STATEMENT = 1000
@@ -83,13 +84,26 @@ def _enqueue_again(children: list[str], delay: timedelta | None, using: str) -> 
         return {}
     params = {"ids": children, "queue": None, "of_parents": True, "sources": sources("retry")}
     rows = statements.fetch("update_enqueued_again", params, using)
-    going_on = [workflow_id for workflow_id, _ in rows]
+    errors = _record_restarts("retry", rows, using)
+    going_on = list(errors)
     announce("retry", going_on, using)
     if delay is not None and rows:
         later = {"ids": going_on, "delay": delay, "run_at": None, "sources": sources("postpone")}
         statements.fetch("update_start_time", later, using)
         announce("postpone", going_on, using)
-    return {workflow_id: origin_in(error) for workflow_id, error in rows}
+    return {workflow_id: origin_in(error) for workflow_id, error in errors.items()}
+
+
+def _record_restarts(verb: str, rows: Sequence[tuple[Any, ...]], using: str) -> dict[str, str | None]:
+    """Keep what a restart erases in the activity of each run. Return the runs' previous errors by id."""
+    entries = {}
+    for workflow_id, error, status, started_at, ended_at in rows:
+        entries[workflow_id] = {"event": verb, "started_at": started_at, "ended_at": ended_at}
+        if status == Status.ERROR and error:
+            cause = root_cause(error)
+            entries[workflow_id] |= {"error": cause.type, "message": cause.message}
+    record_activity(entries, using)
+    return {row[0]: row[1] for row in rows}
 
 
 def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> list[str]:
@@ -144,7 +158,9 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
 def _requeue(verb: str, ids: Sequence[str], queue: str | None, using: str) -> dict[str, str | None]:
     """Enqueue runs again. Return the changed ids, each with its previous error."""
     params = {"queue": queue, "of_parents": False}
-    changed = dict(changed_rows(verb, ids, params, "update_enqueued_again", using=using))
+    changed = _record_restarts(
+        verb, changed_rows(verb, ids, params, "update_enqueued_again", using=using), using
+    )
     statements.fetch("update_delayed_until_free", {"ids": list(changed)}, using)
     notify_workers(using)
     return changed

@@ -15,7 +15,7 @@ WITH due AS MATERIALIZED (
     FROM (SELECT * FROM due ORDER BY due.delay_until, due.id) AS ordered
 )
 UPDATE durable_workflow_status AS w
-SET {{enqueued_columns}},
+SET {{enqueued_columns}}, due_at = w.delay_until,
     deduplication_id = CASE WHEN w.headers @> '{"bounces": true}' THEN NULL ELSE w.deduplication_id END
 FROM place
 WHERE w.id = place.id AND w.status = 'DELAYED'

@@ -1,5 +1,6 @@
 -- Requeue the runs of a lost executor at their old positions, and park those that were claimed too often.
--- Runs that were cancelled while it executed them stop counting toward limits.
+-- Both get an entry in their activity. Runs that were cancelled while it executed them stop counting toward
+-- limits.
 --   rides on   durable_owned, durable_executor_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; a run whose outcome is being written is left to the next pass
 --   returns    id, status of each requeued or parked run
@@ -11,13 +12,16 @@ WITH owned AS MATERIALIZED (
     LIMIT %(batch)s
     FOR NO KEY UPDATE SKIP LOCKED
 ), lost AS (
-    SELECT format(' (process %%s on %%s)', e.pid, e.hostname) AS place
+    SELECT format(' (process %%s on %%s)', e.pid, e.hostname) AS place, e.hostname || ':' || e.pid AS name
     FROM durable_executor AS e
     WHERE e.id = %(executor)s
 ), parked AS (
     UPDATE durable_workflow_status AS w
     SET status = 'MAX_RECOVERY_ATTEMPTS_EXCEEDED', completed_at = clock_timestamp(), updated_at = clock_timestamp(),
         claim_seq = NULL, deduplication_id = NULL, {{unclaimed_columns}},
+        activity = {{earlier_activity}} || jsonb_build_object(
+            'event', 'park', 'at', clock_timestamp(), 'started_at', w.started_at, 'worker', (SELECT lost.name FROM lost)
+        ),
         error = json_build_object(
             'type', 'django_durable.exceptions.WorkflowParked',
             'message', format(
@@ -34,7 +38,10 @@ WITH owned AS MATERIALIZED (
     SELECT owned.id, owned.seq, owned.claim_token FROM owned WHERE NOT owned.worn_out
 ), returned AS (
     UPDATE durable_workflow_status AS w
-    SET {{enqueued_columns}}, started_at = NULL, expires_at = NULL, claim_seq = NULL, {{unclaimed_columns}}
+    SET {{enqueued_columns}}, started_at = NULL, expires_at = NULL, claim_seq = NULL, {{unclaimed_columns}},
+        activity = {{earlier_activity}} || jsonb_build_object(
+            'event', 'recover', 'at', clock_timestamp(), 'started_at', w.started_at, 'worker', (SELECT lost.name FROM lost)
+        )
     FROM place
     WHERE w.id = place.id
         AND w.status = 'PENDING' AND w.executor_id = %(executor)s AND w.claim_token = place.claim_token

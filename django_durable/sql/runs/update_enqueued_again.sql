@@ -1,15 +1,15 @@
 -- Enqueue ended or queued runs at a new position, and reset their counters.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE in id order
---   returns    id and previous error of each run
+--   returns    id of each run, and its previous error, status, started_at and completed_at
 WITH chosen AS MATERIALIZED (
-    SELECT w.id, w.error, w.status
+    SELECT w.id, w.error, w.status, w.started_at, w.completed_at
     FROM durable_workflow_status AS w
     WHERE w.id = ANY(%(ids)s::text[])
     ORDER BY w.id
     FOR NO KEY UPDATE
 ), place AS MATERIALIZED (
-    SELECT ordered.id, ordered.error, ordered.status, nextval('durable_line_seq') AS seq
+    SELECT ordered.*, nextval('durable_line_seq') AS seq
     FROM (
         SELECT chosen.*
         FROM chosen
@@ -41,4 +41,4 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue), claims = 0, atte
     claim_token = NULL
 FROM place
 WHERE w.id = place.id AND place.status = ANY(%(sources)s::text[])
-RETURNING w.id, place.error
+RETURNING w.id, place.error, place.status, place.started_at, place.completed_at
