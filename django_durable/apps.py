@@ -28,8 +28,8 @@ def _find_workflows() -> None:
                     import_module(f"{app.name}.{name}")
     except SystemExit as ended:
         raise ImproperlyConfigured(
-            f"a module of workflows raised SystemExit({ended.code!r}) when it was imported; the traceback "
-            "names the module. Remove the exit, or raise an ordinary error"
+            f"Importing a workflows or tasks module raised SystemExit({ended.code!r}); see the traceback. "
+            "Remove the exit, or raise an ordinary exception instead."
         ) from ended
 
 
@@ -53,7 +53,6 @@ class DurableConfig(AppConfig):
         from django_durable import checks, logs  # noqa: F401
         from django_durable.database import sessions
         from django_durable.models import sync
-        from django_durable.models.sync import sync_queues
         from django_durable.payloads import model_references
         from django_durable.registry import workflows
         from django_durable.schedules.sync import sync_after_migrate
@@ -64,5 +63,5 @@ class DurableConfig(AppConfig):
         logs.connect()
         workflows.register_finder(_find_task)
         _find_workflows()
-        post_migrate.connect(sync_queues, sender=self, dispatch_uid="django_durable.queues")
+        post_migrate.connect(sync.sync_queues, sender=self, dispatch_uid="django_durable.queues")
         post_migrate.connect(sync_after_migrate, sender=self, dispatch_uid="django_durable.schedules")

@@ -23,7 +23,6 @@ REMEDY = "Install it: pip install 'psycopg[binary]>=3.2'."
 
 TAG = "durable"
 OLDEST_SERVER = 140_000
-Fault = ImproperlyConfigured | ImportError
 
 
 def fault_of_driver() -> str | None:
@@ -34,16 +33,15 @@ def fault_of_driver() -> str | None:
         return f"psycopg 3 cannot be loaded: {error}"
     if tuple(map(int, psycopg.__version__.split(".")[:2])) >= OLDEST:
         return None
-    return f"psycopg {psycopg.__version__} is too old: {'.'.join(map(str, OLDEST))} is needed"
+    return f"psycopg {psycopg.__version__} is too old; {'.'.join(map(str, OLDEST))} or later is required"
 
 
 @register(TAG)
 def check_settings(**_: Any) -> list[CheckMessage]:
     """Report an invalid key, value or import path (E003), and warn about questionable values."""
-    faults = [fault for attempt in (settings, declared_queues, _import_paths) if (fault := _fault(attempt))]
-    if faults:
-        return [Error(str(faults[0]), hint="Correct the setting DURABLE.", id="durable.E003")]
-    return [*_mismatches(settings()), *_long_intervals(settings().lease)]
+    if error := _catch(settings) or _catch(declared_queues) or _catch(_import_paths):
+        return [Error(error, hint="Correct the DURABLE setting.", id="durable.E003")]
+    return list(_check_values(settings()))
 
 
 @register(TAG)
@@ -56,17 +54,17 @@ def check_driver(**_: Any) -> list[CheckMessage]:
 @register(TAG)
 def check_database(**_: Any) -> list[CheckMessage]:
     """Report a database alias that is not PostgreSQL (E001) or does not exist (E004)."""
-    return [message for alias in _aliases() for message in _faults_of_alias(alias)]
+    return [message for alias in _get_aliases() for message in _check_alias(alias)]
 
 
 @register(Tags.database)
 def check_server(databases: Sequence[str] | None = None, **_: Any) -> list[CheckMessage]:
     """Report a PostgreSQL server that is too old (E005)."""
-    checked = set(databases or ()).intersection(_aliases()).intersection(connections)
+    checked = set(databases or ()).intersection(_get_aliases()).intersection(connections)
     return [
         Error(
-            f"the database {alias!r} is a PostgreSQL of version {version // 10_000}: 14 is needed",
-            hint="Upgrade the server, or set DURABLE['DATABASE'] to the alias of another.",
+            f"PostgreSQL 14 or later is required, but database {alias!r} has version {version // 10_000}.",
+            hint="Upgrade the server, or point DURABLE['DATABASE'] at another database.",
             id="durable.E005",
         )
         for alias in sorted(checked)
@@ -78,14 +76,12 @@ def check_server(databases: Sequence[str] | None = None, **_: Any) -> list[Check
 @register(Tags.database)
 def check_queues(databases: Sequence[str] | None = None, **_: Any) -> list[CheckMessage]:
     """Warn if the stored queues differ from those that the settings and workflows declare (W003)."""
-    if _fault(_route_queues):
+    if _catch(_route_queues):
         return []
     checked = [
-        alias
-        for alias in routing.aliases()
-        if alias in (databases or ()) and not any(_faults_of_alias(alias))
+        alias for alias in routing.aliases() if alias in (databases or ()) and not any(_check_alias(alias))
     ]
-    hint = "`manage.py migrate` writes the queues of DURABLE['QUEUES'], even if there is no new migration."
+    hint = "Run `manage.py migrate`. It applies DURABLE['QUEUES'] even if there are no new migrations."
     return [
         Warning(each, hint=hint, id="durable.W003") for alias in checked for each in not_as_declared(alias)
     ]
@@ -94,9 +90,9 @@ def check_queues(databases: Sequence[str] | None = None, **_: Any) -> list[Check
 @register(TAG)
 def check_routing(**_: Any) -> list[CheckMessage]:
     """Report routers that are inconsistent with DURABLE['EXTRA_DATABASES'] (E006)."""
-    if _fault(declared_queues) or not routing.has_several():
+    if _catch(declared_queues) or not routing.has_several():
         return []
-    problems = [str(fault)] if (fault := _fault(_route_queues)) else []
+    problems = [error] if (error := _catch(_route_queues)) else []
     if not any(hasattr(each, "db_for_write") for each in router.routers):
         problems.append("DURABLE['EXTRA_DATABASES'] is set, but no router sends queues there. Add one.")
     problems += [
@@ -116,15 +112,15 @@ def _route_queues() -> None:
 @register(TAG)
 def check_transactions(**_: Any) -> list[CheckMessage]:
     """Warn if an enqueue cannot share a transaction with writes to the default database (W004)."""
-    alias = settings().database if not _fault(settings) else None
-    if alias in (None, DEFAULT_DB_ALIAS) or any(_faults_of_alias(str(alias))):
+    alias = settings().database if not _catch(settings) else None
+    if alias in (None, DEFAULT_DB_ALIAS) or any(_check_alias(str(alias))):
         return []
     return [
         Warning(
-            f"DURABLE['DATABASE'] is {alias!r}: enqueue() does not roll back with a transaction on "
-            f"{DEFAULT_DB_ALIAS!r}, nor is the run committed with its rows",
+            f"DURABLE['DATABASE'] is {alias!r}, so enqueue() does not commit or roll back with transactions "
+            f"on {DEFAULT_DB_ALIAS!r}.",
             hint=f"Enqueue in transaction.on_commit(), or keep the app in {DEFAULT_DB_ALIAS!r}. "
-            "If this is intended, put durable.W004 into SILENCED_SYSTEM_CHECKS.",
+            "If this is intended, add durable.W004 to SILENCED_SYSTEM_CHECKS.",
             id="durable.W004",
         )
     ]
@@ -133,17 +129,17 @@ def check_transactions(**_: Any) -> list[CheckMessage]:
 @register(TAG)
 def check_listen_alias(**_: Any) -> list[CheckMessage]:
     """Warn if the test runner would treat DURABLE['LISTEN_DATABASE'] as a separate database (W005)."""
-    alias = settings().listen_database if not _fault(settings) else None
+    alias = settings().listen_database if not _catch(settings) else None
     own = routing.current() if alias else None
-    if alias in (None, own) or any(_faults_of_alias(str(alias))):
+    if alias in (None, own) or any(_check_alias(str(alias))):
         return []
     if (project.DATABASES[str(alias)].get("TEST") or {}).get("MIRROR"):
         return []
     return [
         Warning(
-            f"DURABLE['LISTEN_DATABASE'] is {alias!r}, which `manage.py test` takes for another database: it "
-            "fails, or asks to delete the first",
-            hint=f'Give DATABASES[{alias!r}] the entry "TEST": {{"MIRROR": {own!r}}}.',
+            f"DURABLE['LISTEN_DATABASE'] is {alias!r}, which `manage.py test` treats as a separate database. "
+            "It will fail, or ask to delete the test database.",
+            hint=f'Add "TEST": {{"MIRROR": {own!r}}} to DATABASES[{alias!r}].',
             id="durable.W005",
         )
     ]
@@ -155,7 +151,7 @@ def check_retention(**_: Any) -> list[CheckMessage]:
 
     Failed runs are not checked. There are few of them, and a project may want to keep them for inspection.
     """
-    if _fault(settings) or settings().retention.get("SUCCESS") is not None:
+    if _catch(settings) or settings().retention.get("SUCCESS") is not None:
         return []
     return [
         Warning(
@@ -167,11 +163,12 @@ def check_retention(**_: Any) -> list[CheckMessage]:
     ]
 
 
-def _fault(attempt: Callable[[], object]) -> Fault | None:
+def _catch(function: Callable[[], object]) -> str | None:
+    """Call a function, and return the message of the configuration error that it raises, if any."""
     try:
-        attempt()
-    except (ImproperlyConfigured, ImportError) as fault:
-        return fault
+        function()
+    except (ImproperlyConfigured, ImportError) as error:
+        return str(error)
     return None
 
 
@@ -184,68 +181,55 @@ def _import_paths() -> None:
     ):
         try:
             found = import_string(path)
-        except Exception as fault:
-            raise ImproperlyConfigured(
-                f"DURABLE[{key!r}] names {path!r}, which cannot be imported: {fault}"
-            ) from fault
+        except Exception as error:
+            raise ImproperlyConfigured(f"{path!r} in DURABLE[{key!r}] cannot be imported: {error}") from error
         if not hasattr(found, needed):
-            raise ImproperlyConfigured(f"DURABLE[{key!r}] names {path!r}, which has no {needed}()")
+            raise ImproperlyConfigured(f"{path!r} in DURABLE[{key!r}] has no {needed}() method.")
 
 
-def _mismatches(given: Settings) -> Iterator[CheckMessage]:
-    if given.poll_interval >= given.lease:
-        yield Warning(
-            f"DURABLE['POLL_INTERVAL'] ({given.poll_interval:g} s) is not below DURABLE['LEASE'] "
-            f"({given.lease:g} s): recovered runs may wait longer than a lease for the next poll",
-            hint="Poll every second, or raise the lease.",
-            id="durable.W001",
-        )
+def _check_values(given: Settings) -> Iterator[CheckMessage]:
+    intervals = {f"['QUEUES'][{q.name!r}]['polling_interval']": q.polling_interval for q in declared_queues()}
+    for key, interval in {"['POLL_INTERVAL']": given.poll_interval, **intervals}.items():
+        if interval is not None and interval >= given.lease:
+            yield Warning(
+                f"DURABLE{key} ({interval:g} s) is not shorter than DURABLE['LEASE'] ({given.lease:g} s), so "
+                "recovered runs may wait longer than a lease for the next poll.",
+                hint="Poll more often, or increase the lease.",
+                id="durable.W001",
+            )
     if given.tail != "snapshot":
         yield Warning(
-            f"DURABLE['TAIL'] = {given.tail!r} does nothing any more: there is one way to learn of new work",
-            hint="Remove the setting. Tables that were restored or replicated: see docs/deploying.md.",
+            f"DURABLE['TAIL'] = {given.tail!r} no longer has any effect.",
+            hint="Remove the setting. For restored or replicated tables, see docs/deploying.md.",
             id="durable.W006",
         )
     if given.lease < 5:
         yield Warning(
-            f"DURABLE['LEASE'] is {given.lease:g} s: a worker that stalls for that long counts as dead, and "
-            "its runs are executed again",
-            hint="30 s is the default.",
+            f"DURABLE['LEASE'] is only {given.lease:g} s. A worker that stalls for that long is considered "
+            "dead, and its runs are executed again.",
+            hint="The default is 30 s.",
             id="durable.W002",
         )
 
 
-def _long_intervals(lease: float) -> Iterator[CheckMessage]:
-    for queue in declared_queues():
-        if queue.polling_interval is not None and queue.polling_interval >= lease:
-            yield Warning(
-                f"DURABLE['QUEUES'][{queue.name!r}]['polling_interval'] ({queue.polling_interval:g} s) is "
-                f"not below DURABLE['LEASE'] ({lease:g} s): recovered runs may wait longer than a lease for "
-                "the next poll",
-                hint="Poll more often, or raise the lease.",
-                id="durable.W001",
-            )
-
-
-def _aliases() -> list[str]:
+def _get_aliases() -> list[str]:
     """Return the database aliases in use, or an empty list if the settings are invalid (see E003)."""
-    if _fault(settings):
+    if _catch(settings):
         return []
     return sorted({*routing.aliases(), settings().listen_database or routing.main()})
 
 
-def _faults_of_alias(alias: str) -> Iterator[CheckMessage]:
+def _check_alias(alias: str) -> Iterator[CheckMessage]:
     if alias not in project.DATABASES:
         known = ", ".join(sorted(project.DATABASES))
         yield Error(
-            f"DURABLE names the database {alias!r}, which DATABASES lacks; it has {known}",
-            hint="DATABASE, EXTRA_DATABASES and LISTEN_DATABASE in DURABLE are aliases of DATABASES.",
+            f"DURABLE refers to the database {alias!r}, which is not in DATABASES ({known}).",
+            hint="DATABASE, EXTRA_DATABASES and LISTEN_DATABASE in DURABLE must be keys of DATABASES.",
             id="durable.E004",
         )
     elif connections[alias].vendor != "postgresql":
         yield Error(
-            f"workflows live in PostgreSQL, and the database {alias!r} is {connections[alias].display_name}",
-            hint="Name a PostgreSQL database in DATABASES, and its alias in DURABLE['DATABASE'] unless it is "
-            "the default one.",
+            f"PostgreSQL is required, but the database {alias!r} is {connections[alias].display_name}.",
+            hint="Use PostgreSQL for it, or set DURABLE['DATABASE'] to the alias of a PostgreSQL database.",
             id="durable.E001",
         )

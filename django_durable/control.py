@@ -19,7 +19,7 @@ from typing import Any, TypeVar
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_priority
 from django_durable.database import routing
-from django_durable.diagnostics import waiting as reasons
+from django_durable.diagnostics import waiting
 from django_durable.diagnostics.reasons import Cause, Reason
 from django_durable.diagnostics.stats import QueueAtWork, queues_at_work
 from django_durable.exceptions import InvalidOption
@@ -29,7 +29,7 @@ from django_durable.models.executor import set_latest
 from django_durable.models.queue import QueueQuerySet
 from django_durable.runs import commands, restart
 from django_durable.runs.enqueue import attributes_text
-from django_durable.workflows import dry_run as replaying
+from django_durable.workflows import dry_run
 from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls.events import events_of
 from django_durable.workflows.calls.handle import Handle, RecordedStep, addresses_of, each_of, read_steps
@@ -57,17 +57,17 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
     """Resume cancelled, parked or queued runs, and move them to `queue` if it is given."""
-    return _do("resume", ids, partial(restart.resume, queue=queue))
+    return _change("resume", ids, partial(restart.resume, queue=queue))
 
 
 def retry(ids: Runs) -> list[str]:
     """Retry failed runs, continuing from the step that failed."""
-    return _do("retry", ids, restart.retry)
+    return _change("retry", ids, restart.retry)
 
 
 def rewind(ids: Runs, *, to_step: int | None = None) -> list[str]:
     """Restart finished runs from step `to_step`. If it is None, keep their whole history."""
-    return _do("rewind", ids, partial(restart.rewind, to_step=to_step))
+    return _change("rewind", ids, partial(restart.rewind, to_step=to_step))
 
 
 def fork(
@@ -78,8 +78,8 @@ def fork(
     If `from_step` is None, copy the whole history.
     """
     if new_id is not None and len(ids := each_of("workflow id", ids)) != 1:
-        raise InvalidOption("new_id names one copy, so it needs one original")
-    return _do(
+        raise InvalidOption("new_id can only be used to fork a single run")
+    return _change(
         "fork",
         ids,
         partial(commands.fork, from_step=from_step, new_id=new_id, app_version=app_version),
@@ -88,7 +88,7 @@ def fork(
 
 def delete(ids: Runs) -> list[str]:
     """Delete runs that have ended, with all their records."""
-    return _do("delete", ids, commands.delete)
+    return _change("delete", ids, commands.delete)
 
 
 def set_delay(
@@ -96,30 +96,30 @@ def set_delay(
 ) -> list[str]:
     """Reschedule runs that have not started yet to start after `delay` or at `run_at`."""
     options = Options(delay=delay, run_at=run_at)
-    return _do("set_delay", ids, partial(commands.postpone, options=options))
+    return _change("set_delay", ids, partial(commands.postpone, options=options))
 
 
 def set_priority(ids: Runs, priority: int) -> list[str]:
     """Change the priority of runs that have not ended. Runs of equal priority stay in enqueue order."""
     wanted = check_priority(priority)
-    return _do("set_priority", ids, partial(commands.edit, priority=wanted, attributes=None))
+    return _change("set_priority", ids, partial(commands.edit, priority=wanted, attributes=None))
 
 
 def set_attributes(ids: Runs, attributes: Mapping[str, Any]) -> list[str]:
     """Replace the attributes of runs."""
     text = attributes_text(Options(attributes=attributes))
-    return _do("set_attributes", ids, partial(commands.edit, priority=None, attributes=text))
+    return _change("set_attributes", ids, partial(commands.edit, priority=None, attributes=text))
 
 
 def list_workflows(filters: Filters | None = None, **given: Any) -> list[WorkflowStatus]:
     """Return the runs that match all the filters, newest first. Payloads are loaded on access."""
-    wanted = _filters(filters, given)
+    wanted = _build_filters(filters, given)
     return _read("list_workflows()", partial(find, wanted))
 
 
 def counts(filters: Filters | None = None, *, by: str | Iterable[str] = ("status",), **given: Any) -> Counts:
     """Count the runs that match all the filters, grouped by one or more columns."""
-    wanted, columns = _filters(filters, given), tuple(each_of("what to count by", by))
+    wanted, columns = _build_filters(filters, given), tuple(each_of("what to count by", by))
     return _read("counts()", partial(count, wanted, columns))
 
 
@@ -147,14 +147,14 @@ def why_waiting(workflow_id: str | Handle) -> tuple[Reason, ...]:
     Reasons that require action come first. Use `str()` to get a reason's description. Raise WorkflowNotFound
     if the run does not exist.
     """
-    return _read_run("why_waiting()", reasons.why_waiting, workflow_id)
+    return _read_run("why_waiting()", waiting.why_waiting, workflow_id)
 
 
 def why_queue_waits(queue: str) -> tuple[Reason, ...]:
     """Return the reasons why a queue's first run has not started, or an empty tuple if none is queued."""
     name = check_identifier("queue name", queue)
     using = Queue.objects.for_queue(name).db
-    return _read("why_queue_waits()", partial(reasons.why_queue_waits, name), using)
+    return _read("why_queue_waits()", partial(waiting.why_queue_waits, name), using)
 
 
 def pause(queues: str | Iterable[str]) -> int:
@@ -163,8 +163,8 @@ def pause(queues: str | Iterable[str]) -> int:
     A paused queue starts no more runs, but runs in progress continue. If any of the queues does not exist,
     raise Queue.DoesNotExist and pause none of them.
     """
-    names = _queue_names(queues)
-    changed: int = calls.as_step("pause", lambda: sum(rows.pause() for rows in _existing(names)))
+    names = _check_queue_names(queues)
+    changed: int = calls.as_step("pause", lambda: sum(rows.pause() for rows in _get_queues(names)))
     return changed
 
 
@@ -173,8 +173,8 @@ def unpause(queues: str | Iterable[str]) -> int:
 
     If any of the queues does not exist, raise Queue.DoesNotExist and change none of them.
     """
-    names = _queue_names(queues)
-    changed: int = calls.as_step("unpause", lambda: sum(rows.unpause() for rows in _existing(names)))
+    names = _check_queue_names(queues)
+    changed: int = calls.as_step("unpause", lambda: sum(rows.unpause() for rows in _get_queues(names)))
     return changed
 
 
@@ -192,7 +192,7 @@ def replay(workflow_id: str | Handle) -> Replay:
     """Run the current code against the history of a run, without writing anything."""
     run = Handle(workflow_id)
     with routing.DatabaseScope(run.using):
-        return replaying.replay(run.id, run.using)
+        return dry_run.replay(run.id, run.using)
 
 
 def handle(workflow_id: str | Handle) -> Handle:
@@ -227,30 +227,30 @@ def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
     return found
 
 
-def _do(verb: str, ids: Runs, act: Callable[..., list[str]]) -> list[str]:
+def _change(verb: str, ids: Runs, act: Callable[..., list[str]]) -> list[str]:
     runs = addresses_of(ids)
     changed: list[str] = calls.as_step(verb, lambda: calls.change_each(runs, act))
     return changed
 
 
-def _filters(filters: object, given: Mapping[str, Any]) -> Filters:
+def _build_filters(filters: object, given: Mapping[str, Any]) -> Filters:
     for name in given:
         if name not in FILTERS:
-            raise InvalidOption(f"there is no filter {name!r}{suggestion(name, FILTERS, 'filters')}")
+            raise InvalidOption(f"unknown filter {name!r}{suggestion(name, FILTERS, 'filters')}")
     if filters is None:
         return Filters(**given)
     if not isinstance(filters, Filters):
-        raise InvalidOption(f"filters are given by name, or as one Filters; it is {quoted(filters)}")
+        raise InvalidOption(f"expected a Filters instance or keyword arguments, got {quoted(filters)}")
     if given:
-        raise InvalidOption(f"give one Filters, or filters by name ({', '.join(given)}), not both")
+        raise InvalidOption(f"pass a Filters instance or keyword arguments ({', '.join(given)}), not both")
     return filters
 
 
-def _queue_names(queues: str | Iterable[str]) -> list[str]:
+def _check_queue_names(queues: str | Iterable[str]) -> list[str]:
     return [check_identifier("queue name", name) for name in each_of("queue name", queues)]
 
 
-def _existing(names: list[str]) -> list[QueueQuerySet]:
+def _get_queues(names: list[str]) -> list[QueueQuerySet]:
     groups: dict[str, list[str]] = {}
     for name in names:
         groups.setdefault(Queue.objects.for_queue(name).db, []).append(name)

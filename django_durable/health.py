@@ -30,16 +30,18 @@ def problems(
     return [
         f"database {using!r}: {problem}" if routing.has_several() else problem
         for using in routing.visible()
-        for problem in _of_database(using, max_age, app_version, deep=deep)
+        for problem in _check_database(using, max_age, app_version, deep=deep)
     ]
 
 
-def _of_database(using: str, max_age: timedelta | None, app_version: str | None, *, deep: bool) -> list[str]:
+def _check_database(
+    using: str, max_age: timedelta | None, app_version: str | None, *, deep: bool
+) -> list[str]:
     try:
         workers = AbleWorkers(using)
         return [
-            *_of_workers(workers, app_version, using),
-            *_of_queues(workers, max_age, using),
+            *_check_workers(workers, app_version, using),
+            *_check_queues(workers, max_age, using),
             *_missing_queues(using),
             *([] if max_age is None else _overdue_runs(max_age, using)),
             *map(str, violations(using) if deep else unrecovered_runs(using)),
@@ -48,40 +50,40 @@ def _of_database(using: str, max_age: timedelta | None, app_version: str | None,
         return [f"the database cannot be queried: {error}".strip()]
 
 
-def _of_workers(workers: AbleWorkers, app_version: str | None, using: str) -> Iterator[str]:
+def _check_workers(workers: AbleWorkers, app_version: str | None, using: str) -> Iterator[str]:
     if not workers.alive:
         option = "" if using == routing.main() else f" --database {using}"
-        yield f"no worker is alive; start one by `manage.py run_queues{option}`"
+        yield f"no worker is alive; start one with `manage.py run_queues{option}`"
     versions = {worker.app_version for worker in workers.alive}
     if app_version is None or versions <= {app_version}:
         return
     others = ", ".join(sorted(version or "none" for version in versions - {app_version}))
     if app_version in versions:
-        yield f"workers of version {others} are alive beside {app_version}"
+        yield f"workers of version {others} are still running alongside {app_version}"
     else:
-        yield f"no worker runs version {app_version}; those that are alive run {others}"
+        yield f"no worker runs version {app_version}; the live workers run {others}"
 
 
-def _of_queues(workers: AbleWorkers, max_age: timedelta | None, using: str) -> Iterator[str]:
+def _check_queues(workers: AbleWorkers, max_age: timedelta | None, using: str) -> Iterator[str]:
     for queue in queues_at_work(using, most=1):
         if queue.is_paused or queue.waited is None:
             continue
         if workers.alive and not workers.serving(queue.name):
-            yield f"runs wait in queue {queue.name!r}, which no worker serves"
+            yield f"runs are waiting in queue {queue.name!r}, which no worker serves"
         elif max_age is not None and queue.waited > max_age:
-            yield f"in queue {queue.name!r} a run has waited for {_rounded(queue.waited)}"
+            yield f"a run in queue {queue.name!r} has been waiting for {_rounded(queue.waited)}"
 
 
 def _missing_queues(using: str) -> Iterator[str]:
     for name, *_ in statements.fetch("select_runs_without_queue", {"queues": MOST_QUEUES, "most": 1}, using):
-        yield f"runs wait in queue {name!r}, which does not exist"
+        yield f"runs are waiting in queue {name!r}, which does not exist"
 
 
 def _overdue_runs(max_age: timedelta, using: str) -> Iterator[str]:
     """Report delayed and suspended runs that are due, but that no worker picks up."""
     for queue, run, overdue in statements.fetch("select_overdue_runs", {}, using):
         if overdue > max_age:
-            yield f"in queue {queue!r} run {run!r} has been due for {_rounded(overdue)}"
+            yield f"run {run!r} in queue {queue!r} has been due for {_rounded(overdue)}"
 
 
 def _rounded(duration: timedelta) -> str:

@@ -52,4 +52,4 @@ def report(span: Span) -> None:
         try:
             handler(span)
         except Exception:
-            logger.exception("the handler %r of span %s raised", handler, span.name)
+            logger.exception("Error calling handler %r for span %s", handler, span.name)

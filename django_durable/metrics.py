@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable, Iterator
+from functools import partial
 from types import NoneType
 
 from django.db import Error
@@ -42,7 +43,7 @@ class Fleet(Collector):
     def collect(self) -> Iterator[Metric]:
         """Yield the metrics. If there are several databases, each sample has a `database` label."""
         families: dict[str, Metric] = {}
-        for using, metrics in self._by_database().items():
+        for using, metrics in self._collect_databases().items():
             label = {"database": using} if routing.has_several() else {}
             for metric in metrics:
                 family = families.setdefault(
@@ -51,28 +52,28 @@ class Fleet(Collector):
                 family.samples += [each._replace(labels=each.labels | label) for each in metric.samples]
         yield from families.values()
 
-    def _by_database(self) -> dict[str, list[Metric]]:
+    def _collect_databases(self) -> dict[str, list[Metric]]:
         """Read each database's metrics, marking unreachable ones as down. Raise if all are unreachable."""
         found: dict[str, list[Metric]] = {}
         errors = []
         for using in routing.visible():
             try:
-                found[using] = [*self._of_database(using), _database_up(1)]
+                found[using] = [*self._collect_database(using), _database_up(1)]
             except Error as error:
                 extra = {"event": "scrape_failed", "database": using}
-                logger.warning("database %r cannot be queried for metrics: %s", using, error, extra=extra)
+                logger.warning("Could not read metrics from database %r: %s", using, error, extra=extra)
                 found[using] = [_database_up(0)]
                 errors.append(error)
         if len(errors) == len(found):
             raise errors[0]
         return found
 
-    def _of_database(self, using: str) -> Iterator[Metric]:
-        waiting = _gauge("queue_waiting_runs", f"Queued runs, {MOST_COUNTED} at most.")
-        running = _gauge("queue_running_runs", f"Runs that workers run, {MOST_COUNTED} at most.")
+    def _collect_database(self, using: str) -> Iterator[Metric]:
+        waiting = _gauge("queue_waiting_runs", f"Queued runs, counted up to {MOST_COUNTED}.")
+        running = _gauge("queue_running_runs", f"Running runs, counted up to {MOST_COUNTED}.")
         oldest = _gauge("queue_oldest_seconds", "How long the oldest queued run has waited.")
         paused = _gauge("queue_paused", "1 while the queue is paused.")
-        limit = _gauge("queue_limit_runs", "How many may run at once, where the queue has a limit.")
+        limit = _gauge("queue_limit_runs", "The queue's concurrency limit, if it has one.")
         for queue in queues_at_work(using):
             if queue.concurrency is not None:
                 limit.add_metric([queue.name], queue.concurrency)
@@ -81,13 +82,13 @@ class Fleet(Collector):
             oldest.add_metric([queue.name], queue.waited.total_seconds() if queue.waited else 0)
             paused.add_metric([queue.name], queue.is_paused)
         yield from (waiting, running, limit, oldest, paused)
-        yield from _of_limits(using)
+        yield from _collect_limits(using)
         alive = Executor.objects.using(using).alive().filter(is_worker=True).count()
         yield GaugeMetricFamily("durable_workers", "Worker processes that are alive.", alive)
-        fired = GaugeMetricFamily(
-            "durable_schedule_last_run_timestamp_seconds",
-            "The last time of a schedule that started a run.",
-            labels=["schedule"],
+        fired = _gauge(
+            "schedule_last_run_timestamp_seconds",
+            "The schedule's last occurrence that started a run.",
+            "schedule",
         )
         for name, instant in Schedule.objects.using(using).values_list("name", "last_fired_at"):
             if instant is not None:
@@ -95,12 +96,12 @@ class Fleet(Collector):
         yield fired
 
 
-def _of_limits(using: str) -> Iterator[Metric]:
+def _collect_limits(using: str) -> Iterator[Metric]:
     """Yield the usage of each concurrency limit. Omit queued runs, as counting would scan them all."""
     in_flight = WorkflowStatus.objects.using(using).filter(limit_key__isnull=False, claim_seq__isnull=False)
     runs = dict(in_flight.order_by().values_list("limit_key").annotate(runs=Count("*")))
-    running = _gauge("limit_key_running_runs", "Runs that take a place of the limit.", "limit_key")
-    limit = _gauge("limit_key_limit_runs", "How many may run at once over all queues.", "limit_key")
+    running = _gauge("limit_key_running_runs", "Runs that count toward the limit.", "limit_key")
+    limit = _gauge("limit_key_limit_runs", "The key's concurrency limit across all queues.", "limit_key")
     for key, most in Limit.objects.using(using).values_list("key", "max_running")[:MOST_LIMITS]:
         if most is not None:
             running.add_metric([key], runs.get(key, 0))
@@ -120,30 +121,11 @@ class Process:
     """Collects metrics about the runs that this process executes."""
 
     def __init__(self, registry: CollectorRegistry) -> None:
-        self._runs = Counter(
-            "durable_runs",
-            "Executions that ended here, by outcome.",
-            ["workflow", "queue", "outcome"],
-            registry=registry,
-        )
-        self._seconds = Histogram(
-            "durable_run_seconds",
-            "How long executions took.",
-            ["workflow"],
-            buckets=SECONDS,
-            registry=registry,
-        )
-        self._failures = Counter(
-            "durable_step_failures",
-            "Attempts of steps that failed.",
-            ["workflow", "step"],
-            registry=registry,
-        )
-        self._recovered = Counter(
-            "durable_recovered_runs",
-            "Runs of lost workers that this process queued again.",
-            registry=registry,
-        )
+        counter, histogram = partial(Counter, registry=registry), partial(Histogram, registry=registry)
+        self._runs = counter("durable_runs", "Executions in this process.", ["workflow", "queue", "outcome"])
+        self._seconds = histogram("durable_run_seconds", "Execution times.", ["workflow"], buckets=SECONDS)
+        self._failures = counter("durable_step_failures", "Failed step attempts.", ["workflow", "step"])
+        self._recovered = counter("durable_recovered_runs", "Runs recovered from lost workers.")
 
     def __call__(self, span: Span) -> None:
         facts = span.facts

@@ -37,7 +37,7 @@ class TraceContext:
     def __init__(self) -> None:
         self._tracer = trace.get_tracer("django_durable")
         around_steps.append(self._step)
-        workflow_enqueued.connect(_enqueued, dispatch_uid="django_durable.tracing")
+        workflow_enqueued.connect(_end_enqueue_span, dispatch_uid="django_durable.tracing")
 
     def capture(self) -> dict[str, str]:
         """Start the enqueue span, which is the parent of the run's spans. It ends after the insert."""
@@ -53,7 +53,7 @@ class TraceContext:
         if step_here.get() is not None:
             # The process of an isolated step needs the baggage, but no new span: the worker has already
             # opened the run's span.
-            with _attached(trace.set_span_in_context(trace.get_current_span(), extract(value))):
+            with _use_context(trace.set_span_in_context(trace.get_current_span(), extract(value))):
                 yield
             return
         context = enclosing_workflow()
@@ -61,36 +61,36 @@ class TraceContext:
             yield
             return
         run = context.run
-        facts = {
+        attributes = {
             **PROCESSES,
             "messaging.destination.name": run.queue,
             "messaging.message.id": run.id,
             "durable.workflow": run.name,
             "durable.attempt": run.attempt + 1,
         }
-        with _attached(extract(value)), self._span(f"run {run.name}", SpanKind.CONSUMER, facts):
+        with _use_context(extract(value)), self._span(f"run {run.name}", SpanKind.CONSUMER, attributes):
             yield
 
     def _step(self, step: StepContext) -> AbstractContextManager[None]:
-        facts: dict[str, Any] = {"durable.step": step.name, "durable.attempt": step.attempt}
+        attributes: dict[str, Any] = {"durable.step": step.name, "durable.attempt": step.attempt}
         if step.workflow_id is not None:
-            facts |= {"messaging.message.id": step.workflow_id, "durable.step_number": step.number}
-        return self._span(f"step {step.name}", SpanKind.INTERNAL, facts)
+            attributes |= {"messaging.message.id": step.workflow_id, "durable.step_number": step.number}
+        return self._span(f"step {step.name}", SpanKind.INTERNAL, attributes)
 
     @contextmanager
-    def _span(self, name: str, kind: SpanKind, facts: dict[str, Any]) -> Iterator[None]:
+    def _span(self, name: str, kind: SpanKind, attributes: dict[str, Any]) -> Iterator[None]:
         with self._tracer.start_as_current_span(
-            name, kind=kind, attributes=facts, record_exception=False, set_status_on_exception=False
+            name, kind=kind, attributes=attributes, record_exception=False, set_status_on_exception=False
         ) as span:
             try:
                 yield
             except BaseException as error:
-                _note(span, error)
+                _record_error(span, error)
                 raise
 
 
 @contextmanager
-def _attached(context: Context) -> Iterator[None]:
+def _use_context(context: Context) -> Iterator[None]:
     """Make the span and the baggage of this context the current ones."""
     token = attach(context)
     try:
@@ -99,7 +99,7 @@ def _attached(context: Context) -> Iterator[None]:
         detach(token)
 
 
-def _enqueued(ids: list[str], name: str, queue: str, **_: Any) -> None:
+def _end_enqueue_span(ids: list[str], name: str, queue: str, **_: Any) -> None:
     span = _enqueueing.get()
     if span is None:
         return
@@ -113,7 +113,7 @@ def _enqueued(ids: list[str], name: str, queue: str, **_: Any) -> None:
     span.end()
 
 
-def _note(span: Span, error: BaseException) -> None:
+def _record_error(span: Span, error: BaseException) -> None:
     """Record the redacted error on the span. Control flow other than Fail does not count as an error."""
     if isinstance(error, ControlFlow) and not isinstance(error, Fail):
         span.set_attribute("durable.left_by", type(error).__name__)

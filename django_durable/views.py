@@ -32,7 +32,7 @@ MaySee = Callable[[HttpRequest, str], bool]
 
 PAUSE = 1.0  # seconds between two polls of a run
 # After this many polls without a change, send a comment so that proxies don't close the connection.
-SILENCE = 15
+KEEPALIVE_POLLS = 15
 EVENTS = "text/event-stream"
 # These keep nginx from buffering a stream, and GZipMiddleware from compressing it.
 UNBUFFERED = {"X-Accel-Buffering": "no", "Content-Encoding": "identity"}
@@ -57,28 +57,28 @@ class RunView(View):
     def get(self, request: HttpRequest, run_id: str) -> HttpResponseBase:
         progress = progress_of(run_id) if self.may_see(request, run_id) else None
         if progress is None:
-            raise Http404("there is no such run")
+            raise Http404("No run matches the given id.")
         if not request.accepts("application/json") and request.accepts(EVENTS):
-            response = self._events(request, progress)
+            response = self._send_events(request, progress)
         else:
             response = JsonResponse(progress.as_json())
         response.headers["Cache-Control"] = "no-store"
         return response
 
-    def _events(self, request: HttpRequest, progress: RunProgress) -> HttpResponseBase:
+    def _send_events(self, request: HttpRequest, progress: RunProgress) -> HttpResponseBase:
         """Stream events under ASGI.
 
         Under WSGI, a stream would occupy a thread, so send a single event and let the browser reconnect.
         """
         if isinstance(request, ASGIRequest):
             return StreamingHttpResponse(follow(progress), content_type=EVENTS, headers=UNBUFFERED)
-        return HttpResponse(f"retry: {int(PAUSE * 1000)}\n{_event(progress)}", content_type=EVENTS)
+        return HttpResponse(f"retry: {int(PAUSE * 1000)}\n{_format_event(progress)}", content_type=EVENTS)
 
 
 async def follow(progress: RunProgress) -> AsyncIterator[str]:
     """Yield the current progress as an event, then each change until the run ends."""
     await sync_to_async(_release_connections)()
-    yield _event(progress)
+    yield _format_event(progress)
     polls = 0
     while not progress.ended:
         await asyncio.sleep(PAUSE)
@@ -88,8 +88,8 @@ async def follow(progress: RunProgress) -> AsyncIterator[str]:
             return
         if now != progress:
             progress, polls = now, 0
-            yield _event(progress)
-        elif polls % SILENCE == 0:
+            yield _format_event(progress)
+        elif polls % KEEPALIVE_POLLS == 0:
             yield ":\n\n"
 
 
@@ -107,7 +107,7 @@ def _release_connections() -> None:
             connection.close()
 
 
-def _event(progress: RunProgress) -> str:
+def _format_event(progress: RunProgress) -> str:
     return f"data: {json.dumps(progress.as_json())}\n\n"
 
 
@@ -154,7 +154,7 @@ class MetricsView(GuardedView):
 
     def get(self, request: HttpRequest) -> HttpResponse:
         if not self.may_see(request):
-            raise PermissionDenied("metrics need the token, or the permission to view queues")
+            raise PermissionDenied("Metrics require the token or the permission to view queues.")
         from prometheus_client import CollectorRegistry
         from prometheus_client.exposition import CONTENT_TYPE_LATEST, generate_latest
 

@@ -33,5 +33,5 @@ else:
         if name.startswith("__"):
             raise AttributeError(name)
         raise ImportError(
-            f"django_durable.agents.{name} needs the extra pydantic-ai, or pydantic-ai-slim itself"
+            f"django_durable.agents.{name} requires the pydantic-ai extra, or pydantic-ai-slim."
         )

@@ -18,8 +18,7 @@ from pydantic_ai.messages import ToolCallPart
 from pydantic_ai.tools import DeferredToolRequests, DeferredToolResults, RunContext, ToolDenied
 
 from django_durable import arecv, aset_event
-from django_durable.agents.operations import run_as_step
-from django_durable.agents.run_ids import calls_of
+from django_durable.agents.operations import key_calls, run_as_step
 from django_durable.models import WorkflowStatus
 from django_durable.workflows.replay.numbering import Numbering
 from django_durable.workflows.replay.records import replayed
@@ -87,7 +86,7 @@ class Approvals(HandleDeferredToolCalls[Any]):
 
     async def _decide(self, request_id: str, state: Requests) -> bool | ToolDenied:
         topic = f"{EVENT} {request_id}"
-        with calls_of(topic):
+        with key_calls(topic):
             answer = await arecv(topic, timeout=self._answer_timeout)
         state.waiting.pop(request_id, None)
         await run_as_step(EVENT, lambda: _publish(state))

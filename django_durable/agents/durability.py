@@ -22,10 +22,16 @@ from pydantic_ai.tools import AgentDepsT, RunContext
 
 from django_durable import apatch, asleep
 from django_durable.agents.external_events import MessageWaiter
-from django_durable.agents.operations import FIVE_TIMES, ONCE, StepBackend, StepOptions, run_as_step
-from django_durable.agents.provider_limits import ProviderLimit
-from django_durable.agents.run_ids import calls_of, new_run_id
-from django_durable.agents.usage import keep_usage
+from django_durable.agents.operations import (
+    FIVE_TIMES,
+    ONCE,
+    StepBackend,
+    StepOptions,
+    key_calls,
+    new_run_id,
+    run_as_step,
+)
+from django_durable.agents.usage import ProviderLimit, save_usage
 from django_durable.exceptions import (
     DeadlinePassed,
     GivenUp,
@@ -103,14 +109,14 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
             with self.agent.parallel_tool_call_execution_mode("parallel_ordered_events"):
                 return await super().wrap_run(ctx, handler=handler)
         finally:
-            await keep_usage(ctx.usage, has_ended=True)
+            await save_usage(ctx.usage, has_ended=True)
 
     async def after_model_request(self, ctx: RunContext[AgentDepsT], **given: Any) -> ModelResponse:
-        await keep_usage(ctx.usage)
+        await save_usage(ctx.usage)
         return await super().after_model_request(ctx, **given)
 
     def get_model_settings(self) -> Callable[[RunContext[AgentDepsT]], ModelSettings]:
-        return _tried_by_steps_alone
+        return _disable_client_retries
 
     def get_wrapper_model(self, model: Model) -> Model | None:
         """Apply the provider's limit inside a step. A fallback model counts toward its first provider."""
@@ -120,7 +126,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return ConcurrencyLimitedModel(model, ProviderLimit(provider))
 
     async def durable_sleep(self, seconds: float) -> None:
-        with calls_of(f"{self.name}.sleep"):
+        with key_calls(f"{self.name}.sleep"):
             await asleep(max(seconds, 0))
 
     def external_event_waiter(self) -> MessageWaiter:
@@ -139,7 +145,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return await run_as_step(f"{self.name}.run_start_time", _now, run_id=run_id)  # type: ignore[no-any-return]
 
     async def _patched(self, patch_id: str) -> bool:
-        with calls_of(f"patch {patch_id}"):
+        with key_calls(f"patch {patch_id}"):
             return await apatch(patch_id)
 
     def _rolls_up_child_workflow_usage(self) -> bool:
@@ -149,22 +155,20 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
     async def _replay_stable_token(self, ctx: RunContext[AgentDepsT]) -> str | None:
         if current() is None:
             return None
-        return await run_as_step(f"{self.name}.workspace_token", _draw)  # type: ignore[no-any-return]
+        return await run_as_step(f"{self.name}.workspace_token", _generate_token)  # type: ignore[no-any-return]
 
 
-def _tried_by_steps_alone(ctx: RunContext[Any]) -> ModelSettings:
+def _disable_client_retries(ctx: RunContext[Any]) -> ModelSettings:
     """Turn off the retries of the provider's client, which would occupy the worker while they wait."""
     ignored = getattr(ctx.model, "unsupported_settings", ())
-    is_open = enclosing_workflow() is not None and "max_retries" not in {
-        *(ctx.model_settings or {}),
-        *ignored,
-    }
-    return ModelSettings(max_retries=0) if is_open else ModelSettings()
+    if enclosing_workflow() is None or "max_retries" in {*(ctx.model_settings or {}), *ignored}:
+        return ModelSettings()
+    return ModelSettings(max_retries=0)
 
 
 async def _now() -> datetime:
     return datetime.now(UTC)
 
 
-async def _draw() -> str:
+async def _generate_token() -> str:
     return uuid4().hex

@@ -15,8 +15,7 @@ from pydantic_ai.external_events import ExternalEventError, ExternalEventWaiter
 from pydantic_core import to_jsonable_python
 
 from django_durable import arecv, asend, send, step_context, workflow_id
-from django_durable.agents.operations import run_as_step
-from django_durable.agents.run_ids import calls_of
+from django_durable.agents.operations import key_calls, run_as_step
 
 TOPIC = "pydantic_ai:"  # the topic prefix for answers
 
@@ -38,7 +37,7 @@ class MessageWaiter(ExternalEventWaiter):
         request = await run_as_step(title, hand_out)
         if request["answer"] is not None:
             return request["answer"]
-        with calls_of(f"{title}.answer"):
+        with key_calls(f"{title}.answer"):
             message = await arecv(request["topic"], timeout=timeout)
         if message is None:
             raise ExternalEventError(f"No answer arrived within {timeout}.")
@@ -49,30 +48,30 @@ class MessageWaiter(ExternalEventWaiter):
 
 def answer(token: str, payload: object) -> None:
     """Send an answer to the run that handed out the token. Only the first answer counts."""
-    run, topic = _parts(token)
+    run, topic = _parse_token(token)
     send(run, {"payload": to_jsonable_python(payload)}, topic, idempotency_key=topic)
 
 
 async def aanswer(token: str, payload: object) -> None:
     """Send an answer to the run that handed out the token. This is the async version of `answer()`."""
-    run, topic = _parts(token)
+    run, topic = _parse_token(token)
     await asend(run, {"payload": to_jsonable_python(payload)}, topic, idempotency_key=topic)
 
 
 def decline(token: str, reason: str) -> None:
     """Tell the run that no answer will come."""
-    run, topic = _parts(token)
+    run, topic = _parse_token(token)
     send(run, {"error": reason}, topic, idempotency_key=topic)
 
 
 async def adecline(token: str, reason: str) -> None:
     """Tell the run that no answer will come. This is the async version of `decline()`."""
-    run, topic = _parts(token)
+    run, topic = _parse_token(token)
     await asend(run, {"error": reason}, topic, idempotency_key=topic)
 
 
-def _parts(token: str) -> tuple[str, str]:
+def _parse_token(token: str) -> tuple[str, str]:
     run, _, topic = token.rpartition("/")
     if not run or not topic.startswith(TOPIC):
-        raise UserError("No run of an agent has handed out this token.")
+        raise UserError("This token was not issued by an agent run.")
     return run, topic

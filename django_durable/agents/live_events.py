@@ -38,20 +38,20 @@ def write_to(stream: str) -> EventHandler:
     async def handle(ctx: RunContext[Any], events: AsyncIterable[AgentStreamEvent]) -> None:
         text, written_at = "", time.monotonic()
         async for event in events:
-            value = _value(event, ctx.run_step)
+            value = _to_stream_value(event, ctx.run_step)
             if text and (value is not None or time.monotonic() - written_at >= PAUSE):
                 await awrite_stream(stream, {"text": text})
                 text, written_at = "", time.monotonic()
             if value is not None:
                 await awrite_stream(stream, value)
-            text += _text(event)
+            text += _get_text(event)
         if text:
             await awrite_stream(stream, {"text": text})
 
     return handle
 
 
-def _value(event: AgentStreamEvent, request: int) -> dict[str, Any] | None:
+def _to_stream_value(event: AgentStreamEvent, request: int) -> dict[str, Any] | None:
     match event:
         case PartStartEvent(index=0):
             return {"request": request}
@@ -63,7 +63,7 @@ def _value(event: AgentStreamEvent, request: int) -> dict[str, Any] | None:
     return None
 
 
-def _text(event: AgentStreamEvent) -> str:
+def _get_text(event: AgentStreamEvent) -> str:
     match event:
         case PartStartEvent(part=TextPart(content=text)):
             return text

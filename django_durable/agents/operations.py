@@ -1,12 +1,23 @@
-"""Runs each operation of an agent, such as a model request or a tool call, as one recorded step."""
+"""Runs each operation of an agent, such as a model request or a tool call, as one recorded step.
+
+An agent makes nearly all of its calls in its own asyncio tasks, and each capability may start more tasks. The
+record of a call is therefore looked up by a key that identifies the agent run, the tool call and the
+operation, and that stays the same in every replay.
+"""
 
 from __future__ import annotations
 
+import hashlib
+from collections import Counter
 from collections.abc import Awaitable, Callable
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Any
+from weakref import WeakKeyDictionary
 
+# This module is private, but pydantic-ai's own durable engines also use it to find the current run.
+from pydantic_ai._run_context import get_current_run_context
 from pydantic_ai.durable_exec import (
     BoundDurableOperation,
     DurableOperation,
@@ -23,15 +34,19 @@ from pydantic_ai.exceptions import (
     ModelRequestRejectedError,
 )
 
-from django_durable import step, step_context
-from django_durable.agents.run_ids import calls_of
+from django_durable import keyed, step, step_context
 from django_durable.agents.usage import record_tool_usage
+from django_durable.core.validators import MAX_BYTES
 from django_durable.exceptions import StepRetriesExhausted
+from django_durable.workflows.replay.numbering import Numbering
+from django_durable.workflows.runtime.context import current
 
-REFUSALS = frozenset({400, 401, 402, 403, 404, 413, 422})  # HTTP statuses that a retry would get again
+PERMANENT_STATUSES = frozenset({400, 401, 402, 403, 404, 413, 422})  # Retrying these does not help.
 LONGEST_DELAY = 600.0  # the maximum seconds between attempts, even if a provider asks for more
 
 AgentOperation = Callable[[], Awaitable[Any]]
+
+_run_counts: WeakKeyDictionary[Numbering, Counter[str]] = WeakKeyDictionary()  # per task and agent
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +70,32 @@ ONCE = StepOptions()
 FIVE_TIMES = StepOptions(max_attempts=5)
 
 
+def new_run_id(agent: str) -> str | None:
+    """Return the id for a new run of the agent, or None outside a workflow body.
+
+    Runs are numbered per asyncio task, so concurrent runs keep their ids in a replay.
+    """
+    workflow = current()
+    if workflow is None:
+        return None
+    scope = f"{workflow.numbering.branch.name}{agent}"
+    counts = _run_counts.setdefault(workflow.numbering, Counter())
+    counts[scope] += 1
+    return f"{workflow.run.id}:{scope}.{counts[scope]}"
+
+
+def key_calls(operation: str, run_id: str | None = None) -> AbstractContextManager[None]:
+    """Key the durable calls in the block by the operation, the agent run and the tool call."""
+    workflow, run = current(), get_current_run_context()
+    run_id = run_id or (run.run_id if run else None) or ""
+    if workflow is not None:  # A fork has a different id, but must find the same records.
+        run_id = run_id.removeprefix(f"{workflow.run.id}:")
+    tool_call = run.tool_call_id if run else None
+    key = " ".join(filter(None, (run_id, tool_call, operation)))
+    is_short = len(key.encode()) <= MAX_BYTES and key.isprintable()
+    return keyed(key if is_short else hashlib.sha256(key.encode()).hexdigest())
+
+
 async def run_as_step(
     name: str, operation: AgentOperation, options: StepOptions = ONCE, *, run_id: str | None = None
 ) -> Any:
@@ -63,14 +104,14 @@ async def run_as_step(
     If every attempt fails, raise the last error unwrapped, because fallback models inspect it.
     """
     try:
-        with calls_of(name, run_id):
-            return await _step(name, options)(operation)
+        with key_calls(name, run_id):
+            return await _build_step(name, options)(operation)
     except StepRetriesExhausted as exhausted:
         raise exhausted.errors[-1] from exhausted
 
 
 @cache
-def _step(name: str, options: StepOptions) -> Callable[[AgentOperation], Awaitable[Any]]:
+def _build_step(name: str, options: StepOptions) -> Callable[[AgentOperation], Awaitable[Any]]:
     """Build a step that takes the operation as its argument. Step arguments are not stored, so this works."""
 
     @step(
@@ -79,7 +120,7 @@ def _step(name: str, options: StepOptions) -> Callable[[AgentOperation], Awaitab
         interval=min(options.interval, LONGEST_DELAY),
         max_interval=LONGEST_DELAY,
         backoff=options.delay,
-        retry_on=_may_pass,
+        retry_on=_is_transient,
         timeout=options.timeout,
     )
     async def run(operation: AgentOperation) -> Any:
@@ -88,13 +129,13 @@ def _step(name: str, options: StepOptions) -> Callable[[AgentOperation], Awaitab
     return run
 
 
-def _may_pass(error: BaseException) -> bool:
+def _is_transient(error: BaseException) -> bool:
     if isinstance(error, FallbackExceptionGroup):
-        return any(map(_may_pass, error.exceptions))
-    if isinstance(error, ModelHTTPError) and error.status_code in REFUSALS:
+        return any(map(_is_transient, error.exceptions))
+    if isinstance(error, ModelHTTPError) and error.status_code in PERMANENT_STATUSES:
         return False
-    lasts = isinstance(error, ModelQuotaExceededError | ModelRequestRejectedError)
-    return isinstance(error, Exception) and not lasts and not is_non_retryable(error)
+    is_permanent = isinstance(error, ModelQuotaExceededError | ModelRequestRejectedError)
+    return isinstance(error, Exception) and not is_permanent and not is_non_retryable(error)
 
 
 class StepBackend(JournalCallableOperationBackend[StepOptions]):

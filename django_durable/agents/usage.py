@@ -1,8 +1,14 @@
-"""Stores the usage of a run's agents in its attributes: requests, tokens and cost."""
+"""Counts and limits what agents use.
+
+A run's requests, tokens and cost are stored in its attributes. A provider's rate limit applies to the model
+requests of all workers.
+"""
 
 from __future__ import annotations
 
+import asyncio
 import json
+import math
 import time
 from collections.abc import Awaitable, Callable
 from copy import copy
@@ -10,16 +16,17 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 from weakref import WeakKeyDictionary
 
+from pydantic_ai.concurrency import AbstractConcurrencyLimiter
 from pydantic_ai.usage import RunUsage
 
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.workflows.replay.numbering import Numbering
-from django_durable.workflows.runtime.context import WorkflowContext, current
+from django_durable.workflows.runtime.context import WorkflowContext, current, untimed
 from django_durable.workflows.runtime.threads import in_thread
 
 PAUSE = 10.0  # seconds between writes while an agent is running
-
+REFRESH = 5.0  # the maximum seconds until a changed limit takes effect
 COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
 
@@ -40,7 +47,7 @@ class UsageTotals:
 _used: WeakKeyDictionary[Numbering, UsageTotals] = WeakKeyDictionary()
 
 
-async def keep_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
+async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
     """Save the usage if PAUSE seconds have passed since the last write.
 
     With `has_ended`, which means that the agent has finished or is suspended, save it immediately.
@@ -76,3 +83,53 @@ def _write(workflow: WorkflowContext, usage: str) -> None:
     retry_on_outage(
         lambda: statements.change("update_used_by_agents", params, workflow.using), workflow.using
     )
+
+
+@dataclass(slots=True)
+class WaitingRequests:
+    """The requests in this process that are waiting for one provider. Only the first queries the database."""
+
+    front: asyncio.Lock = field(default_factory=asyncio.Lock)
+    unlimited_until: float = -math.inf
+
+    async def is_open(self, provider: str) -> bool:
+        """Return whether the first request may start. If it may not, sleep until it is worth trying again."""
+        if time.monotonic() < self.unlimited_until:
+            return True
+        seconds = await in_thread(lambda: _take_start(provider))
+        if seconds is None:
+            self.unlimited_until = time.monotonic() + REFRESH
+        await asyncio.sleep(min(seconds or 0, REFRESH))
+        return not seconds
+
+
+def _take_start(provider: str) -> float | None:
+    # These imports need the models, which may not be loaded yet when this module is imported.
+    from django_durable.claims.rates import take_start
+    from django_durable.database import routing
+
+    return take_start(provider, routing.current())
+
+
+_waiting: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, WaitingRequests]] = WeakKeyDictionary()
+
+
+@dataclass(frozen=True, slots=True)
+class ProviderLimit(AbstractConcurrencyLimiter):
+    """Applies the limit whose key is the provider's name, such as `openai`, if it exists."""
+
+    provider: str
+
+    async def acquire(self, source: str) -> None:
+        waiting = _waiting.setdefault(asyncio.get_running_loop(), {}).setdefault(
+            self.provider, WaitingRequests()
+        )
+        if time.monotonic() < waiting.unlimited_until:
+            return
+        with untimed():
+            async with waiting.front:
+                while not await waiting.is_open(self.provider):
+                    pass
+
+    def release(self) -> None:
+        """Do nothing, because a rate limit counts only starts."""

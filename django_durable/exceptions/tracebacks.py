@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import os
 import sysconfig
+from collections.abc import Iterator
 from types import TracebackType
 
-from django_durable.exceptions.errors import DurableError
+from django_durable.exceptions import DurableError
 
 PACKAGE = os.path.dirname(os.path.dirname(os.path.abspath(__file__))) + os.sep
 TESTING = os.path.join(PACKAGE, "testing", "")
@@ -32,7 +33,10 @@ def show_traceback(error: BaseException, where: str) -> None:
     if not isinstance(recorded, str) or not recorded or not isinstance(notes, list):
         return
     if not any(isinstance(note, TracebackNote) for note in notes):
-        error.__notes__ = [*notes, TracebackNote(f"\nIt was raised in {where}:\n\n{recorded.rstrip()}")]
+        error.__notes__ = [
+            *notes,
+            TracebackNote(f"\nTraceback from {where}:\n\n{recorded.rstrip()}"),
+        ]
 
 
 def leave_out_package(error: BaseException) -> None:
@@ -41,57 +45,48 @@ def leave_out_package(error: BaseException) -> None:
     Keep the frames that follow the project's last frame, because they may reveal a bug in the package. Remove
     those too for a DurableError or an error injected by a test, since both are raised deliberately.
     """
-    left: list[BaseException | None] = [error]
-    met: set[int] = set()
-    while left:
-        each = left.pop()
-        if each is not None and id(each) not in met:
-            met.add(id(each))
-            each.__traceback__ = _without_package(
-                each.__traceback__, keeps_end=not (isinstance(each, DurableError) or _is_from_a_test(each))
-            )
-            left += [each.__cause__, each.__context__]
-            left += each.exceptions if isinstance(each, BaseExceptionGroup) else ()
+    for each in walk_chain(error):
+        entries = list(_walk_traceback(each))
+        is_injected = bool(entries) and entries[-1].tb_frame.f_code.co_filename.startswith(TESTING)
+        last = max((index for index, entry in enumerate(entries) if not _is_ours(entry)), default=-1)
+        keeps_end = last < 0 or not (isinstance(each, DurableError) or is_injected)
+        kept = None
+        for index, entry in reversed(list(enumerate(entries))):
+            if not _is_ours(entry) or (index > last and keeps_end):
+                kept = TracebackType(kept, entry.tb_frame, entry.tb_lasti, entry.tb_lineno)
+        each.__traceback__ = kept
 
 
-def _without_package(trace: TracebackType | None, *, keeps_end: bool) -> TracebackType | None:
-    steps = []
-    while trace is not None:
-        steps.append(trace)
-        trace = trace.tb_next
-    last = max((place for place, step in enumerate(steps) if not _is_ours(step)), default=-1)
-    kept: TracebackType | None = None
-    for place, step in reversed(list(enumerate(steps))):
-        if not _is_ours(step) or (place > last and (keeps_end or last < 0)):
-            kept = TracebackType(kept, step.tb_frame, step.tb_lasti, step.tb_lineno)
-    return kept
+def walk_chain(error: BaseException | None) -> Iterator[BaseException]:
+    """Yield an error and all its causes, contexts and group members, each once."""
+    pending, seen = [error], set()
+    while pending:
+        each = pending.pop()
+        if each is not None and id(each) not in seen:
+            seen.add(id(each))
+            yield each
+            pending += [each.__cause__, each.__context__]
+            pending += each.exceptions if isinstance(each, BaseExceptionGroup) else ()
 
 
-def _is_from_a_test(error: BaseException) -> bool:
-    last = error.__traceback__
-    while last is not None and last.tb_next is not None:
-        last = last.tb_next
-    return last is not None and last.tb_frame.f_code.co_filename.startswith(TESTING)
+def _walk_traceback(error: BaseException) -> Iterator[TracebackType]:
+    entry = error.__traceback__
+    while entry is not None:
+        yield entry
+        entry = entry.tb_next
 
 
 def line_of(error: BaseException) -> str:
     """Locate the innermost frame, preferably in the project's code: `shop/workflows.py:12 in charge`."""
     found = own = ""
-    step: TracebackType | None = error.__traceback__
-    while step is not None:
-        code = step.tb_frame.f_code
-        if not _is_ours(step):
-            found = f"{_short(code.co_filename)}:{step.tb_lineno} in {code.co_name}"
+    for entry in _walk_traceback(error):
+        code = entry.tb_frame.f_code
+        if not _is_ours(entry):
+            path = code.co_filename.removeprefix(os.path.join(os.getcwd(), ""))
+            found = f"{path}:{entry.tb_lineno} in {code.co_name}"
             own = own if code.co_filename.startswith(LIBRARIES) else found
-        step = step.tb_next
     return own or found
 
 
-def _is_ours(step: TracebackType) -> bool:
-    return step.tb_frame.f_code.co_filename.startswith(PACKAGE)
-
-
-def _short(path: str) -> str:
-    """Make the path relative to the working directory if the file is inside it."""
-    here = os.path.join(os.getcwd(), "")
-    return path.removeprefix(here)
+def _is_ours(entry: TracebackType) -> bool:
+    return entry.tb_frame.f_code.co_filename.startswith(PACKAGE)

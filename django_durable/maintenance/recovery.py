@@ -40,8 +40,8 @@ BATCH = 200
 LONGEST_PASS = 1.0  # seconds that one pass may take
 # A gap between passes that exceeds this fraction of a lease may be an outage that affected other workers too.
 LONGEST_GAP = 0.5
-ENDED = "Ended database session %d, in which a worker that lost its lease kept runs locked"
-NOT_ENDED = "A worker that lost its lease keeps runs locked, and its database session cannot be ended: %s"
+ENDED = "Terminated database session %d, which held locks for a worker that lost its lease"
+NOT_ENDED = "Could not terminate the database session of a worker that lost its lease: %s"
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -90,12 +90,12 @@ class Recovery:
         """Recover the runs of lost workers for up to about a second, one batch per transaction."""
         try:
             lost = statements.fetch("select_lost_workers", {}, self.using)
-            return self._recover(lost) if self._could_all_renew() else Recovered()
+            return self._recover(lost) if self._is_grace_over() else Recovered()
         except Error:
             self._reached_last = -math.inf
             raise
 
-    def _could_all_renew(self) -> bool:
+    def _is_grace_over(self) -> bool:
         """Return whether the database has been reachable for `grace` seconds.
 
         The count starts again if this process stalls.

@@ -18,20 +18,20 @@ from django_durable.payloads.imports import find_loaded, find_stored
 HEAP_TYPE = 1 << 9  # Py_TPFLAGS_HEAPTYPE: set for classes made by Python code, unset for most made in C
 
 
-def path_of(cls: type) -> str:
+def get_class_path(cls: type) -> str:
     """Return `module:qualname` of a class, even if its metaclass hides these attributes."""
     module = type.__dict__["__module__"].__get__(cls)
     qualname = type.__dict__["__qualname__"].__get__(cls)
     return f"{module}:{qualname}"
 
 
-def shown(path: str) -> str:
+def format_path(path: str) -> str:
     """Format a class path for display: `shop.errors.Declined`, or `ValueError` for a builtin."""
     return path.replace(":", ".", 1).removeprefix("builtins.")
 
 
 def type_name(cls: type) -> str:
-    return shown(path_of(cls))
+    return format_path(get_class_path(cls))
 
 
 def find_class(path: str, *, importing: bool = False) -> type | None:
@@ -49,7 +49,7 @@ def find_class(path: str, *, importing: bool = False) -> type | None:
 
 def is_importable(cls: type) -> bool:
     """Return whether another process can import the class. Its `__main__` would be a different module."""
-    path = path_of(cls)
+    path = get_class_path(cls)
     return not path.startswith("__main__:") and find_class(path) is cls
 
 
@@ -96,7 +96,7 @@ def is_namedtuple(kind: type) -> bool:
 def dump_enum(member: Enum) -> list[Any]:
     """Store an enum member by name, so that its value may change. Store flags by their number."""
     kind = type(member)
-    path = _importable(kind)
+    path = _get_importable_path(kind)
     if isinstance(member, Flag):
         return [path, member.value]
     if kind.__members__.get(member.name) is not member:
@@ -105,7 +105,7 @@ def dump_enum(member: Enum) -> list[Any]:
 
 
 def load_enum(data: list[Any]) -> Enum:
-    kind, key = _class_and(data)
+    kind, key = _split_record(data)
     if not issubclass(kind, Enum):
         raise LookupError(f"{type_name(kind)} is no longer an enum")
     member: Enum = kind(key) if issubclass(kind, Flag) and type(key) is int else kind.__members__[key]
@@ -115,24 +115,24 @@ def load_enum(data: list[Any]) -> Enum:
 def dump_dataclass(instance: Any) -> Record:
     """Store all fields and other attributes of a dataclass, except values that a descriptor cached."""
     kind = type(instance)
-    path = _importable(kind)
+    path = _get_importable_path(kind)
     if native_base(kind) is not object:
         raise ValueError(f"it is also a {native_base(kind).__name__}; pass plain data instead")
     try:
         values = {field.name: getattr(instance, field.name) for field in dataclasses.fields(kind)}
     except AttributeError as error:
         raise ValueError(f"one of its fields is not set: {error}") from None
-    return Record(path, values | _further_attributes(instance, values))
+    return Record(path, values | _get_extra_attributes(instance, values))
 
 
 def load_dataclass(data: list[Any]) -> Any:
     """Rebuild a dataclass instance without calling `__init__`. Newly added fields get their defaults."""
-    kind, values = _class_and(data)
+    kind, values = _split_record(data)
     if not is_dataclass(kind):
         raise LookupError(f"{type_name(kind)} is no longer a dataclass")
     instance: Any = object.__new__(kind)
     declared = kind.__dataclass_fields__
-    for name, value in (_defaults(kind, values) | values).items():
+    for name, value in (_get_defaults(kind, values) | values).items():
         if name in declared:
             object.__setattr__(instance, name, value)  # A field may be a descriptor.
         else:
@@ -142,44 +142,42 @@ def load_dataclass(data: list[Any]) -> Any:
 
 def dump_namedtuple(instance: Any) -> Record:
     kind = type(instance)
-    path = _importable(kind)
+    path = _get_importable_path(kind)
     if getattr(instance, "__dict__", None):
-        raise ValueError("it holds attributes beside its fields; pass plain data instead")
+        raise ValueError("it has attributes other than its fields; pass plain data instead")
     return Record(path, dict(zip(kind._fields, instance, strict=True)))
 
 
 def load_namedtuple(data: list[Any]) -> Any:
-    kind, values = _class_and(data)
+    kind, values = _split_record(data)
     if not is_namedtuple(kind):
         raise LookupError(f"{type_name(kind)} is no longer a named tuple")
     values = kind._field_defaults | values
     if values.keys() != set(kind._fields):
-        raise LookupError(f"{type_name(kind)} has the fields {list(kind._fields)}; {list(values)} are stored")
+        raise LookupError(f"{type_name(kind)} has the fields {list(kind._fields)}, got {list(values)}")
     return tuple.__new__(kind, [values[name] for name in kind._fields])
 
 
-def _importable(kind: type) -> str:
+def _get_importable_path(kind: type) -> str:
     if not is_importable(kind):
-        raise ValueError(
-            f"no other process can import {type_name(kind)}; define the class at the top level of a module"
-        )
-    return path_of(kind)
+        raise ValueError(f"other processes cannot import {type_name(kind)}; define the class at module level")
+    return get_class_path(kind)
 
 
-def _class_and(data: list[Any]) -> tuple[Any, Any]:
+def _split_record(data: list[Any]) -> tuple[Any, Any]:
     """Split stored data into the class that it names and its content: a member's key or field values."""
     path, content = data
     if type(path) is not str or type(content) not in (str, int, dict):
-        raise TypeError("expected the path of a class, and a member or fields")
+        raise TypeError("expected a class path, followed by an enum member or field values")
     kind = find_class(path, importing=True)
     if kind is None:
         raise LookupError(
-            f"there is no class {path!r}; if it was moved, keep it importable under its old name"
+            f"cannot find {path!r}; if the class was moved, keep it importable under its old name"
         )
     return kind, content
 
 
-def _further_attributes(instance: Any, fields: dict[str, Any]) -> dict[str, Any]:
+def _get_extra_attributes(instance: Any, fields: dict[str, Any]) -> dict[str, Any]:
     attributes: dict[str, Any] = getattr(instance, "__dict__", {})
     return {
         name: value
@@ -190,7 +188,7 @@ def _further_attributes(instance: Any, fields: dict[str, Any]) -> dict[str, Any]
     }
 
 
-def _defaults(kind: Any, stored: dict[str, Any]) -> dict[str, Any]:
+def _get_defaults(kind: Any, stored: dict[str, Any]) -> dict[str, Any]:
     defaults = {}
     for field in dataclasses.fields(kind):
         if field.name in stored:
@@ -200,5 +198,5 @@ def _defaults(kind: Any, stored: dict[str, Any]) -> dict[str, Any]:
         elif field.default_factory is not dataclasses.MISSING:
             defaults[field.name] = field.default_factory()
         else:
-            raise LookupError(f"{type_name(kind)} has gained the field {field.name!r}, which has no default")
+            raise LookupError(f"{type_name(kind)} has a new field {field.name!r} without a default")
     return defaults

@@ -29,11 +29,11 @@ from django.forms.utils import ErrorDict, ErrorList
 from django_durable.payloads.classes import (
     HEAP_TYPE,
     find_class,
+    get_class_path,
     is_dataclass,
     is_importable,
     is_namedtuple,
     native_base,
-    path_of,
     set_attribute,
 )
 from django_durable.payloads.supported_types import EXACT
@@ -44,7 +44,7 @@ NOT_STATE = {"__notes__", "__durable_traceback__", "__durable_message__", "__dic
 # module that an ImportError names (Python 3.12), or reads the file that a SyntaxError names (3.14).
 SUGGESTION_HINTS = {ImportError: "name_from", SyntaxError: "_metadata"}
 # Maps a module that creates its exception classes lazily to a function that makes it create them.
-MAKERS_OF_CLASSES: dict[str, Callable[[], None]] = {}
+CLASS_FACTORIES: dict[str, Callable[[], None]] = {}
 
 BUILT_IN = (dict, list, str, bytes, int, float, tuple, set, frozenset)
 PLAIN = {*BUILT_IN, *EXACT, type(None)}
@@ -92,37 +92,37 @@ DATA_CLASSES = {
 WRAPPERS = {UserDict: dict, UserList: list}
 
 
-def bases_of(kind: type) -> Iterator[str]:
+def get_base_paths(kind: type) -> Iterator[str]:
     """Yield the paths of the importable exceptions that a class extends, to be used as fallbacks."""
     for base in kind.__mro__[1:]:
         if issubclass(base, BaseException) and is_importable(base):
-            yield path_of(base)
+            yield get_class_path(base)
         if base is Exception:
             return
 
 
-def class_of(data: dict[str, Any], *, in_body: bool) -> type[BaseException] | None:
+def find_error_class(data: dict[str, Any], *, in_body: bool) -> type[BaseException] | None:
     """Return the class of a recorded error, or None if it cannot be restored here.
 
     In a workflow body, a missing class is replaced by one of the same name that extends the recorded bases.
     """
-    found = _found(data["type"], importing=in_body)
+    found = _find_exception(data["type"], importing=in_body)
     if found is not None:
         return found if in_body or issubclass(found, Exception) else None
-    bases = [base for path in data.get("bases", []) if (base := _found(path, importing=in_body))]
+    bases = [base for path in data.get("bases", []) if (base := _find_exception(path, importing=in_body))]
     if not in_body or not bases:
         return None
     module, _, name = data["type"].partition(":")
-    if module in MAKERS_OF_CLASSES:
-        MAKERS_OF_CLASSES[module]()
-    alike = tuple(kind for kind in _subclasses(bases[0]) if path_of(kind) == data["type"])
+    if module in CLASS_FACTORIES:
+        CLASS_FACTORIES[module]()
+    alike = tuple(kind for kind in _walk_subclasses(bases[0]) if get_class_path(kind) == data["type"])
     if len(alike) == 1:
         return alike[0]
     names = {"__module__": module, "__qualname__": name}
     return type(name.rpartition(".")[2], alike or tuple(bases), names)
 
 
-def _found(path: str, *, importing: bool) -> type[BaseException] | None:
+def _find_exception(path: str, *, importing: bool) -> type[BaseException] | None:
     try:
         found = find_class(path, importing=importing)
     except LookupError:
@@ -130,15 +130,15 @@ def _found(path: str, *, importing: bool) -> type[BaseException] | None:
     return found if found is not None and issubclass(found, BaseException) else None
 
 
-def _subclasses(kind: type) -> Iterator[type]:
+def _walk_subclasses(kind: type) -> Iterator[type]:
     """Yield all subclasses, even those that no module contains, such as botocore's per-service errors."""
     each: type
     for each in type.__subclasses__(kind):
         yield each
-        yield from _subclasses(each)
+        yield from _walk_subclasses(each)
 
 
-def attributes_of(error: BaseException) -> dict[str, Any]:
+def get_attributes(error: BaseException) -> dict[str, Any]:
     """Return an error's state apart from `args`: attributes, slots, and C-level fields such as `errno`."""
     own = {name: value for name, value in vars(error).items() if name not in NOT_STATE}
     for base in type(error).__mro__:
@@ -159,7 +159,7 @@ def drop_suggestion_hints(error: BaseException) -> None:
             set_attribute(error, name, None)
 
 
-def made(kind: type, args: tuple[Any, ...] = ()) -> Any:
+def create_error(kind: type, args: tuple[Any, ...] = ()) -> Any:
     """Create an error with the `__new__` of its built-in base, so that no code of its own class runs."""
     native: Any = native_base(kind)
     return native.__new__(kind, *args)
@@ -194,8 +194,8 @@ class StandIn:
         if isinstance(self, dict) and name in self:  # Many API clients expose their keys as attributes.
             return self[name]
         raise AttributeError(
-            f"this {type(self).__name__} was restored from a recorded error and has no {name!r}, only stored "
-            "attributes; to get the real class back, register it with register_exception()"
+            f"this {type(self).__name__} was restored from a recorded error and has no {name!r}. "
+            "To restore its real class, and not just its attributes, register it with register_exception()."
         )
 
     def __str__(self) -> str:
@@ -213,7 +213,7 @@ def create(parts: Parts, *, is_registered: bool) -> Any:
     """Create the object before its state is read, because the state may refer back to it."""
     kind: Any = _find(parts.path)
     if kind in CONSTRUCTORS:
-        return CONSTRUCTORS[kind](*_plain(parts.new))
+        return CONSTRUCTORS[kind](*_check_plain(parts.new))
     if kind is not None and not parts.call and is_namedtuple(kind):
         return tuple.__new__(kind, parts.new)
     is_passive = kind is not None and not parts.call and (is_registered or is_dataclass(kind))
@@ -225,7 +225,7 @@ def create(parts: Parts, *, is_registered: bool) -> Any:
     if kind is not None and parts.path in DATA_CLASSES:
         return base.__new__(kind, *content)
     base = next((WRAPPERS[each] for each in WRAPPERS if kind is not None and issubclass(kind, each)), base)
-    stand_in = _stand_in_class(parts.path, base)(*content)
+    stand_in = _make_stand_in_class(parts.path, base)(*content)
     stand_in.__parts__ = parts
     return stand_in
 
@@ -235,7 +235,7 @@ def fill(value: Any, parts: Parts) -> None:
     if parts.path in DATA_CLASSES and not isinstance(value, StandIn) and hasattr(value, "__setstate__"):
         value.__setstate__(parts.state)
         return
-    attributes = _attributes(value, parts.state)
+    attributes = _extract_attributes(value, parts.state)
     # A record must not be able to choose the templates that render these objects.
     if type(value) in (ErrorDict, ErrorList):
         attributes = {name: part for name, part in attributes.items() if not name.startswith("template_name")}
@@ -244,13 +244,13 @@ def fill(value: Any, parts: Parts) -> None:
         set_attribute(value, name, part)
     if isinstance(value, StandIn) or type(value) in (*CONSTRUCTORS, ErrorDict):
         if isinstance(value, list | deque):
-            value.extend(parts.items or _wrapped(parts, attributes, list))
+            value.extend(parts.items or _get_members(parts, attributes, list))
         if isinstance(value, dict):
-            for key, part in parts.pairs or _wrapped(parts, attributes, dict).items():
+            for key, part in parts.pairs or _get_members(parts, attributes, dict).items():
                 value[key] = part
 
 
-def _wrapped(parts: Parts, attributes: dict[str, Any], base: type) -> Any:
+def _get_members(parts: Parts, attributes: dict[str, Any], base: type) -> Any:
     """Return the members of an object that extends one of WRAPPERS, or else an empty container."""
     kind, data = _find(parts.path), attributes.get("data")
     return data if kind is not None and issubclass(kind, (*WRAPPERS,)) and type(data) is base else base()
@@ -263,20 +263,20 @@ def _find(path: str) -> type | None:
     return find_class(path)
 
 
-def _plain(arguments: list[Any]) -> list[Any]:
+def _check_plain(arguments: list[Any]) -> list[Any]:
     if not PLAIN.issuperset(map(type, arguments)):
-        raise TypeError("a container can only be made of plain values")
+        raise TypeError("the arguments of a container must be plain values")
     return arguments
 
 
 @lru_cache(maxsize=256)
-def _stand_in_class(path: str, base: type) -> type:
+def _make_stand_in_class(path: str, base: type) -> type:
     module, _, qualname = path.partition(":")
     names = {"__module__": module, "__qualname__": qualname}
     return type(qualname.rpartition(".")[2], (StandIn, base), names)
 
 
-def _attributes(value: Any, state: Any) -> dict[str, Any]:
+def _extract_attributes(value: Any, state: Any) -> dict[str, Any]:
     """Find the attributes in the forms of state that Python, dataclasses and pydantic use."""
     found: dict[Any, Any] = {}
     if type(state) is list and is_dataclass(type(value)):  # a frozen dataclass with slots

@@ -16,19 +16,31 @@ from typing import Any, NamedTuple
 
 from django_durable.exceptions.messages import excerpt, legible, quoted
 from django_durable.payloads import error_classes
-from django_durable.payloads.classes import find_class, is_importable, path_of, set_attribute, type_name
-from django_durable.payloads.error_classes import Parts, StandIn, attributes_of, drop_suggestion_hints, made
+from django_durable.payloads.classes import (
+    find_class,
+    get_class_path,
+    is_importable,
+    set_attribute,
+    type_name,
+)
+from django_durable.payloads.error_classes import (
+    Parts,
+    StandIn,
+    create_error,
+    drop_suggestion_hints,
+    get_attributes,
+)
 from django_durable.payloads.values import ENCODER, from_json, to_json
 
 SECRET = re.compile(r"authorization|cookie|token|secret|password|api.?key", re.IGNORECASE)
 SECRET_HEADER = re.compile(r"[\w-]{0,40}(authorization|cookie|-token|api-key)", re.IGNORECASE)
 HIDDEN = "********"
 
-ARGUMENT = 16 * 1024  # The maximum length of a string argument. The middle of a longer one is cut out.
+MAX_ARGUMENT = 16 * 1024  # The maximum length of a string argument. The middle of a longer one is cut out.
 TEXT = 64 * 1024  # The maximum length of a nested string or bytes value. A longer one is shortened.
-SHOWN = 2_000  # the longest str() or repr() that is stored for an object that an error holds
-MOST_OBJECTS = 5_000
-DEEPEST = 40
+MAX_REPR = 2_000  # the longest str() or repr() that is stored for an object that an error holds
+MAX_OBJECTS = 5_000
+MAX_DEPTH = 40
 # A lock belongs to one process, so a restored object gets a new one.
 LOCKS: dict[str, Callable[[], Any]] = {
     type(make()).__name__: make
@@ -38,18 +50,18 @@ LOCKS: dict[str, Callable[[], Any]] = {
 Data = dict[str, Any]
 
 
-def may_name_a_header(first: object) -> bool:
+def looks_like_header(first: object) -> bool:
     return isinstance(first, bytes) or (isinstance(first, str) and SECRET_HEADER.fullmatch(first) is not None)
 
 
-def masked(key: object, value: Any) -> Any:
+def mask(key: object, value: Any) -> Any:
     """Return the value, or asterisks in its place if its key names a credential."""
     if not isinstance(key, str | bytes) or not SECRET.search(f"{key!r}"):
         return value
     if isinstance(value, str | bytes):
         return HIDDEN if isinstance(value, str) else HIDDEN.encode()
     if isinstance(value, tuple) and value:
-        return (*value[:-1], masked(key, value[-1]))
+        return (*value[:-1], mask(key, value[-1]))
     return {} if key == "_cookies" else value
 
 
@@ -71,7 +83,7 @@ def register_exception(kind: type | str, dump: Callable[[Any], Any], load: Calla
     `load` receives data from the database and must not trust it. To avoid importing a class, pass its path
     instead, as in "package.module:Class".
     """
-    REGISTERED[kind if isinstance(kind, str) else path_of(kind)] = Registered(dump, load)
+    REGISTERED[kind if isinstance(kind, str) else get_class_path(kind)] = Registered(dump, load)
 
 
 LOST = object()
@@ -99,49 +111,52 @@ class ObjectWriter:
             return value
         if kind in (str, bytes):
             self._is_cut = self._is_cut or len(value) > TEXT
-            return _text(excerpt(value, TEXT) if kind is str else value[:TEXT])
+            return _encode(excerpt(value, TEXT) if kind is str else value[:TEXT])
         if id(value) in self._numbers:
             return {"number": self._numbers[id(value)]}
-        if depth > DEEPEST or len(self._objects) > MOST_OBJECTS:
-            raise Unwritable("it holds too much")
+        if depth > MAX_DEPTH or len(self._objects) > MAX_OBJECTS:
+            raise Unwritable("it is too large or too deeply nested")
         if kind is list or kind is tuple:
-            if len(value) > 1 and may_name_a_header(value[0]):
-                value = self._masked(value[0], value)
-            return {kind.__name__: self._parts(value, depth)}
+            if len(value) > 1 and looks_like_header(value[0]):
+                value = self._mask(value[0], value)
+            return {kind.__name__: self._write_all(value, depth)}
         if kind is dict:
-            return {"dict": self._pairs(value.items(), depth)}
+            return {"dict": self._write_pairs(value.items(), depth)}
         if issubclass(kind, StandIn):
-            return self._taken_apart(value, value.__parts__, depth)
-        if path := _registered_as(kind):
+            return self._write_reduced(value, value.__parts__, depth)
+        if path := _find_registration(kind):
             return {"registered": path, "of": self.write(REGISTERED[path].dump(value), depth + 1)}
-        return self._object(value, depth) if depth else self._error(value, depth)
+        return self._write_object(value, depth) if depth else self._write_error(value, depth)
 
-    def _error(self, error: BaseException, depth: int) -> Data:
-        written, state = self._begun(error, depth), attributes_of(error)
+    def _write_error(self, error: BaseException, depth: int) -> Data:
+        written, state = self._register(error, depth), get_attributes(error)
         if depth:
             # Write the arguments before the state, because ObjectReader reads them in that order.
-            args = self._parts(error.args, depth)
-            return written | {"args": args, "state": {name: self._part(state[name], depth) for name in state}}
+            args = self._write_all(error.args, depth)
+            return written | {
+                "args": args,
+                "state": {name: self._write_nested(state[name], depth) for name in state},
+            }
         # The members of a group are stored separately.
         given = () if isinstance(error, BaseExceptionGroup) else error.args
-        args = [self._argument(f"args[{index}]", value) for index, value in enumerate(given)]
-        kept = {name: self._held(name, value) for name, value in state.items()}
+        args = [self._write_argument(f"args[{index}]", value) for index, value in enumerate(given)]
+        kept = {name: self._write_attribute(name, value) for name, value in state.items()}
         return written | {"args": args, "state": {name: one for name, one in kept.items() if one is not LOST}}
 
-    def _argument(self, name: str, value: Any) -> Any:
+    def _write_argument(self, name: str, value: Any) -> Any:
         """Serialize an argument, falling back to its repr. An `except` clause needs only the error's type."""
-        if isinstance(value, str) and (len(value) > ARGUMENT or not _is_storable(value)):
-            value = excerpt(value, ARGUMENT)
-        written = self._held(name, value)
-        return _text("".join(quoted(value, ARGUMENT))) if written is LOST else written
+        if isinstance(value, str) and (len(value) > MAX_ARGUMENT or not _is_storable(value)):
+            value = excerpt(value, MAX_ARGUMENT)
+        written = self._write_attribute(name, value)
+        return _encode("".join(quoted(value, MAX_ARGUMENT))) if written is LOST else written
 
-    def _held(self, name: str, value: Any) -> Any:
+    def _write_attribute(self, name: str, value: Any) -> Any:
         """Serialize an argument or attribute of the error. Return LOST if that fails or it is too large."""
         before, label = len(self._objects), f"{name} ({type_name(type(value))})"
         self._is_cut = False
         try:
             # A string at this level bypasses write(), so that it is never shortened.
-            written = _text(value) if type(value) is str else self.write(value, 1)
+            written = _encode(value) if type(value) is str else self.write(value, 1)
             size = len(ENCODER.encode(written))
         except Exception:  # The error must be recorded even if inspecting one of its values raises.
             written, size = LOST, self.budget + 1
@@ -150,27 +165,27 @@ class ObjectWriter:
             self.lost.append(label)
             return LOST
         self.budget -= size
-        self.lost += [f"all of {label}"] if self._is_cut else []
+        self.lost += [f"part of {label}"] if self._is_cut else []
         return written
 
-    def _part(self, value: Any, depth: int) -> Any:
+    def _write_nested(self, value: Any, depth: int) -> Any:
         """Serialize a nested value, falling back to its repr."""
         before = len(self._objects)
         try:
             return self.write(value, depth + 1)
         except Exception:
             self._forget(before)
-            return _text("".join(quoted(value)))
+            return _encode("".join(quoted(value)))
 
-    def _parts(self, values: Iterable[Any], depth: int) -> list[Any]:
-        return [self._part(value, depth) for value in islice(values, MOST_OBJECTS)]
+    def _write_all(self, values: Iterable[Any], depth: int) -> list[Any]:
+        return [self._write_nested(value, depth) for value in islice(values, MAX_OBJECTS)]
 
-    def _pairs(self, pairs: Iterable[tuple[Any, Any]], depth: int) -> list[Any]:
-        few = islice(pairs, MOST_OBJECTS)
-        return [self._parts((key, self._masked(key, value)), depth) for key, value in few]
+    def _write_pairs(self, pairs: Iterable[tuple[Any, Any]], depth: int) -> list[Any]:
+        few = islice(pairs, MAX_OBJECTS)
+        return [self._write_all((key, self._mask(key, value)), depth) for key, value in few]
 
-    def _masked(self, key: Any, value: Any) -> Any:
-        shown = masked(key, value)
+    def _mask(self, key: Any, value: Any) -> Any:
+        shown = mask(key, value)
         self._has_masked = self._has_masked or shown is not value
         return shown
 
@@ -180,44 +195,44 @@ class ObjectWriter:
             del self._numbers[id(forgotten)]
         del self._objects[count:]
 
-    def _object(self, value: Any, depth: int) -> Any:
+    def _write_object(self, value: Any, depth: int) -> Any:
         kind = type(value)
         if kind.__name__ in LOCKS and kind.__module__ in ("_thread", "threading"):
             return {"lock": kind.__name__}
         try:
-            return _text(value)
+            return _encode(value)
         except Exception:  # The type is not supported, so reduce the object as the copy module does.
             if isinstance(value, BaseException):
-                return self._error(value, depth)
+                return self._write_error(value, depth)
             reduced = value.__reduce_ex__(2)
         make, args, *rest = reduced if isinstance(reduced, tuple) else (None, ())
         state, items, pairs = (*rest, None, None, None)[:3]
         if make is not kind and (getattr(make, "__name__", "") != "__newobj__" or args[0] is not kind):
-            raise Unwritable("a function makes it")
+            raise Unwritable("it is created by a factory function")
         new = args if make is kind else args[1:]
-        return self._taken_apart(
-            value, Parts(path_of(kind), make is kind, new, state, items or [], pairs or []), depth
+        return self._write_reduced(
+            value, Parts(get_class_path(kind), make is kind, new, state, items or [], pairs or []), depth
         )
 
-    def _taken_apart(self, value: Any, parts: Parts, depth: int) -> Data:
-        written = self._begun(value, depth) | {"call": parts.call}
-        written["new"] = self._parts(parts.new, depth)
-        written["state"] = self._part(parts.state, depth)
-        written["items"] = self._parts(parts.items, depth)
-        written["pairs"] = self._pairs(parts.pairs, depth)
+    def _write_reduced(self, value: Any, parts: Parts, depth: int) -> Data:
+        written = self._register(value, depth) | {"call": parts.call}
+        written["new"] = self._write_all(parts.new, depth)
+        written["state"] = self._write_nested(parts.state, depth)
+        written["items"] = self._write_all(parts.items, depth)
+        written["pairs"] = self._write_pairs(parts.pairs, depth)
         # An error's message often includes the objects that it holds directly, so store their str() and
         # repr(). Don't do so after masking a credential, because those strings could reveal it.
         if depth == 1 and not self._has_masked:
-            written["texts"] = parts.texts if isinstance(value, StandIn) else _texts_of(value)
+            written["texts"] = parts.texts if isinstance(value, StandIn) else _get_texts(value)
         return written
 
-    def _begun(self, value: object, depth: int) -> Data:
+    def _register(self, value: object, depth: int) -> Data:
         is_known = isinstance(value, StandIn) or is_importable(type(value))
         if depth and (not is_known or hasattr(value, "__next__")):
             raise Unwritable("another process could not rebuild it")
         self._numbers[id(value)] = len(self._objects)
         self._objects.append(value)
-        return {"class": path_of(type(value))}
+        return {"class": get_class_path(type(value))}
 
 
 class ObjectReader:
@@ -232,9 +247,9 @@ class ObjectReader:
 
     def error(self, written: Data, make: Callable[[], Any]) -> Any:
         """Rebuild the outermost error. `make` creates the empty instance, and so determines its class."""
-        error = self._filled(make(), written) if "class" in written else self.read(written)
+        error = self._fill_error(make(), written) if "class" in written else self.read(written)
         if not issubclass(type(error), BaseException):
-            raise TypeError(f"the record holds a {type_name(type(error))}, not an error")
+            raise TypeError(f"expected an exception, got {type_name(type(error))}")
         return error
 
     def read(self, written: Any) -> Any:
@@ -245,9 +260,9 @@ class ObjectReader:
             case {"number": number}:
                 return self._objects[number]
             case {"list": parts}:
-                return self._all(parts)
+                return self._read_all(parts)
             case {"tuple": parts}:
-                return tuple(self._all(parts))
+                return tuple(self._read_all(parts))
             case {"dict": pairs}:
                 return {self.read(key): self.read(value) for key, value in pairs}
             case {"registered": path, "of": part}:
@@ -255,52 +270,52 @@ class ObjectReader:
             case {"lock": name}:
                 return LOCKS[name]()
             case {"class": path}:
-                return self._made(path, written)
+                return self._read_object(path, written)
         return written
 
-    def _filled(self, error: Any, written: Data) -> Any:
+    def _fill_error(self, error: Any, written: Data) -> Any:
         self._objects.append(error)
-        if args := tuple(self._all(written["args"])):
+        if args := tuple(self._read_all(written["args"])):
             vars(BaseException)["args"].__set__(error, args)
         for name, part in written["state"].items():
             set_attribute(error, name, self.read(part))
         drop_suggestion_hints(error)
         return error
 
-    def _all(self, parts: list[Any]) -> list[Any]:
+    def _read_all(self, parts: list[Any]) -> list[Any]:
         return [self.read(part) for part in parts]
 
-    def _made(self, path: str, written: Data) -> Any:
+    def _read_object(self, path: str, written: Data) -> Any:
         if "args" in written:
-            return self._filled(made(_error_class(path)), written)
+            return self._fill_error(create_error(_get_error_class(path)), written)
         number = len(self._objects)
         self._objects.append(None)
-        parts, kind = Parts(path, bool(written["call"]), self._all(written["new"])), find_class(path)
+        parts, kind = Parts(path, bool(written["call"]), self._read_all(written["new"])), find_class(path)
         parts.texts = {name: f"{text}" for name, text in written.get("texts", {}).items()}
-        value = error_classes.create(parts, is_registered=kind is not None and bool(_registered_as(kind)))
+        value = error_classes.create(parts, is_registered=kind is not None and bool(_find_registration(kind)))
         self._objects[number] = value
-        parts.state, parts.items = self.read(written["state"]), self._all(written["items"])
+        parts.state, parts.items = self.read(written["state"]), self._read_all(written["items"])
         parts.pairs = [(self.read(key), self.read(part)) for key, part in written["pairs"]]
         error_classes.fill(value, parts)
         return value
 
 
-def _registered_as(kind: type) -> str | None:
-    return next((path for path in map(path_of, kind.__mro__) if path in REGISTERED), None)
+def _find_registration(kind: type) -> str | None:
+    return next((path for path in map(get_class_path, kind.__mro__) if path in REGISTERED), None)
 
 
-def _text(value: Any) -> Data:
+def _encode(value: Any) -> Data:
     return {"value": to_json(value)}
 
 
-def _texts_of(value: Any) -> dict[str, str]:
+def _get_texts(value: Any) -> dict[str, str]:
     """Return the object's str() and repr() for its stand-in, omitting the defaults of `object`."""
     kind, texts = type(value), {}
     for name, show in (("str", str), ("repr", repr)):
         if getattr(kind, f"__{name}__") is not getattr(object, f"__{name}__"):
             with suppress(Exception):  # The object is still worth recording.
                 texts[name] = legible(show(value))
-    return {name: text for name, text in texts.items() if len(text) <= SHOWN}
+    return {name: text for name, text in texts.items() if len(text) <= MAX_REPR}
 
 
 def _is_storable(value: Any) -> bool:
@@ -310,7 +325,7 @@ def _is_storable(value: Any) -> bool:
         return False
 
 
-def _error_class(path: str) -> type:
+def _get_error_class(path: str) -> type:
     kind = find_class(path)
     if kind is None or not issubclass(kind, BaseException):
         raise LookupError(f"no exception class {path!r} is loaded")

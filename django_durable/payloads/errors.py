@@ -24,8 +24,13 @@ from django_durable.exceptions import ControlFlow, StepFailed, StepRetriesExhaus
 from django_durable.exceptions.messages import excerpt, legible
 from django_durable.exceptions.tracebacks import TracebackNote, leave_out_package
 from django_durable.payloads import third_party  # noqa: F401 - it registers them
-from django_durable.payloads.classes import native_base, path_of, set_attribute, shown, type_name
-from django_durable.payloads.error_classes import bases_of, class_of, drop_suggestion_hints, made
+from django_durable.payloads.classes import format_path, get_class_path, native_base, set_attribute, type_name
+from django_durable.payloads.error_classes import (
+    create_error,
+    drop_suggestion_hints,
+    find_error_class,
+    get_base_paths,
+)
 from django_durable.payloads.error_state import Data, ObjectReader, ObjectWriter
 from django_durable.payloads.supported_types import Codec, add_codec
 from django_durable.payloads.values import ENCODER, from_json, storable
@@ -46,7 +51,7 @@ DEEPEST_LIST = 2
 INSIDE_OTHER_ERROR = -1
 RECORDED_TRACEBACK = "__durable_traceback__"
 RECORDED_MESSAGE = "__durable_message__"  # set if str() of a restored error may differ from the original's
-RETRIES_EXHAUSTED = path_of(StepRetriesExhausted)
+RETRIES_EXHAUSTED = get_class_path(StepRetriesExhausted)
 # Release 0.1.0 stored no cause with a StepRetriesExhausted, but its message names the last error.
 LAST_ERROR = re.compile(r"; the last error was (\w+)\((.*)\)", re.DOTALL)
 
@@ -65,8 +70,8 @@ def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> s
     """Serialize an error to a string, and never raise. `beside` is plain JSON data to store with it."""
     try:
         described = _Description(_listing.get())
-        traceback = described.text(_traceback(error), TRACEBACK)
-        data = {**described.of(error), "traceback": traceback, "beside": {**(beside or {})}}
+        traceback = described.text(_format_traceback(error), TRACEBACK)
+        data = {**described.serialize(error), "traceback": traceback, "beside": {**(beside or {})}}
         if data["type"] == RETRIES_EXHAUSTED:
             # sql/fragments/error_cause reads this key from the start of the record, without loading the rest.
             data = {"type": RETRIES_EXHAUSTED, "root": _unwrap(data)["type"], **data}
@@ -80,16 +85,16 @@ def summary(text: str) -> Failure:
 
     A string that is not a valid record is returned as the message.
     """
-    return _summed(_parsed(text))
+    return _summarize(_parse(text))
 
 
 def root_cause(text: str) -> Failure:
     """Like `summary`, but for a step that used up its attempts, return the error of the last attempt."""
-    data = _parsed(text)
+    data = _parse(text)
     cause = _unwrap(data)
     if cause["type"] == RETRIES_EXHAUSTED and (last := LAST_ERROR.search(data["message"])):
         return Failure(last[1], last[2], data["traceback"])
-    return Failure(shown(cause["type"]), f"{cause.get('message', '')}", data["traceback"])
+    return Failure(format_path(cause["type"]), f"{cause.get('message', '')}", data["traceback"])
 
 
 def _unwrap(data: Data) -> Data:
@@ -103,7 +108,7 @@ def _unwrap(data: Data) -> Data:
 
 def beside(text: str) -> Data:
     """Return the data that was passed to `describe` as `beside`."""
-    kept = _parsed(text).get("beside")
+    kept = _parse(text).get("beside")
     return kept if isinstance(kept, dict) else {}
 
 
@@ -117,11 +122,11 @@ def restore(text: str, *, in_body: bool = False) -> BaseException:
     An attribute that could not be stored is absent, and an argument that could not be stored becomes a
     string. A note on the error lists both.
     """
-    data = _parsed(text)
+    data = _parse(text)
     try:
-        return _revived(data, in_body=in_body)
+        return _rebuild(data, in_body=in_body)
     except Exception:  # The record is damaged, so report the parts that are readable.
-        return StepFailed(*_summed(data))
+        return StepFailed(*_summarize(data))
 
 
 def as_recorded(error: BaseException, text: str) -> BaseException:
@@ -131,11 +136,11 @@ def as_recorded(error: BaseException, text: str) -> BaseException:
     for rebuilt, original in waiting:
         rebuilt.__traceback__ = original.__traceback__
         vars(rebuilt).pop(RECORDED_TRACEBACK, None)
-        waiting += zip(_relatives(rebuilt), _relatives(original), strict=False)
+        waiting += zip(_get_relatives(rebuilt), _get_relatives(original), strict=False)
     return again
 
 
-def _relatives(error: BaseException) -> list[BaseException]:
+def _get_relatives(error: BaseException) -> list[BaseException]:
     listed = getattr(error, "errors", ()) if isinstance(error, StepRetriesExhausted) else ()
     return [each for each in (error.__cause__, error.__context__, *listed) if each is not None]
 
@@ -150,28 +155,32 @@ class _Description:
         self.level = level
         self.budget = SIZE_BUDGET
         self.left = RELATIVES
-        self.met: set[int] = set()
+        self.seen: set[int] = set()
 
     def text(self, text: str, limit: int) -> str:
         return legible(excerpt(text, limit // LISTED_TEXT_DIVISOR if self.level else limit))
 
-    def of(self, error: BaseException, depth: int = 0) -> Data:
+    def serialize(self, error: BaseException, depth: int = 0) -> Data:
         self.left -= 1
-        self.met.add(id(error))
+        self.seen.add(id(error))
         # The error's own data comes first. Related errors get the space that is left.
-        own = self._members(error, depth) if isinstance(error, BaseExceptionGroup) else self._parts(error)
+        own = (
+            self._serialize_group(error, depth)
+            if isinstance(error, BaseExceptionGroup)
+            else self._serialize_state(error)
+        )
         return {
             # This must be the first key, because SQL statements expect it there.
-            "type": path_of(type(error)),
+            "type": get_class_path(type(error)),
             **own,
             "message": self.text(vars(error).get(RECORDED_MESSAGE) or text_of(error), MESSAGE),
-            "notes": [self.text(note, MESSAGE) for note in _notes(error)],
+            "notes": [self.text(note, MESSAGE) for note in _get_notes(error)],
             "suppress": error.__suppress_context__,
-            "cause": self._relative(error.__cause__, depth),
-            "context": self._relative(error.__context__, depth),
+            "cause": self._serialize_relative(error.__cause__, depth),
+            "context": self._serialize_relative(error.__context__, depth),
         }
 
-    def _parts(self, error: BaseException) -> Data:
+    def _serialize_state(self, error: BaseException) -> Data:
         if self.level >= DEEPEST_LIST or isinstance(error, ControlFlow):
             return {}
         token = _listing.set(
@@ -179,31 +188,35 @@ class _Description:
         )
         try:
             writer = ObjectWriter(self.budget)
-            parts = {"bases": [*bases_of(type(error))], "whole": writer.write(error), "lost": writer.lost}
+            parts = {
+                "bases": [*get_base_paths(type(error))],
+                "whole": writer.write(error),
+                "lost": writer.lost,
+            }
         finally:
             _listing.reset(token)
         self.budget = writer.budget
         return parts
 
-    def _relative(self, error: BaseException | None, depth: int) -> Data | None:
-        if error is None or id(error) in self.met or not self.left or depth >= DEPTH:
+    def _serialize_relative(self, error: BaseException | None, depth: int) -> Data | None:
+        if error is None or id(error) in self.seen or not self.left or depth >= DEPTH:
             return None
-        return self.of(error, depth + 1)
+        return self.serialize(error, depth + 1)
 
-    def _members(self, group: BaseExceptionGroup[Any], depth: int) -> Data:
+    def _serialize_group(self, group: BaseExceptionGroup[Any], depth: int) -> Data:
         """Serialize an exception group. If a member is omitted, return {} so that it is not rebuilt."""
-        members = [self._relative(member, depth) for member in group.exceptions]
+        members = [self._serialize_relative(member, depth) for member in group.exceptions]
         if None in members:
             return {}
-        parts = self._parts(group)
+        parts = self._serialize_state(group)
         return {**parts, "group": self.text(group.message, MESSAGE), "members": members}
 
 
-def _revived(data: Data, *, in_body: bool) -> BaseException:
-    error = _of_its_class(data, in_body=in_body) or StepFailed(*_summed(data))
+def _rebuild(data: Data, *, in_body: bool) -> BaseException:
+    error = _rebuild_with_class(data, in_body=in_body) or StepFailed(*_summarize(data))
     for name, attribute in (("cause", "__cause__"), ("context", "__context__")):
         if data.get(name):
-            vars(BaseException)[attribute].__set__(error, _revived(data[name], in_body=in_body))
+            vars(BaseException)[attribute].__set__(error, _rebuild(data[name], in_body=in_body))
     vars(BaseException)["__suppress_context__"].__set__(error, bool(data.get("suppress")))
     lost = data.get("lost")
     lost_notes = [f"not stored with this error: {', '.join(lost)}"] if lost else []
@@ -214,30 +227,30 @@ def _revived(data: Data, *, in_body: bool) -> BaseException:
     return error
 
 
-def _of_its_class(data: Data, *, in_body: bool) -> Any:
+def _rebuild_with_class(data: Data, *, in_body: bool) -> Any:
     try:
-        kind = class_of(data, in_body=in_body)
-        members = [_revived(member, in_body=in_body) for member in data.get("members", [])]
+        kind = find_error_class(data, in_body=in_body)
+        members = [_rebuild(member, in_body=in_body) for member in data.get("members", [])]
         if kind is None:
             return None
         group = (data["group"], members) if members else ()
         if "whole" in data:
             reader = ObjectReader()
-            error = reader.error(data["whole"], lambda: made(kind, group))
+            error = reader.error(data["whole"], lambda: create_error(kind, group))
             if reader.has_stand_ins:
                 set_attribute(error, RECORDED_MESSAGE, f"{data['message']}")
             return error
-        return _from_first_format(kind, data, group) if "args" in data or members else None
+        return _rebuild_first_format(kind, data, group) if "args" in data or members else None
     except Exception:  # The class has changed since it was recorded, but the record is still readable.
         return None
 
 
-def _from_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
+def _rebuild_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
     """Rebuild an error from the first release's format, which stores arguments and attributes separately."""
     args = group or from_json(data["args"])
     if type(args) not in (list, tuple):
         raise TypeError("the arguments of an error must be a list")
-    error = made(kind, tuple(args))
+    error = create_error(kind, tuple(args))
     native: Any = native_base(kind)
     native.__init__(error, *args)  # This sets fields such as errno.
     if data.get("called"):
@@ -246,7 +259,7 @@ def _from_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
         set_attribute(error, name, from_json(text))
     drop_suggestion_hints(error)
     if isinstance(error, ValidationError):
-        _join(error)
+        _rebuild_validation_errors(error)
     return error
 
 
@@ -268,18 +281,18 @@ def _imitate_constructor(error: Any, args: Sequence[Any], message: str) -> None:
             vars(BaseException)["args"].__set__(error, (message,))
 
 
-def _join(error: Any) -> None:
+def _rebuild_validation_errors(error: Any) -> None:
     """Rebuild the errors inside a Django ValidationError from their message, code and parameters."""
     if hasattr(error, "error_dict"):
         lists = dict.items(error.error_dict)
-        error.error_dict = {field: _joined(rows) for field, rows in lists}
+        error.error_dict = {field: _build_error_list(rows) for field, rows in lists}
     elif hasattr(error, "message"):
         error.error_list = [error]
     else:
-        error.error_list = _joined(error.error_list)
+        error.error_list = _build_error_list(error.error_list)
 
 
-def _joined(rows: Any) -> list[ValidationError]:
+def _build_error_list(rows: Any) -> list[ValidationError]:
     if type(rows) not in (list, tuple) or any(type(row) not in (list, tuple) for row in rows):
         raise TypeError("expected a message, a code and parameters for each error")
     return [ValidationError(*row) for row in rows]
@@ -293,7 +306,7 @@ def text_of(error: BaseException) -> str:
         return f"<str() of this error raised {type_name(type(fault))}>"
 
 
-def _notes(error: BaseException) -> list[str]:
+def _get_notes(error: BaseException) -> list[str]:
     notes = getattr(error, "__notes__", None)
     if not isinstance(notes, list):
         return []
@@ -301,7 +314,7 @@ def _notes(error: BaseException) -> list[str]:
     return texts[:NOTES]
 
 
-def _traceback(error: BaseException) -> str:
+def _format_traceback(error: BaseException) -> str:
     try:
         leave_out_package(error)
         report = traceback.TracebackException(
@@ -311,20 +324,22 @@ def _traceback(error: BaseException) -> str:
     except Exception as fault:
         text = f"<no traceback: rendering it raised {type_name(type(fault))}>"
     recorded = vars(error).get(RECORDED_TRACEBACK)
-    return f"{recorded}\nRaised again from its record:\n\n{text}" if isinstance(recorded, str) else text
+    return (
+        f"{recorded}\nThe recorded error was raised again:\n\n{text}" if isinstance(recorded, str) else text
+    )
 
 
 def _minimal_record(error: BaseException, fault: Exception) -> str:
     """Return a minimal record for an error whose attributes raise when they are inspected."""
     data = {
-        "type": path_of(type(error)),
+        "type": get_class_path(type(error)),
         "message": legible(excerpt(text_of(error), MESSAGE)),
         "traceback": f"<describing this error raised {type_name(type(fault))}>",
     }
     return json.dumps(data)
 
 
-def _parsed(text: str) -> Data:
+def _parse(text: str) -> Data:
     """Parse a record into a dict that always has a type, a message and a traceback.
 
     A string that is not a valid record becomes the message of an unknown error.
@@ -339,14 +354,14 @@ def _parsed(text: str) -> Data:
     return {**data, **texts}
 
 
-def _summed(data: Data) -> Failure:
-    return Failure(shown(data["type"]), data["message"], data.get("traceback", ""))
+def _summarize(data: Data) -> Failure:
+    return Failure(format_path(data["type"]), data["message"], data.get("traceback", ""))
 
 
-def _as_value(error: BaseException) -> str:
+def _dump_error(error: BaseException) -> str:
     if _listing.get() == INSIDE_OTHER_ERROR:
-        raise TypeError("an error that holds errors keeps them with its attributes")
+        raise TypeError("a nested error is stored as an attribute of the outer error")
     return describe(error)
 
 
-add_codec(Codec("error", BaseException, _as_value, restore, (str,)))
+add_codec(Codec("error", BaseException, _dump_error, restore, (str,)))

@@ -27,7 +27,7 @@ LookUp = Callable[[], object]
 
 MARK = '"model'  # The tag of every model reference starts with this, even inside a recorded error.
 
-_made: ContextVar[list[LookUp] | None] = ContextVar("durable_late_values", default=None)
+_pending: ContextVar[list[LookUp] | None] = ContextVar("durable_late_values", default=None)
 
 
 def may_hold(text: str | None) -> bool:
@@ -35,22 +35,15 @@ def may_hold(text: str | None) -> bool:
     return text is not None and MARK in text
 
 
-def register_fetch(look_up: LookUp) -> None:
-    """Register the fetch of a newly decoded reference with the enclosing `looked_up_at_once`, if any."""
-    waiting = _made.get()
-    if waiting is not None:
-        waiting.append(look_up)
-
-
 @contextmanager
 def looked_up_at_once() -> Iterator[None]:
     """Fetch, at the end of the block, the rows of all references that were decoded in it."""
     waiting: list[LookUp] = []
-    token = _made.set(waiting)
+    token = _pending.set(waiting)
     try:
         yield
     finally:
-        _made.reset(token)
+        _pending.reset(token)
     for look_up in waiting:
         look_up()
 
@@ -73,7 +66,7 @@ class Reference(Lazy):
         try:
             self._setup()
         except ReferenceLost as lost:
-            self.__dict__["_setupfunc"] = partial(_miss, lost)
+            self.__dict__["_setupfunc"] = partial(_reraise, lost)
 
 
 def register() -> None:
@@ -88,7 +81,7 @@ def register() -> None:
 def _dump_instance(instance: models.Model) -> list[Any]:
     label = instance._meta.label
     if instance.pk is None or instance._state.adding:
-        raise ValueError(f"save this {label} first: it is stored as a reference to its row")
+        raise ValueError(f"save this {label} first, because it is stored by its primary key")
     return [label, instance.pk, instance._state.db or "default"]
 
 
@@ -98,7 +91,7 @@ def _dump_lazy(value: Lazy) -> list[Any]:
         return list(reference)
     whole = value.__reduce__()[1][0]
     if not isinstance(whole, models.Model):
-        raise TypeError("pass the value behind the lazy object")
+        raise TypeError("pass the object that it wraps")
     return _dump_instance(whole)
 
 
@@ -107,11 +100,12 @@ def _load_reference(stored: list[Any]) -> Reference:
     if type(label) is not str or type(using) is not str:
         raise TypeError("expected a model label, a primary key and a database alias")
     reference = Reference(label, key, using)
-    register_fetch(reference.look_up)
+    if (pending := _pending.get()) is not None:
+        pending.append(reference.look_up)
     return reference
 
 
-def _miss(lost: ReferenceLost) -> NoReturn:
+def _reraise(lost: ReferenceLost) -> NoReturn:
     raise lost
 
 

@@ -6,8 +6,6 @@ errors that code receives.
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from functools import lru_cache
 from typing import Any
 
 from django.utils.module_loading import import_string
@@ -30,9 +28,9 @@ def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> A
     if path is None:
         return value
     try:
-        return _function(path)(value, workflow=workflow, what=what, step=step)
-    except Exception as fault:
-        return f"hidden, as {path} raised {type(fault).__name__}"
+        return import_string(path)(value, workflow=workflow, what=what, step=step)
+    except Exception as error:
+        return f"hidden because {path} raised {type(error).__name__}"
 
 
 def redacted_failure(failure: Failure, workflow: str, step: str | None = None) -> Failure:
@@ -44,9 +42,3 @@ def redacted_failure(failure: Failure, workflow: str, step: str | None = None) -
     if not isinstance(shown, dict):
         shown = {"message": f"{shown}"}
     return Failure(failure.type, f"{shown.get('message', '')}", f"{shown.get('traceback', '')}")
-
-
-@lru_cache(maxsize=8)
-def _function(path: str) -> Callable[..., Any]:
-    found: Callable[..., Any] = import_string(path)
-    return found

@@ -53,8 +53,8 @@ class JsonSerializer:
     def dumps(self, value: Any, where: str = ROOT) -> str:
         try:
             return to_json(value)
-        except NotSerializable as refusal:
-            raise _placed(refusal, where, ROOT) from refusal.__cause__
+        except NotSerializable as error:
+            raise _locate(error, where, ROOT) from error.__cause__
 
     def loads(self, text: str) -> Any:
         return from_json(text)
@@ -65,7 +65,7 @@ json_serializer = JsonSerializer()
 
 def encode(value: Any, where: str, tag: str) -> str:
     """Serialize a value, or raise NotSerializable or PayloadTooLarge with `where` in the message."""
-    return _written(value, where, ROOT, by_tag(tag))
+    return _dump(value, where, ROOT, by_tag(tag))
 
 
 def decode(text: str, tag: str) -> Any:
@@ -76,7 +76,7 @@ def decode(text: str, tag: str) -> Any:
     except DurableError:
         raise
     except UNREADABLE as error:
-        raise PayloadUnreadable(f"serializer {tag!r} refuses it: {error}") from error
+        raise PayloadUnreadable(f"serializer {tag!r} failed: {error}") from error
 
 
 def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[str] = ()) -> str:
@@ -86,10 +86,10 @@ def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[s
         if serializer is json_serializer and (text := values.flat_call_to_json(args, kwargs)):
             _check_size(text, "the arguments", serializer)
             return text
-        return _written({"args": list(args), "kwargs": kwargs}, "the arguments", ROOT, serializer)
+        return _dump({"args": list(args), "kwargs": kwargs}, "the arguments", ROOT, serializer)
     except NotSerializable:
-        for where, root, value in _arguments(args, kwargs, names):
-            _written(value, where, root, serializer)
+        for where, root, value in _label_arguments(args, kwargs, names):
+            _dump(value, where, root, serializer)
         raise
 
 
@@ -100,29 +100,29 @@ def decode_call(text: str, tag: str) -> tuple[tuple[Any, ...], dict[str, Any]]:
     """
     call = decode(text, tag)
     if not isinstance(call, dict) or not call.keys() <= CALL:
-        raise PayloadUnreadable('the arguments must be an object with "args" and "kwargs" and nothing else')
+        raise PayloadUnreadable('the arguments must be an object with only the keys "args" and "kwargs"')
     args, kwargs = call.get("args", []), call.get("kwargs", {})
     if not isinstance(args, list) or not isinstance(kwargs, dict):
         raise PayloadUnreadable('"args" must be an array and "kwargs" an object')
     return tuple(args), kwargs
 
 
-def _written(value: Any, where: str, root: str, serializer: Serializer) -> str:
+def _dump(value: Any, where: str, root: str, serializer: Serializer) -> str:
     """Serialize a value and check its size. Errors give the path from `root` to the invalid part."""
     try:
         text = serializer.dumps(value, where)
-    except NotSerializable as refusal:
-        raise _placed(refusal, where, root) from refusal.__cause__
+    except NotSerializable as error:
+        raise _locate(error, where, root) from error.__cause__
     except DurableError:
         raise
     except Exception as error:
-        hint = f"serializer {serializer.tag!r} refuses it: {error}"
+        hint = f"serializer {serializer.tag!r} failed: {error}"
         raise NotSerializable(where, root, type_name(type(value)), hint) from error
     _check_size(text, where, serializer)
     return text
 
 
-def _arguments(
+def _label_arguments(
     args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[str]
 ) -> Iterator[tuple[str, str, Any]]:
     for index, value in enumerate(args):
@@ -132,9 +132,9 @@ def _arguments(
         yield f"argument {key!r}", f"kwargs[{key!r}]", value
 
 
-def _placed(refusal: NotSerializable, where: str, root: str) -> NotSerializable:
-    path = root + refusal.path.removeprefix(ROOT)
-    return NotSerializable(where, path, refusal.type_name, refusal.hint)
+def _locate(error: NotSerializable, where: str, root: str) -> NotSerializable:
+    path = root + error.path.removeprefix(ROOT)
+    return NotSerializable(where, path, error.type_name, error.hint)
 
 
 def _check_size(text: str, where: str, serializer: Serializer) -> None:
@@ -144,21 +144,21 @@ def _check_size(text: str, where: str, serializer: Serializer) -> None:
     try:
         size = len(text) if text.isascii() else len(text.encode("utf-8"))
     except UnicodeEncodeError:
-        raise _unfit(where, serializer, "lone surrogates") from None
+        raise _build_unstorable_error(where, serializer, "lone surrogates") from None
     if size > max_bytes:
         raise PayloadTooLarge(where, size, max_bytes)
     if "\0" in text:
-        raise _unfit(where, serializer, "a NUL character")
+        raise _build_unstorable_error(where, serializer, "a NUL character")
 
 
-def _unfit(where: str, serializer: Serializer, what: str) -> NotSerializable:
-    hint = f"serializer {serializer.tag!r} wrote {what} for it, which PostgreSQL cannot store"
+def _build_unstorable_error(where: str, serializer: Serializer, what: str) -> NotSerializable:
+    hint = f"serializer {serializer.tag!r} produced {what}, which PostgreSQL cannot store"
     return NotSerializable(where, ROOT, "str", hint)
 
 
 def own() -> Serializer:
     """Return the serializer that new rows are written with."""
-    return _imported(settings().serializer)
+    return _import_serializer(settings().serializer)
 
 
 def by_tag(tag: str) -> Serializer:
@@ -197,7 +197,7 @@ decode_error = restore
 
 
 @lru_cache(maxsize=8)
-def _imported(path: str) -> Serializer:
+def _import_serializer(path: str) -> Serializer:
     try:
         found: Serializer = import_string(path)
     except ImportError as error:
@@ -205,7 +205,7 @@ def _imported(path: str) -> Serializer:
     missing = [name for name in ("tag", "dumps", "loads") if not hasattr(found, name)]
     if missing:
         raise ImproperlyConfigured(
-            f"DURABLE['SERIALIZER'] is {path!r}, which lacks {', '.join(missing)}; "
-            "it has to name an object like django_durable.payloads.serializer.json_serializer"
+            f"DURABLE['SERIALIZER'] is {path!r}, which has no {', '.join(missing)}. "
+            "It must refer to an object like django_durable.payloads.serializer.json_serializer."
         )
     return found

@@ -14,6 +14,7 @@ from collections.abc import Callable
 from datetime import date, datetime, time, timedelta, timezone, tzinfo
 from decimal import Decimal
 from enum import Enum
+from functools import partial
 from typing import Any, NamedTuple, TypeVar
 from uuid import UUID
 from zoneinfo import ZoneInfo
@@ -21,7 +22,7 @@ from zoneinfo import ZoneInfo
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.payloads import classes
-from django_durable.payloads.classes import path_of
+from django_durable.payloads.classes import get_class_path
 
 Moment = TypeVar("Moment", datetime, time)
 StoredMoment = str | dict[str, str | int]
@@ -33,14 +34,6 @@ def dump_moment(moment: datetime | time) -> StoredMoment:
     if moment.fold:
         added["fold"] = moment.fold
     return {"iso": moment.isoformat(), **added} if added else moment.isoformat()
-
-
-def load_datetime(data: StoredMoment) -> datetime:
-    return datetime.fromisoformat(data) if isinstance(data, str) else _load(datetime, data)
-
-
-def load_time(data: StoredMoment) -> time:
-    return time.fromisoformat(data) if isinstance(data, str) else _load(time, data)
 
 
 def dump_timedelta(length: timedelta) -> list[int]:
@@ -59,7 +52,7 @@ def _dump_zone(zone: tzinfo | None) -> dict[str, str | int]:
         return _dump_fixed_zone(zone)
     if type(zone) is ZoneInfo and zone.key:
         return {"zone": zone.key}
-    raise ValueError("its zone is neither a fixed offset nor a named zoneinfo.ZoneInfo; convert it to one")
+    raise ValueError("its time zone must be a fixed offset or a named zoneinfo.ZoneInfo")
 
 
 def _dump_fixed_zone(zone: timezone) -> dict[str, str | int]:
@@ -72,7 +65,9 @@ def _dump_fixed_zone(zone: timezone) -> dict[str, str | int]:
     return written if offset.microseconds else {}
 
 
-def _load(kind: type[Moment], data: dict[str, str | int]) -> Moment:
+def load_moment(kind: type[Moment], data: StoredMoment) -> Moment:
+    if isinstance(data, str):
+        return kind.fromisoformat(data)
     if not all(type(part) in (str, int) for part in data.values()):
         raise TypeError("expected only strings and integers")
     written = kind.fromisoformat(str(data["iso"]))
@@ -89,7 +84,7 @@ def _load_zone(key: str) -> ZoneInfo:
     try:
         return ZoneInfo(key)
     except OSError:  # The key names a directory, or is too long for a path.
-        raise LookupError(f"there is no time zone {quoted(key)}") from None
+        raise LookupError(f"unknown time zone {quoted(key)}") from None
 
 
 class Codec(NamedTuple):
@@ -115,26 +110,23 @@ def add_codec(codec: Codec) -> None:
     tag, kind = codec.tag, codec.type
     known = BY_TAG.get(tag)
     if known is not None and known != codec:
-        raise InvalidOption(f"the tag {tag!r} already stands for {known.type.__qualname__}; choose another")
+        raise InvalidOption(f"the tag {tag!r} is already used for {known.type.__qualname__}")
     if kind in FAMILIES and FAMILIES[kind].tag != tag:
         raise InvalidOption(f"{kind.__qualname__} is already stored as {FAMILIES[kind].tag!r}")
     if kind in EXACT:
-        raise InvalidOption(f"{kind.__qualname__} is stored by the package itself")
+        raise InvalidOption(f"{kind.__qualname__} already has a built-in codec")
     BY_TAG[tag] = FAMILIES[kind] = codec
 
 
 def codec_for(kind: type) -> Codec | None:
     """Return the codec of a type, or None for JSON's own types and for types that cannot be stored."""
-    return EXACT.get(kind) or _family(kind) or _by_shape(kind)
-
-
-def _family(kind: type) -> Codec | None:
-    return next((FAMILIES[base] for base in kind.__mro__ if base in FAMILIES), None) if FAMILIES else None
-
-
-def _by_shape(kind: type) -> Codec | None:
-    if path_of(kind) in STAND_INS:
-        return EXACT[STAND_INS[path_of(kind)]]
+    if kind in EXACT:
+        return EXACT[kind]
+    for base in kind.__mro__:
+        if base in FAMILIES:
+            return FAMILIES[base]
+    if get_class_path(kind) in STAND_INS:
+        return EXACT[STAND_INS[get_class_path(kind)]]
     if issubclass(kind, Enum):
         return ENUM
     if classes.is_dataclass(kind):
@@ -150,10 +142,6 @@ def _load_bytes(data: str) -> bytes:
     return base64.b64decode(data, validate=True)
 
 
-def _load_bytearray(data: str) -> bytearray:
-    return bytearray(_load_bytes(data))
-
-
 def _load_pairs(data: list[Any]) -> dict[Any, Any]:
     if not all(type(pair) is list for pair in data):
         raise TypeError("expected a list of pairs")
@@ -164,20 +152,16 @@ def _dump_non_finite(value: float) -> str:
     return "-nan" if math.isnan(value) and math.copysign(1, value) < 0 else repr(value)
 
 
-def _load_hexadecimal(data: str) -> int:
-    return int(data, 16)
-
-
 # The output of these codecs needs no further codec.
 LEAVES = (
-    Codec("datetime", datetime, dump_moment, load_datetime, (str, dict)),
+    Codec("datetime", datetime, dump_moment, partial(load_moment, datetime), (str, dict)),
     Codec("date", date, date.isoformat, date.fromisoformat, (str,)),
-    Codec("time", time, dump_moment, load_time, (str, dict)),
+    Codec("time", time, dump_moment, partial(load_moment, time), (str, dict)),
     Codec("timedelta", timedelta, dump_timedelta, load_timedelta, (list,)),
     Codec("decimal", Decimal, str, Decimal, (str,)),  # NaN, sNaN and infinities included, as with float
     Codec("uuid", UUID, str, UUID, (str,)),
     Codec("bytes", bytes, _dump_bytes, _load_bytes, (str,)),
-    Codec("bytearray", bytearray, _dump_bytes, _load_bytearray, (str,)),
+    Codec("bytearray", bytearray, _dump_bytes, lambda data: bytearray(_load_bytes(data)), (str,)),
 )
 COLLECTIONS = (
     Codec("tuple", tuple, list, tuple, (list,)),
@@ -185,7 +169,7 @@ COLLECTIONS = (
     Codec("frozenset", frozenset, list, frozenset, (list,)),
 )
 # Codecs for values of JSON's own types that JSON would change or reject.
-BIG_INT = Codec("int", int, hex, _load_hexadecimal, (str,))
+BIG_INT = Codec("int", int, hex, partial(int, base=16), (str,))
 NON_FINITE = Codec("float", float, _dump_non_finite, float, (str,))
 SPLIT_TEXT = Codec("str", str, list, "".join, (list,))
 PAIRS = Codec("dict", dict, list, _load_pairs, (list,))

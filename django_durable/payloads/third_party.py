@@ -14,7 +14,7 @@ from types import SimpleNamespace
 from typing import Any
 from urllib.error import HTTPError
 
-from django_durable.payloads.error_classes import MAKERS_OF_CLASSES
+from django_durable.payloads.error_classes import CLASS_FACTORIES
 from django_durable.payloads.error_state import TEXT, register_exception
 
 LOG_ENTRY = ("message", "line", "column", "filename", "level_name", "domain_name", "type_name")
@@ -32,7 +32,7 @@ class ErrorLog(list[SimpleNamespace]):
         return self[-1] if self else None
 
 
-def _exactly(kind: type, value: Any) -> Any:
+def _check_type(kind: type, value: Any) -> Any:
     """Check the type of stored data before using it, so that no method of an arbitrary object is called."""
     if type(value) is not kind:
         raise TypeError(f"expected a {kind.__name__}")
@@ -44,15 +44,15 @@ def _write_log(log: Any) -> list[dict[str, Any]]:
 
 
 def _read_log(entries: list[dict[str, Any]]) -> ErrorLog:
-    return ErrorLog(SimpleNamespace(**_exactly(dict, entry)) for entry in _exactly(list, entries))
+    return ErrorLog(SimpleNamespace(**_check_type(dict, entry)) for entry in _check_type(list, entries))
 
 
 def _read_pydantic(parts: tuple[Any, ...]) -> Any:
-    return import_module("pydantic_core").ValidationError.from_exception_data(*_exactly(tuple, parts))
+    return import_module("pydantic_core").ValidationError.from_exception_data(*_check_type(tuple, parts))
 
 
 def _read_pydantic_custom(parts: tuple[Any, ...]) -> Any:
-    return import_module("pydantic_core").PydanticCustomError(*_exactly(tuple, parts))
+    return import_module("pydantic_core").PydanticCustomError(*_check_type(tuple, parts))
 
 
 def _write_type_checker(checker: Any) -> str:
@@ -80,9 +80,9 @@ def _write_response(error: Any) -> tuple[Any, ...]:
 
 
 def _read_response(parts: tuple[Any, ...]) -> HTTPError:
-    url, code, message, given, body = _exactly(tuple, parts)
+    url, code, message, given, body = _check_type(tuple, parts)
     headers = HTTPMessage()
-    for name, value in _exactly(dict, given).items():
+    for name, value in _check_type(dict, given).items():
         headers[name] = value
     return HTTPError(url, code, message, headers, BytesIO(body))
 
@@ -94,7 +94,7 @@ def _make_botocore_classes() -> None:
         _ = client.exceptions
 
 
-MAKERS_OF_CLASSES["botocore.errorfactory"] = _make_botocore_classes
+CLASS_FACTORIES["botocore.errorfactory"] = _make_botocore_classes
 register_exception(
     "pydantic_core._pydantic_core:ValidationError", lambda error: error.__reduce__()[1], _read_pydantic
 )

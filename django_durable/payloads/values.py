@@ -38,12 +38,13 @@ PLAIN = "pass plain data, a dataclass, or an id and load it inside the workflow"
 TEXT = frozenset({str})
 
 
-def hint_for(kind: type) -> str:
+def get_hint(kind: type) -> str:
     for base in REPLACEABLE:
         if issubclass(kind, base):
-            return _for_subclass(base)
+            plain = "a plain date or datetime" if base is date else f"{base.__name__}(value)"
+            return f"it would lose its subclass when it is restored; pass {plain} instead"
     if issubclass(kind, BuiltinFunctionType | FunctionType | MethodType | ModuleType | type):
-        return "code is not stored; pass its name"
+        return "functions, classes and modules cannot be stored; pass a name instead"
     for attribute, hint in BY_ATTRIBUTE.items():
         if any(attribute in base.__dict__ for base in kind.__mro__):
             return hint
@@ -51,24 +52,18 @@ def hint_for(kind: type) -> str:
 
 
 BY_ATTRIBUTE = {
-    "model_dump": "pass value.model_dump(), and make the model of it again inside the workflow",
+    "model_dump": "pass value.model_dump(), and rebuild the model inside the workflow",
     "__attrs_attrs__": "pass attrs.asdict(value), or declare the class as a dataclass",
     "fileno": "an open file or socket belongs to one process; pass its name or its content",
     "read": "an open file or socket belongs to one process; pass its name or its content",
-    "__next__": "it can be read only once; pass a list of what it yields",
+    "__next__": "an iterator can be read only once; pass list(value)",
     "to_dict": "pass value.to_dict()",
-    "__array__": "pass value.tolist(), which gives plain data",
+    "__array__": "pass value.tolist()",
     "__fspath__": "pass str(value)",
     "tobytes": "pass bytes(value) or a list",
-    "__await__": "await it first and pass what it gives",
-    "__iter__": "pass a list of what it holds",
+    "__await__": "await it first and pass the result",
+    "__iter__": "pass list(value)",
 }
-
-
-def _for_subclass(base: type) -> str:
-    if base is date:
-        return "it would come back as another type; convert it to a plain date or datetime"
-    return f"it would come back as a plain {base.__name__}; pass {base.__name__}(value) if that is meant"
 
 
 MARK = "$"
@@ -89,32 +84,32 @@ SAFE_BITS = 2_126
 SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
 BETWEEN_SURROGATES = re.compile("(?<=[\ud800-\udbff])(?=[\udc00-\udfff])")
 SCALARS = frozenset({str, int, float, bool, type(None)})
-TOO_MANY = f"it holds more than {MAX_VALUES} values, shared ones counted each time; store them elsewhere"
+TOO_MANY = f"it contains more than {MAX_VALUES} values, counting repeated references; store it elsewhere"
 UNREADABLE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 
 
 class ValueAtPath(NamedTuple):
-    """A value and its path. `label` extends the path of the parent, `above`. `depth` is the JSON nesting."""
+    """A value and its path. `label` extends the path of the parent, `parent`. `depth` is the JSON nesting."""
 
     value: Any
-    above: ValueAtPath | None
+    parent: ValueAtPath | None
     label: str
     depth: int
 
     @property
     def path(self) -> str:
-        return "".join(place.label for place in reversed(self.line()))
+        return "".join(node.label for node in reversed(self.ancestry()))
 
-    def line(self) -> list[ValueAtPath]:
+    def ancestry(self) -> list[ValueAtPath]:
         """Return this value and all its parents, innermost first."""
-        places: list[ValueAtPath] = []
-        place: ValueAtPath | None = self
-        while place is not None:
-            places.append(place)
-            place = place.above
-        return places
+        nodes: list[ValueAtPath] = []
+        node: ValueAtPath | None = self
+        while node is not None:
+            nodes.append(node)
+            node = node.parent
+        return nodes
 
-    def refusal(self, hint: str) -> NotSerializable:
+    def build_error(self, hint: str) -> NotSerializable:
         return NotSerializable("", self.path, type_name(type(self.value)), hint)
 
 
@@ -134,84 +129,84 @@ class _Builder:
         top: list[Any] = [None]
         self._put(top, 0, ValueAtPath(value, None, ROOT, 1))
         while self.waiting:
-            place, holder, key = self.waiting.pop()
-            holder[key] = self._expand(place)
+            node, holder, key = self.waiting.pop()
+            holder[key] = self._expand(node)
         return top[0]
 
-    def _put(self, holder: Any, key: Any, place: ValueAtPath) -> None:
-        if type(place.value) in SCALARS:
-            holder[key] = _scalar(place.value)
+    def _put(self, holder: Any, key: Any, node: ValueAtPath) -> None:
+        if type(node.value) in SCALARS:
+            holder[key] = _convert_scalar(node.value)
         else:
-            self.waiting.append((place, holder, key))
+            self.waiting.append((node, holder, key))
 
-    def _expand(self, place: ValueAtPath) -> Any:
-        self._check(place)
-        value = place.value
+    def _expand(self, node: ValueAtPath) -> Any:
+        self._check(node)
+        value = node.value
         kind = type(value)
         if kind is list:
-            return self._list(place, value)
+            return self._convert_list(node, value)
         if kind is dict:
-            return self._dict(place, value)
+            return self._convert_dict(node, value)
         if kind is Record:
-            return self._record(place, value)
+            return self._convert_record(node, value)
         codec = codec_for(kind)
         if codec is None:
-            raise place.refusal(hint_for(kind))
-        return self._coded(place, codec)
+            raise node.build_error(get_hint(kind))
+        return self._apply_codec(node, codec)
 
-    def _check(self, place: ValueAtPath) -> None:
-        if place.depth > MAX_DEPTH:
-            raise _too_deep(place)
+    def _check(self, node: ValueAtPath) -> None:
+        if node.depth > MAX_DEPTH:
+            raise _build_depth_error(node)
         self.count += CONTAINER
         if self.count > MAX_VALUES:
-            raise place.refusal(TOO_MANY)
+            raise node.build_error(TOO_MANY)
 
-    def _list(self, place: ValueAtPath, values: list[Any]) -> list[Any]:
+    def _convert_list(self, node: ValueAtPath, values: list[Any]) -> list[Any]:
         written: list[Any] = [None] * len(values)
         self.count += len(values)
         for index, value in enumerate(values):
             if type(value) in SCALARS:
-                written[index] = _scalar(value)
+                written[index] = _convert_scalar(value)
             else:
-                self._put(written, index, ValueAtPath(value, place, f"[{index}]", place.depth + 1))
+                self._put(written, index, ValueAtPath(value, node, f"[{index}]", node.depth + 1))
         return written
 
-    def _dict(self, place: ValueAtPath, values: dict[Any, Any]) -> dict[str, Any]:
-        if MARK in values or not all(type(key) is str and _text(key) is key for key in values):
-            return self._pairs(place, values)
+    def _convert_dict(self, node: ValueAtPath, values: dict[Any, Any]) -> dict[str, Any]:
+        if MARK in values or not all(type(key) is str and _convert_string(key) is key for key in values):
+            return self._convert_pairs(node, values)
         written = dict.fromkeys(values)
         self.count += len(values)
         for key, value in values.items():
             if type(value) in SCALARS:
-                written[key] = _scalar(value)
+                written[key] = _convert_scalar(value)
             else:
-                self._put(written, key, ValueAtPath(value, place, f"[{_shown(key)}]", place.depth + 1))
+                self._put(written, key, ValueAtPath(value, node, f"[{_format_key(key)}]", node.depth + 1))
         return written
 
-    def _pairs(self, place: ValueAtPath, values: dict[Any, Any]) -> dict[str, Any]:
+    def _convert_pairs(self, node: ValueAtPath, values: dict[Any, Any]) -> dict[str, Any]:
         written = []
         self.count += 2 * len(values)
         for key, value in values.items():
             pair: list[Any] = [None, None]
             written.append(pair)
-            self._put(pair, 0, ValueAtPath(key, place, f".keys()[{len(written) - 1}]", place.depth + 3))
-            self._put(pair, 1, ValueAtPath(value, place, f"[{_shown(key)}]", place.depth + 3))
-        return _tagged(PAIRS, written)
+            self._put(pair, 0, ValueAtPath(key, node, f".keys()[{len(written) - 1}]", node.depth + 3))
+            self._put(pair, 1, ValueAtPath(value, node, f"[{_format_key(key)}]", node.depth + 3))
+        return _tag(PAIRS, written)
 
-    def _record(self, place: ValueAtPath, record: Record) -> list[Any]:
+    def _convert_record(self, node: ValueAtPath, record: Record) -> list[Any]:
         values: dict[str, Any] = dict.fromkeys(record.values)
         self.count += len(values)
         for name, value in record.values.items():
-            self._put(values, name, ValueAtPath(value, place, f".{name}", place.depth + 2))
+            self._put(values, name, ValueAtPath(value, node, f".{name}", node.depth + 2))
         return [record.path, values]
 
-    def _coded(self, place: ValueAtPath, codec: Codec) -> dict[str, Any]:
+    def _apply_codec(self, node: ValueAtPath, codec: Codec) -> dict[str, Any]:
         try:
-            data = codec.dump(place.value)
+            data = codec.dump(node.value)
         except (TypeError, ValueError) as error:
-            raise place.refusal(str(error)) from error
-        written = _tagged(codec, None)
-        self._put(written, DATA, ValueAtPath(data, place, "", place.depth + 1))
+            raise node.build_error(str(error)) from error
+        written = _tag(codec, None)
+        self._put(written, DATA, ValueAtPath(data, node, "", node.depth + 1))
         return written
 
 
@@ -220,9 +215,7 @@ def from_object(written: dict[str, Any]) -> Any:
     if MARK not in written:
         return written
     if written.keys() != {MARK, DATA}:
-        raise PayloadUnreadable(
-            f'an object with the key "{MARK}" must have "{DATA}" beside it and nothing else'
-        )
+        raise PayloadUnreadable(f'an object with the key "{MARK}" must have exactly one other key, "{DATA}"')
     tag = written[MARK]
     codec = BY_TAG.get(tag) if isinstance(tag, str) else None
     if codec is None:
@@ -235,49 +228,49 @@ def from_object(written: dict[str, Any]) -> Any:
     except PayloadUnreadable:
         raise
     except UNREADABLE as error:
-        raise PayloadUnreadable(f"data under the tag {tag!r}: {_reason(error)}") from error
+        raise PayloadUnreadable(f"data under the tag {tag!r}: {_get_message(error)}") from error
 
 
 def tagged_leaf(value: Any) -> dict[str, Any]:
     """Return the tagged form of a value whose data needs no further codec."""
     codec = codec_for(type(value))
     if codec is None:
-        raise TypeError(f"{type_name(type(value))} is not stored")
-    return _tagged(codec, codec.dump(value))
+        raise TypeError(f"{type_name(type(value))} cannot be stored")
+    return _tag(codec, codec.dump(value))
 
 
-def _tagged(codec: Codec, data: Any) -> dict[str, Any]:
+def _tag(codec: Codec, data: Any) -> dict[str, Any]:
     return {MARK: codec.tag, DATA: data}
 
 
-def _scalar(value: Any) -> Any:
+def _convert_scalar(value: Any) -> Any:
     kind = type(value)
     if kind is str:
-        return _text(value)
+        return _convert_string(value)
     if kind is int:
-        return value if value.bit_length() <= SAFE_BITS else _tagged(BIG_INT, hex(value))
+        return value if value.bit_length() <= SAFE_BITS else _tag(BIG_INT, hex(value))
     if kind is float:
-        return value if math.isfinite(value) else _tagged(NON_FINITE, NON_FINITE.dump(value))
+        return value if math.isfinite(value) else _tag(NON_FINITE, NON_FINITE.dump(value))
     return value
 
 
-def _text(value: str) -> Any:
+def _convert_string(value: str) -> Any:
     if value.isascii() or not SURROGATE_PAIR.search(value):
         return value
-    return _tagged(SPLIT_TEXT, BETWEEN_SURROGATES.split(value))
+    return _tag(SPLIT_TEXT, BETWEEN_SURROGATES.split(value))
 
 
-def _too_deep(place: ValueAtPath) -> NotSerializable:
-    outermost_first = place.line()[::-1]
+def _build_depth_error(node: ValueAtPath) -> NotSerializable:
+    outermost_first = node.ancestry()[::-1]
     seen: dict[int, ValueAtPath] = {}
     for inner in outermost_first:
         outer = seen.setdefault(id(inner.value), inner)
         if outer is not inner:
-            return inner.refusal(f"it is the same object as {outer.path}, so it holds itself")
-    return outermost_first[0].refusal(f"it is nested deeper than {MAX_DEPTH} levels")
+            return inner.build_error(f"it is the same object as {outer.path}, which is a circular reference")
+    return outermost_first[0].build_error(f"it is nested deeper than {MAX_DEPTH} levels")
 
 
-def _shown(key: object) -> str:
+def _format_key(key: object) -> str:
     """Format a dict key for a path. Call repr() only on plain types, where it is harmless."""
     if type(key) not in (str, int, float, bool, bytes):
         return f"<{type_name(type(key))}>"
@@ -287,7 +280,7 @@ def _shown(key: object) -> str:
     return text if len(text) <= 40 else f"{text[:37]}..."
 
 
-def _reason(error: Exception) -> str:
+def _get_message(error: Exception) -> str:
     return str(error.args[0]) if isinstance(error, KeyError) and error.args else str(error)
 
 
@@ -333,7 +326,7 @@ def from_json(text: str) -> Any:
     except RecursionError as error:
         raise PayloadUnreadable("its JSON is nested too deeply") from error
     except ValueError as error:
-        raise PayloadUnreadable(f"its text is not JSON: {error}") from error
+        raise PayloadUnreadable(f"invalid JSON: {error}") from error
 
 
 def is_plain_text(text: str) -> bool:
@@ -366,7 +359,7 @@ def _encode_tree(value: Any) -> str:
         return ENCODER.encode(tree)
     except RecursionError:
         raise NotSerializable(
-            "", ROOT, type(value).__name__, "it is nested too deeply for the stack left"
+            "", ROOT, type(value).__name__, "it is nested too deeply for the recursion limit"
         ) from None
 
 

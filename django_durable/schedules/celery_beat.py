@@ -24,8 +24,8 @@ from django_durable.database.statements import aware
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.models.schedule import Schedule
 from django_durable.registry import Call, workflows
-from django_durable.schedules.declare import Target, declared, target_of
-from django_durable.schedules.management import set_schedule, upcoming, why_not_schedulable
+from django_durable.schedules.declare import Target, declared, resolve_target
+from django_durable.schedules.management import explain_not_schedulable, set_schedule, upcoming
 
 APP = "django_celery_beat"
 CELERY_CLEANUP_TASK = "celery.backend_cleanup"
@@ -34,7 +34,7 @@ LONG_NAME = re.compile(r"([a-z]{3})[a-z]+", re.IGNORECASE)
 BROKER_OPTIONS = {
     "exchange": "set its queue instead",
     "routing_key": "set its queue instead",
-    "priority": "brokers read it in opposite ways; give the workflow a priority instead",
+    "priority": "brokers order priorities differently, so set one on the workflow instead",
 }
 
 
@@ -52,7 +52,9 @@ def import_tasks(using: str, *, dry_run: bool = False) -> list[ImportResult]:
     Raise InvalidOption if django-celery-beat is not installed.
     """
     if not apps.is_installed(APP):
-        raise InvalidOption(f"{APP!r} is not in INSTALLED_APPS; keep it there until its tasks are taken over")
+        raise InvalidOption(
+            f"{APP!r} is not in INSTALLED_APPS; keep it installed until its tasks are imported"
+        )
     rows = apps.get_model(APP, "PeriodicTask").objects.filter(enabled=True).order_by("name")
     return [_import_task(row, using, dry_run) for row in rows]
 
@@ -74,7 +76,7 @@ def _import_task(row: Any, using: str, dry_run: bool) -> ImportResult:
                 row.enabled = False
                 row.save(update_fields=["enabled"])
     except (DurableError, TypeError, ValueError, ValidationError) as error:
-        return ImportResult(row.name, False, f"stays there: {error}")
+        return ImportResult(row.name, False, f"not imported: {error}")
     return ImportResult(row.name, True, message)
 
 
@@ -96,7 +98,7 @@ def _create_schedule(row: Any) -> Schedule:
 def _describe(schedule: Schedule) -> str:
     now = datetime.now(UTC)
     is_overdue = schedule.times.after(aware(schedule.starts_after)) <= now
-    overdue = "now, as it is overdue, and then " if is_overdue else ""
+    overdue = "now (overdue), then " if is_overdue else ""
     following = next(upcoming(schedule, now))
     return f"{schedule.workflow}, {schedule.in_words}; next run: {overdue}{following:%a %Y-%m-%d %H:%M:%S %Z}"
 
@@ -115,15 +117,15 @@ def _load(text: str) -> Any:
 
 def _read_target(row: Any, call: Call) -> Target:
     if row.task == CELERY_CLEANUP_TASK:
-        raise InvalidOption("it cleans up after Celery; here workers delete old runs by DURABLE['RETENTION']")
+        raise InvalidOption("it only cleans up Celery's results; use DURABLE['RETENTION'] instead")
     if not workflows.knows(row.task):
         raise InvalidOption(
-            f"no workflow is called {row.task!r}; give the one that does its work this name too, "
-            f'by @workflow(aliases=["{row.task}"], schedulable=True)'
+            f"no workflow is named {row.task!r}; declare the workflow that replaces it "
+            f'with @workflow(aliases=["{row.task}"], schedulable=True)'
         )
     if not workflows.get(row.task).schedulable:
-        raise InvalidOption(why_not_schedulable(row.task))
-    target = target_of(row.task, call)
+        raise InvalidOption(explain_not_schedulable(row.task))
+    target = resolve_target(row.task, call)
     if row.expire_seconds:  # Beat treats 0 as no expiry.
         target.options = target.options.changed(expires_in=timedelta(seconds=row.expire_seconds))
     if row.queue:
@@ -158,7 +160,7 @@ def _read_cron(crontab: Any) -> str:
     minutes, hours, days, months, weekdays = (LONG_NAME.sub(r"\1", each.replace(" ", "")) for each in fields)
     if not days.startswith("*") and not weekdays.startswith("*"):
         raise InvalidOption(
-            "it names days of the month and of the week: Celery runs it where both fit, cron where one does"
+            "it sets both a day of the month and a weekday; Celery requires both to match, cron only one"
         )
     return f"{minutes} {hours} {days} {months} {weekdays}"
 

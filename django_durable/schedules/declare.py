@@ -67,7 +67,7 @@ class DeclaredSchedule:
 
 def check_catch_up(given: str) -> str:
     if given not in CATCH_UP:
-        raise InvalidOption(f"catch_up must be one of {', '.join(CATCH_UP)}; it is {quoted(given)}")
+        raise InvalidOption(f"catch_up must be one of {', '.join(CATCH_UP)}, got {quoted(given)}")
     return given
 
 
@@ -95,7 +95,7 @@ def schedule(
 
     def declare(target: S) -> S:
         call = (tuple(args), dict(kwargs or {}))
-        starts, source = _checked(target, call)
+        starts, source = _check_target(target, call)
         _add(
             DeclaredSchedule(
                 name=source.name if name is None else name,
@@ -114,7 +114,7 @@ def schedule(
     return declare
 
 
-def _checked(target: Any, call: Call) -> tuple[Schedulable, Source]:
+def _check_target(target: Any, call: Call) -> tuple[Schedulable, Source]:
     """Return what the schedule starts, and its source. Raise TypeError if the arguments do not match."""
     if hasattr(target, "as_scheduled"):
         task = target.as_scheduled(*call)
@@ -122,8 +122,7 @@ def _checked(target: Any, call: Call) -> tuple[Schedulable, Source]:
     declaration = getattr(target, "declaration", None)
     if not isinstance(declaration, WorkflowDeclaration):
         raise TypeError(
-            "@schedule goes above @workflow, or above @task where TASKS names DurableBackend; "
-            f"{quoted(target)} is neither"
+            f"@schedule must be placed above @workflow or a @task of DurableBackend, got {quoted(target)}"
         )
     declaration.check_call(*call)
     return target, declaration
@@ -136,8 +135,8 @@ def _add(new: DeclaredSchedule) -> None:
         one, other = old.source, new.source
         if one.function is other.function or one.origin != other.origin:
             raise DuplicateDeclaration(
-                f"two schedules are called {new.name!r}, of {one.origin} and {other.origin}; "
-                'give one of them another name, as in @schedule(name="…")'
+                f"two schedules have the name {new.name!r}: {one.origin} and {other.origin}. "
+                'Rename one with @schedule(name="…").'
             )
     declared[new.name] = new
 
@@ -150,7 +149,7 @@ class Target:
     options: Options
 
 
-def target_of(given: Any, call: Call) -> Target:
+def resolve_target(given: Any, call: Call) -> Target:
     """Resolve a workflow, a task or the name of either to a Target.
 
     Raise UnknownWorkflow for an unknown name, and TypeError for any other object or for arguments that do not
@@ -161,9 +160,7 @@ def target_of(given: Any, call: Call) -> Target:
         found = found.as_scheduled(*call)
     declaration = getattr(found, "declaration", found)
     if not isinstance(declaration, WorkflowDeclaration):
-        raise TypeError(
-            f"a schedule starts a workflow, or a task of DurableBackend; {quoted(given)} is neither"
-        )
+        raise TypeError(f"expected a workflow or a task of DurableBackend, got {quoted(given)}")
     declaration.check_call(*call)
     return Target(declaration, found.options)
 

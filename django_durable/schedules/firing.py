@@ -33,9 +33,9 @@ from django_durable.schedules.declare import declared
 from django_durable.schedules.sync import declared_elsewhere
 
 BATCH = 500  # schedules in one transaction
-MOST_AT_ONCE = 1000  # missed occurrences of one schedule that one transaction catches up on
+MAX_CATCH_UP = 1000  # missed occurrences of one schedule that one transaction catches up on
 ON_TIME = timedelta(seconds=5)  # An occurrence that is later than this counts as missed.
-PUT_OFF = 60.0  # seconds until this worker retries a schedule that raised an error
+RETRY_DELAY = 60.0  # seconds until this worker retries a schedule that raised an error
 NO_SCHEDULES: dict[str, list[str]] = {"declared": [], "opened": [], "put_off": []}
 
 logger = logging.getLogger("django_durable.schedules")
@@ -77,15 +77,15 @@ class Scheduler:
     def __init__(self, using: str, batch: int = BATCH) -> None:
         self.using = using
         self.batch = batch
-        self._put_off: dict[str, float] = {}
+        self._retry_at: dict[str, float] = {}
         self._locked: list[DueSchedule] = []
 
     @property
     def may_fire(self) -> dict[str, list[str]]:
         """The statement parameters that select the schedules that this worker may fire."""
         now = time.monotonic()
-        self._put_off = {name: until for name, until in self._put_off.items() if until > now}
-        skipped = [*self._put_off, *declared_elsewhere(self.using)]
+        self._retry_at = {name: until for name, until in self._retry_at.items() if until > now}
+        skipped = [*self._retry_at, *declared_elsewhere(self.using)]
         return {"declared": list(declared), "opened": schedulable_names(), "put_off": skipped}
 
     def run_once(self) -> int:
@@ -94,30 +94,30 @@ class Scheduler:
         An error in one schedule does not stop the others.
         """
         try:
-            return self._take(self.batch)
+            return self._fire_batch(self.batch)
         except Exception as error:
             if is_connection_lost(error) or is_read_only(error):
                 raise
-            return self._take_one_by_one()
+            return self._fire_one_by_one()
 
-    def _take_one_by_one(self) -> int:
+    def _fire_one_by_one(self) -> int:
         taken = 0
         for _ in range(self.batch):
             try:
-                if not self._take(1):
+                if not self._fire_batch(1):
                     break
             except Exception as error:
                 if is_connection_lost(error) or is_read_only(error) or not self._locked:
                     raise
                 name = self._locked[0].name
-                self._put_off[name] = time.monotonic() + PUT_OFF
-                message = "schedule %r could not start its run; this worker tries again in %.0f s"
+                self._retry_at[name] = time.monotonic() + RETRY_DELAY
+                message = "Schedule %r could not start its run. Retrying in %.0f s."
                 extra = {"event": "schedule_failed", "schedule": name}
-                logger.exception(message, name, PUT_OFF, extra=extra)
+                logger.exception(message, name, RETRY_DELAY, extra=extra)
             taken += 1
         return taken
 
-    def _take(self, batch: int) -> int:
+    def _fire_batch(self, batch: int) -> int:
         self._locked = []
         with transaction(self.using):
             rows = statements.fetch("lock_due_schedules", {**self.may_fire, "batch": batch}, self.using)
@@ -125,7 +125,7 @@ class Scheduler:
             fired = [fire(row) for row in self._locked]
             enqueue_runs(fired, self.using)
             if fired:
-                _note(fired, self.using)
+                _save_progress(fired, self.using)
         _report(fired)
         return len(fired)
 
@@ -142,7 +142,7 @@ def fire(row: DueSchedule) -> Fired:
         first = row.next_at or times.after(max(row.starts_after, row.last_fired_at or row.starts_after))
         if first > row.now:
             return Fired(row, (), first)
-        due = _due(row, times, first)
+        due = _find_due(row, times, first)
         return Fired(row, due, times.after(due[-1] if row.catch_up == Schedule.CatchUp.ALL else row.now))
     except DurableError as error:
         return Fired(row, (), None, str(error))
@@ -153,11 +153,11 @@ def _read_options(text: str) -> Options:
     return run_options(json.loads(text))
 
 
-def _due(row: DueSchedule, times: Times, first: datetime) -> list[datetime]:
+def _find_due(row: DueSchedule, times: Times, first: datetime) -> list[datetime]:
     if times.after(first) > row.now:
         due = [first]
     elif row.catch_up == Schedule.CatchUp.ALL:
-        due = list(islice(between(times, first, row.now + timedelta(microseconds=1)), MOST_AT_ONCE))
+        due = list(islice(between(times, first, row.now + timedelta(microseconds=1)), MAX_CATCH_UP))
     else:
         due = [latest(times, first, row.now) or first]
     if row.catch_up == Schedule.CatchUp.NONE and row.now - due[-1] > ON_TIME:
@@ -175,12 +175,12 @@ def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[s
         row = each.row
         filled = row.input if _fills_keys(row.workflow) else None
         for occurrence in each.due:
-            run = _run(row, occurrence)
+            run = _build_run(row, occurrence)
             expires_in = _extend_expiry(row, run)
             groups[row.workflow, row.queue, row.options, row.serialization, filled, expires_in].append(run)
     ids: list[str] = []
     for (workflow, queue, given, serialization, filled, expires_in), runs in groups.items():
-        options = _options(workflow, queue, given, serialization, filled)
+        options = _merge_options(workflow, queue, given, serialization, filled)
         changes = overrides if expires_in is None else {"expires_in": expires_in, **overrides}
         ids += enqueue_scheduled(workflow, options.changed(**changes), runs, serialization, using)
     return ids
@@ -196,9 +196,9 @@ def _extend_expiry(row: DueSchedule, run: ScheduledRun) -> timedelta | None:
 
 def enqueue_extra_run(row: DueSchedule, using: str) -> str:
     """Enqueue a run for `row.now`. Raise Deduplicated if an unfinished run has its deduplication id."""
-    options = _options(row.workflow, row.queue, row.options, row.serialization, None)
+    options = _merge_options(row.workflow, row.queue, row.options, row.serialization, None)
     rejecting, queue = options.changed(on_duplicate="reject"), options.queue or DEFAULT_QUEUE
-    own_id = _run(row, row.now).id
+    own_id = _build_run(row, row.now).id
     while not enqueue_runs([Fired(row, [row.now], None)], using):
         if find_existing(row.workflow, own_id, rejecting, queue, using, given=row.input):
             break
@@ -209,13 +209,15 @@ def _fills_keys(workflow: str) -> bool:
     return workflow in workflows and workflows.get(workflow).fills_keys
 
 
-def _run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:
+def _build_run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:
     timestamp = occurrence.astimezone(UTC).isoformat().replace("+00:00", "Z")
     starts_at = occurrence + row.jitter * random.random() if row.jitter else None
     return ScheduledRun(f"sched-{row.name}-{timestamp}", row.input, row.name, timestamp, starts_at)
 
 
-def _options(workflow: str, queue: str | None, given: str, serialization: str, call: str | None) -> Options:
+def _merge_options(
+    workflow: str, queue: str | None, given: str, serialization: str, call: str | None
+) -> Options:
     """Merge the schedule's options over those of its workflow, and fill key templates from `call`."""
     own = workflows.get(workflow).options if workflow in workflows else Options()
     changes = json.loads(given) | ({} if queue is None else {"queue": queue})
@@ -237,21 +239,21 @@ def schedulable_names() -> list[str]:
     return sorted({*tasks, *declared_here})
 
 
-def _note(fired: Sequence[Fired], using: str) -> None:
-    noted = {
+def _save_progress(fired: Sequence[Fired], using: str) -> None:
+    params = {
         "names": [each.row.name for each in fired],
         "next": [each.next_at for each in fired],
         "fired": [max(each.due, default=None) for each in fired],
         "problems": [each.problem for each in fired],
     }
-    statements.change("update_fired_schedules", noted, using)
+    statements.change("update_fired_schedules", params, using)
 
 
 def _report(fired: Sequence[Fired]) -> None:
     for each in fired:
         if each.problem is not None:
             extra = {"event": "bad_schedule", "schedule": each.row.name}
-            message = "schedule %r cannot run, and is skipped until it is edited: %s"
+            message = "Schedule %r is invalid and will be skipped until it is edited: %s"
             logger.error(message, each.row.name, each.problem, extra=extra)
     if runs := sum(len(each.due) for each in fired):
         report(Span("schedules", {"runs": runs}))

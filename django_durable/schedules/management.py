@@ -23,7 +23,7 @@ from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
-from django_durable.schedules.declare import Target, check_catch_up, declared, target_of
+from django_durable.schedules.declare import Target, check_catch_up, declared, resolve_target
 from django_durable.schedules.firing import (
     DueSchedule,
     Fired,
@@ -31,7 +31,13 @@ from django_durable.schedules.firing import (
     enqueue_runs,
     schedulable_names,
 )
-from django_durable.schedules.sync import declared_elsewhere, encoded_call, own_options, own_queue, sync
+from django_durable.schedules.sync import (
+    declared_elsewhere,
+    encode_arguments,
+    get_changed_options,
+    get_changed_queue,
+    sync,
+)
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runtime.fencing import guarded
 
@@ -56,13 +62,13 @@ def set_schedule(
     Workers pick up the change within a second or, if it is made in a transaction, after the commit. Raise
     InvalidSchedule if the schedule is invalid or is declared in code.
     """
-    using = _database_of(name)
+    using = _find_database(name)
     with transaction.atomic(using=using):
         row = Schedule.objects.using(using).select_for_update().filter(pk=name).first()
         if row is None:
             row = Schedule(name=name, zone=get_default_timezone_name())
         elif row.code_owned:
-            raise InvalidSchedule(name, "the code declares it with @schedule: change it there, or pause it")
+            raise InvalidSchedule(name, "it is declared with @schedule; change it in the code, or pause it")
         if workflow is not None or args is not None or kwargs is not None:
             _set_call(row, workflow, args, kwargs)
         if cron is not None or every is not None:
@@ -77,16 +83,16 @@ def set_schedule(
             if value is not None:
                 setattr(row, column, value)
         check(row)
-        row.save(using=_database_to_save(row, using))
+        row.save(using=_choose_database(row, using))
     return row
 
 
 def check(row: Schedule) -> None:
     """Raise InvalidSchedule, with the reason, if the schedule could not run."""
     if not row.workflow:
-        raise InvalidSchedule(row.name, "name the workflow that it starts")
+        raise InvalidSchedule(row.name, "a workflow is required")
     if not row.code_owned and not is_in_code(row):
-        raise InvalidSchedule(row.name, why_not_schedulable(row.workflow))
+        raise InvalidSchedule(row.name, explain_not_schedulable(row.workflow))
     try:
         row.full_clean(validate_unique=False, validate_constraints=False)
     except ValidationError as error:
@@ -98,7 +104,7 @@ def is_in_code(row: Schedule) -> bool:
     return row.name in declared if row.code_owned else row.workflow in schedulable_names()
 
 
-def why_not_schedulable(workflow: str) -> str:
+def explain_not_schedulable(workflow: str) -> str:
     if not workflows.knows(workflow):
         return str(UnknownWorkflow(workflow, workflows.meant_by(workflow)))
     return f"{quoted(workflow)} is not schedulable; declare it with schedulable=True"
@@ -110,7 +116,7 @@ def delete(name: str) -> bool:
     if row is None:
         return False
     if row.code_owned and is_in_code(row):
-        raise InvalidSchedule(name, "the code declares it with @schedule: remove it there, or pause it")
+        raise InvalidSchedule(name, "it is declared with @schedule; remove it from the code, or pause it")
     row.delete()
     return True
 
@@ -136,7 +142,7 @@ def run_now(name: str) -> Handle:
 
     Raise Deduplicated if the schedule's runs have a deduplication id and one of them is unfinished.
     """
-    using, due = _database_of(name), _fired(schedule_named(name), [datetime.now(UTC)]).row
+    using, due = _find_database(name), _mark_due(schedule_named(name), [datetime.now(UTC)]).row
     return Handle(guarded(lambda: enqueue_extra_run(due, using)), using)
 
 
@@ -164,11 +170,11 @@ def backfill(name: str, start: datetime, end: datetime) -> int:
 
 def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator[list[str]]:
     """Backfill in batches, and yield the ids of the new runs after each transaction."""
-    using = _database_of(row.name)
+    using = _find_database(row.name)
     occurrences = missed(row, start, end)
     while part := list(islice(occurrences, BACKFILL)):
         yield guarded(
-            partial(enqueue_runs, [_fired(row, part)], using, deduplication_id=None, expires_in=None)
+            partial(enqueue_runs, [_mark_due(row, part)], using, deduplication_id=None, expires_in=None)
         )
 
 
@@ -176,7 +182,7 @@ def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
     """Return the occurrences in a range. Raise InvalidOption unless the whole range is in the past."""
     for what, instant in (("start", start), ("end", end)):
         if not isinstance(instant, datetime) or instant.utcoffset() is None:
-            raise InvalidOption(f"{what} must be an aware datetime; it is {quoted(instant)}")
+            raise InvalidOption(f"{what} must be an aware datetime, got {quoted(instant)}")
     if not start < end <= datetime.now(UTC):
         raise InvalidOption("the start of a backfill must be before its end, and the end must be in the past")
     return between(row.times, start, end)
@@ -189,33 +195,33 @@ def _set_call(
     if workflow is None and not row.workflow:
         return
     call = (
-        _call_of(row)[0] if args is None else tuple(args),
-        _call_of(row)[1] if kwargs is None else dict(kwargs),
+        _decode_call(row)[0] if args is None else tuple(args),
+        _decode_call(row)[1] if kwargs is None else dict(kwargs),
     )
     if workflow is None or workflow == row.workflow:
-        target = target_of(row.workflow, call)
-        row.options = _options_kept(row, target)
+        target = resolve_target(row.workflow, call)
+        row.options = _update_options(row, target)
     else:
-        target = target_of(workflow, call)
+        target = resolve_target(workflow, call)
         row.workflow = target.declaration.name
-        row.queue, row.options = own_queue(target), own_options(target)
-    row.input, row.serialization = encoded_call(target, *call), serializer.own().tag
+        row.queue, row.options = get_changed_queue(target), get_changed_options(target)
+    row.input, row.serialization = encode_arguments(target, *call), serializer.own().tag
 
 
-def _options_kept(row: Schedule, target: Target) -> dict[str, Any]:
+def _update_options(row: Schedule, target: Target) -> dict[str, Any]:
     """Keep the options that `using()` set, and recompute a task's keys from its new arguments."""
     if not row.options:
         return {}
-    before = own_options(target_of(row.workflow, _call_of(row)))
+    before = get_changed_options(resolve_target(row.workflow, _decode_call(row)))
     given = {name: value for name, value in row.options.items() if before.get(name) != value}
-    return own_options(target) | given
+    return get_changed_options(target) | given
 
 
-def _call_of(row: Schedule) -> Call:
+def _decode_call(row: Schedule) -> Call:
     return serializer.decode_call(row.input, row.serialization) if row.input else ((), {})
 
 
-def _database_of(name: str) -> str:
+def _find_database(name: str) -> str:
     """Return the schedule's database, or the current one if no schedule has this name."""
     if not routing.has_several() or routing.pinned():
         return routing.current()
@@ -224,7 +230,7 @@ def _database_of(name: str) -> str:
     return routing.find_rows(Schedule, [name], routing.visible()).get(name, routing.current())
 
 
-def _database_to_save(row: Schedule, using: str) -> str:
+def _choose_database(row: Schedule, using: str) -> str:
     """Return the database of the schedule's queue.
 
     Raise an error if saving the schedule there would create a second copy that also fires.
@@ -237,18 +243,18 @@ def _database_to_save(row: Schedule, using: str) -> str:
     elif routing.pinned():
         routing.require_queue_in(using, queue, "Create the schedule in the database of its queue.")
         if other := routing.find_rows(Schedule, [row.name], routing.aliases()).get(row.name):
-            raise InvalidSchedule(row.name, f"the database {other!r} already has a schedule of this name")
+            raise InvalidSchedule(row.name, f"the database {other!r} already has a schedule with this name")
     return routing.for_enqueue(queue)
 
 
 def _rows(name: str) -> QuerySet[Schedule]:
-    return Schedule.objects.using(_database_of(name))
+    return Schedule.objects.using(_find_database(name))
 
 
 def schedule_named(name: str) -> Schedule:
     """Return the schedule with this name, or raise Schedule.DoesNotExist, suggesting a similar name."""
     row = _rows(name).filter(pk=name).first()
-    if row is None and name in declared and name not in declared_elsewhere(_database_of(name)):
+    if row is None and name in declared and name not in declared_elsewhere(_find_database(name)):
         # The schedule was declared after the last migrate, and no worker has started since.
         sync(_rows(name).db, only_missing=True)
         return schedule_named(name)
@@ -259,7 +265,7 @@ def schedule_named(name: str) -> Schedule:
     return row
 
 
-def _fired(row: Schedule, occurrences: Sequence[datetime]) -> Fired:
+def _mark_due(row: Schedule, occurrences: Sequence[datetime]) -> Fired:
     """Treat these occurrences as due now, without jitter."""
     due = DueSchedule(
         **{field: getattr(row, field) for field in DueSchedule._fields if hasattr(row, field)}

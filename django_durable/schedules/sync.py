@@ -42,7 +42,9 @@ def sync(using: str, *, only_missing: bool = False) -> int:
 
     Return the number of schedules that were created or updated.
     """
-    wanted = {name: columns(declared[name]) for name in sorted(declared.keys() - declared_elsewhere(using))}
+    wanted = {
+        name: get_columns(declared[name]) for name in sorted(declared.keys() - declared_elsewhere(using))
+    }
     rows = Schedule.objects.using(using)
     found = {row.name: row for row in rows.filter(pk__in=wanted)} if wanted else {}
     missing = [Schedule(name=name, **values) for name, values in wanted.items() if name not in found]
@@ -126,39 +128,39 @@ def declared_elsewhere(using: str) -> list[str]:
     ]
 
 
-def columns(schedule: DeclaredSchedule) -> dict[str, Any]:
+def get_columns(schedule: DeclaredSchedule) -> dict[str, Any]:
     """Return the column values of a declared schedule."""
     target = schedule.target
     return {
         "workflow": target.declaration.name,
-        "queue": own_queue(target),
+        "queue": get_changed_queue(target),
         "cron": schedule.cron,
         "interval": schedule.every,
         "origin": None,
         "zone": schedule.timezone,
-        "input": encoded_call(target, *schedule.call),
+        "input": encode_arguments(target, *schedule.call),
         "serialization": serializer.own().tag,
-        "options": own_options(target),
+        "options": get_changed_options(target),
         "catch_up": schedule.catch_up,
         "jitter": schedule.jitter,
         "code_owned": True,
     }
 
 
-def encoded_call(target: Schedulable, args: Iterable[Any], kwargs: dict[str, Any]) -> str:
+def encode_arguments(target: Schedulable, args: Iterable[Any], kwargs: dict[str, Any]) -> str:
     """Serialize the arguments for the runs. Raise TypeError if the function does not accept them."""
     given = tuple(args)
     target.declaration.check_call(given, kwargs)
     return serializer.encode_call(given, kwargs, names=target.declaration.parameters)
 
 
-def own_queue(target: Schedulable) -> str | None:
+def get_changed_queue(target: Schedulable) -> str | None:
     """Return the queue that `using()` set, or None if it is the workflow's own."""
     queue = target.options.queue
     return None if queue == target.declaration.options.queue else queue
 
 
-def own_options(target: Schedulable) -> dict[str, Any]:
+def get_changed_options(target: Schedulable) -> dict[str, Any]:
     """Return the options that `using()` changed, as JSON values.
 
     Raise InvalidOption for an option that the runs of a schedule cannot share.
@@ -169,10 +171,10 @@ def own_options(target: Schedulable) -> dict[str, Any]:
         for name in NAMES
         if name != "queue" and getattr(target.options, name) != getattr(defaults, name)
     }
-    if refused := sorted(given.keys() - set(OPTIONS)):
+    if unsupported := sorted(given.keys() - set(OPTIONS)):
         raise InvalidOption(
-            f"a schedule makes many runs, which cannot share {', '.join(map(quoted, refused))}; "
-            f"it takes {', '.join(OPTIONS)}"
+            f"the runs of a schedule cannot share {', '.join(map(quoted, unsupported))}; "
+            f"supported options: {', '.join(OPTIONS)}"
         )
     return {
         name: value.total_seconds() if isinstance(value, timedelta) else value

@@ -76,5 +76,5 @@ def test_a_run_goes_on_when_no_answer_will_come(asked, send):
 
 @pytest.mark.parametrize("token", ["", "run", "run/topic"])
 def test_a_malformed_token_is_refused(token):
-    with pytest.raises(UserError, match="handed out"):
+    with pytest.raises(UserError, match="token"):
         answer(token, APPROVED)

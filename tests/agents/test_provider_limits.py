@@ -17,7 +17,7 @@ from pydantic_ai.messages import ModelResponse, TextPart
 from pydantic_ai.models.function import FunctionModel
 
 from django_durable import workflow
-from django_durable.agents import DjangoDurability, StepOptions, provider_limits
+from django_durable.agents import DjangoDurability, StepOptions, usage
 from django_durable.claims import rates
 from django_durable.models import Limit, RateStart
 from django_durable.testing import drain
@@ -86,7 +86,7 @@ def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(gre
     monkeypatch.setattr(asyncio.BaseEventLoop, "time", lambda loop: clock.monotonic())
     monkeypatch.setattr("django_durable.workflows.runtime.context.time", clock)
     monkeypatch.setattr(rates, "take_start", skip_the_wait)
-    monkeypatch.setattr(provider_limits, "REFRESH", 0.0)
+    monkeypatch.setattr(usage, "REFRESH", 0.0)
     Limit.objects.set("function", max_starts=1, per=HOUR)
     runs = [greeting.enqueue() for _ in range(2)]
     drain()

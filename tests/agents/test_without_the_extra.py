@@ -16,5 +16,5 @@ from django_durable.agents import DjangoDurability
 
 def test_the_import_error_names_the_missing_extra():
     done = subprocess.run([sys.executable, "-c", PROGRAM], capture_output=True, text=True)
-    told = "ImportError: django_durable.agents.DjangoDurability needs the extra pydantic-ai"
+    told = "ImportError: django_durable.agents.DjangoDurability requires the pydantic-ai extra"
     assert done.stderr.splitlines()[-1].startswith(told)

@@ -176,7 +176,7 @@ def test_durable_health_fails_with_the_reason_or_prints_healthy(add):
     with pytest.raises(CommandError, match="no worker runs version 2"):
         command("durable_health", "--app-version", "2")
     WorkflowStatus.objects.update(updated_at=timezone.now() - timedelta(hours=1))
-    with pytest.raises(CommandError, match="has waited for 1 h"):
+    with pytest.raises(CommandError, match="waiting for 1 h"):
         command("durable_health", "--max-age", "30m")
     assert (
         command("durable_health", "--max-age", "2h", "--format", "json")

@@ -330,7 +330,7 @@ def test_a_message_of_ten_megabytes_loses_its_middle_and_keeps_its_type():
 def test_an_argument_that_is_too_large_is_cut_and_reported():
     back = again(ValueError(["a" * 10**8]))
     assert (type(back), len(back.args[0][0]) < TRACEBACK + 100) == (ValueError, True)
-    assert "all of args[0] (list)" in back.__notes__[0]
+    assert "part of args[0] (list)" in back.__notes__[0]
 
 
 def test_an_attribute_after_a_dropped_one_is_not_reported_as_incomplete():
@@ -437,7 +437,7 @@ def test_a_restored_error_that_fails_the_workflow_shows_where_it_first_came_from
     first = describe(caught(ValueError("why")))
     second = describe(caught(restore(first)))
     assert summary(second).traceback.startswith(summary(first).traceback)
-    assert "Raised again from its record:" in summary(second).traceback
+    assert "raised again" in summary(second).traceback
 
 
 @pytest.mark.parametrize(

@@ -129,10 +129,10 @@ class Basket(list):  # type: ignore[type-arg]
         ((number for number in [1]), "read only once"),
         (io.BytesIO(), "pass its name or its content"),
         (memoryview(b"a"), "pass bytes(value)"),
-        (range(3), "pass a list"),
-        (len, "code is not stored"),
-        (stored.Plain, "code is not stored"),
-        (lambda: None, "code is not stored"),
+        (range(3), "list(value)"),
+        (len, "pass a name"),
+        (stored.Plain, "pass a name"),
+        (lambda: None, "pass a name"),
         (complex(1), "pass plain data"),
         (stored.Plain(), "pass plain data"),
         (stored.Quiet(), "pass plain data"),
@@ -204,7 +204,7 @@ def test_a_circular_reference_is_refused_with_its_path(wrap):
     circle: list[object] = [1]
     circle.append(wrap([circle]))
     error = refusal({"k": circle})
-    assert "so it holds itself" in error.hint
+    assert "circular" in error.hint
     assert "value['k']" in error.hint
 
 
@@ -333,13 +333,13 @@ class Foreign:
 @pytest.mark.parametrize("written", ["a\0b", "a\ud800"])
 def test_a_serializer_whose_text_postgres_cannot_store_is_refused(use, written):
     use(Foreign(written))
-    with pytest.raises(NotSerializable, match="'foreign' wrote"):
+    with pytest.raises(NotSerializable, match="'foreign' produced"):
         encode(1, "it", "foreign")
 
 
 def test_a_serializer_that_raises_is_named_with_the_argument(use):
     use(Foreign(fault=RuntimeError("cannot pickle")))
-    with pytest.raises(NotSerializable, match="'foreign' refuses it: cannot pickle"):
+    with pytest.raises(NotSerializable, match="'foreign' failed: cannot pickle"):
         encode(1, "it", "foreign")
     with pytest.raises(NotSerializable) as caught:
         encode_call(("fine",), {"order": 1})
@@ -361,7 +361,7 @@ def test_a_serializer_that_refuses_only_the_whole_call_names_the_arguments(use):
 
 def test_a_serializer_error_means_an_unreadable_payload_but_a_connection_error_does_not(use):
     use(Foreign(fault=ValueError("bad")))
-    with pytest.raises(PayloadUnreadable, match="'foreign' refuses it"):
+    with pytest.raises(PayloadUnreadable, match="'foreign' failed"):
         decode("x", "foreign")
     use(Foreign(fault=ConnectionError()))
     with pytest.raises(ConnectionError):

@@ -14,7 +14,7 @@ import pytest
 
 from django_durable.exceptions import InvalidOption, NotSerializable, PayloadUnreadable
 from django_durable.payloads import classes, supported_types
-from django_durable.payloads.classes import find_class, is_importable, path_of, shown, type_name
+from django_durable.payloads.classes import find_class, format_path, get_class_path, is_importable, type_name
 from django_durable.payloads.serializer import decode, encode, json_serializer
 from django_durable.payloads.supported_types import register_codec
 from django_durable.payloads.values import tagged_leaf
@@ -83,7 +83,7 @@ def test_a_field_that_the_class_has_gained_takes_its_default():
 
 
 def test_a_field_without_a_default_that_the_class_has_gained_is_named():
-    assert "has gained the field 'amount'" in unreadable(f'{{"$":"dataclass","v":["{HERE}:Money",{{}}]}}')
+    assert "new field 'amount'" in unreadable(f'{{"$":"dataclass","v":["{HERE}:Money",{{}}]}}')
 
 
 def test_a_field_that_a_class_with_slots_has_lost_is_named():
@@ -125,7 +125,7 @@ def test_a_named_tuple_with_attributes_is_refused():
     more = Tagged(1, 2)
     assert decode(write(more), "json") == more
     vars(more)["note"] = 1
-    assert "beside its fields" in refusal(more)
+    assert "attributes" in refusal(more)
 
 
 def test_classes_that_another_process_cannot_import_are_refused(monkeypatch):
@@ -136,8 +136,8 @@ def test_classes_that_another_process_cannot_import_are_refused(monkeypatch):
     shade = enum.Enum("shade", "DARK")
     interactive = types.new_class("Interactive", exec_body=lambda names: names.update(__module__="__main__"))
     monkeypatch.setattr(sys.modules["__main__"], "Interactive", interactive, raising=False)
-    assert "top level of a module" in refusal(Local())
-    assert "top level of a module" in refusal(shade.DARK)
+    assert "module level" in refusal(Local())
+    assert "module level" in refusal(shade.DARK)
     assert not is_importable(interactive)
 
 
@@ -167,7 +167,7 @@ def test_a_class_of_another_kind_than_stored_is_not_used(tag, kind):
 )
 @pytest.mark.parametrize("tag", ["enum", "dataclass", "namedtuple"])
 def test_a_path_that_leads_to_no_class_cannot_be_read(tag, path):
-    assert "there is no class" in unreadable(f'{{"$":"{tag}","v":["{path}",{{}}]}}')
+    assert "cannot find" in unreadable(f'{{"$":"{tag}","v":["{path}",{{}}]}}')
 
 
 @pytest.mark.parametrize("module", ["no.such.module", ".relative", "", "a\\u0000b"])
@@ -252,25 +252,25 @@ def test_a_registered_codec_comes_before_what_the_package_makes_of_a_class(regis
 
 def test_an_unexpected_codec_error_is_reported_with_the_name_of_the_serializer(registry):
     register_codec("reference", Reference, lambda reference: reference.key.missing, load_reference)
-    assert "serializer 'json' refuses it" in refusal(Reference(1))
+    assert "serializer 'json' failed" in refusal(Reference(1))
     with pytest.raises(AttributeError):
         json_serializer.dumps(Reference(1))
 
 
 def test_a_tag_or_type_that_is_taken_is_refused(registry):
     register_codec("reference", Reference, dump_reference, load_reference)
-    with pytest.raises(InvalidOption, match="already stands for"):
+    with pytest.raises(InvalidOption, match="already used"):
         register_codec("reference", Special, dump_reference, load_reference)
-    with pytest.raises(InvalidOption, match="already stands for"):
+    with pytest.raises(InvalidOption, match="already used"):
         register_codec("datetime", Plain, dump_reference, load_reference)
     with pytest.raises(InvalidOption, match="already stored as 'reference'"):
         register_codec("other", Reference, dump_reference, load_reference)
-    with pytest.raises(InvalidOption, match="by the package itself"):
+    with pytest.raises(InvalidOption, match="built-in"):
         register_codec("other", Decimal, dump_reference, load_reference)
 
 
 def test_a_leaf_without_codec_is_refused():
-    with pytest.raises(TypeError, match="object is not stored"):
+    with pytest.raises(TypeError, match="object cannot be stored"):
         tagged_leaf(object())
 
 
@@ -279,7 +279,7 @@ def test_class_paths_are_readable_whatever_the_metaclass_says():
         __module__ = property(lambda cls: 1 / 0)
 
     hidden = Hiding("Hidden", (), {"__module__": "far.away"})
-    assert path_of(hidden) == "far.away:Hidden"
+    assert get_class_path(hidden) == "far.away:Hidden"
     assert type_name(ValueError) == "ValueError"
-    assert shown("shop.errors:Card.Declined") == "shop.errors.Card.Declined"
+    assert format_path("shop.errors:Card.Declined") == "shop.errors.Card.Declined"
     assert not classes.is_dataclass(hidden)

@@ -188,7 +188,7 @@ def test_a_schedule_that_cannot_run_is_skipped_until_it_is_edited_and_stops_no_o
     Scheduler("default").run_once()
     assert [run.schedule_name for run in WorkflowStatus.objects.all()] == ["good"]
     assert "cannot be read" in Schedule.objects.get(pk="bad").problem
-    assert "schedule 'bad' cannot run" in caplog.text
+    assert "'bad' is invalid" in caplog.text
     assert Scheduler("default").run_once() == 0
     schedules.set("bad", cron=HOURLY)
     assert Scheduler("default").run_once() == 1
@@ -214,7 +214,7 @@ def test_a_schedule_whose_enqueue_raises_is_put_off_and_stops_no_other(report, m
     scheduler = Scheduler("default")
     scheduler.run_once()
     assert [run.schedule_name for run in WorkflowStatus.objects.all()] == ["good"]
-    assert "schedule 'a-bad'" in caplog.text
+    assert "'a-bad'" in caplog.text
     assert scheduler.run_once() == 0
     assert MaintenanceTimer("default").next_due().schedule < 0  # another worker tries
     monkeypatch.undo()
@@ -277,7 +277,7 @@ def test_declared_schedules_are_kept_in_step_with_the_code(report):
     row = Schedule.objects.get(pk="one")
     assert (row.cron, row.zone, row.code_owned) == ("0 3 * * *", "Asia/Tokyo", True)
     assert row.paused_at is not None
-    with pytest.raises(InvalidSchedule, match="the code declares it"):
+    with pytest.raises(InvalidSchedule, match="@schedule"):
         schedules.set("one", cron=HOURLY)
 
 
@@ -295,7 +295,7 @@ def test_a_schedule_that_the_code_dropped_stops_and_its_row_goes_with_the_next_m
 def test_a_schedule_that_the_code_dropped_can_be_deleted_before_that(report):
     schedule(cron=HOURLY)(report)
     sync("default")
-    with pytest.raises(InvalidSchedule, match="remove it there"):
+    with pytest.raises(InvalidSchedule, match="@schedule"):
         schedules.delete("shop.report")
     declared.clear()
     assert schedules.delete("shop.report")

@@ -123,7 +123,7 @@ def test_a_verb_for_runs_of_two_databases_skips_those_that_it_cannot_change():
     near.cancel()
     assert control.cancel([near.id, far.id]) == [far.id]
     assert control.resume([near.id, far.id]) == [near.id, far.id]
-    with pytest.raises(InvalidOption, match="one original"):
+    with pytest.raises(InvalidOption, match="single run"):
         control.fork([near, far], new_id="copy")
     with pytest.raises(WrongDatabase, match="cannot move"):
         far.resume(queue="mail")
