@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 from functools import lru_cache
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 
 from django_durable.core.options import NAMES, Options, duration
 from django_durable.core.retry import RetryPolicy
@@ -53,6 +53,7 @@ def _positional(function: Callable[..., Any]) -> tuple[str, ...]:
 
 
 KEY = "idempotency_key"
+MAX_MEGABYTES = 1 << 40
 OURS = "durable."  # the prefix of the names that the package records itself
 BY_POSITION = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
 KEYS = ("limit_key", "partition_key")  # options that may be templates, filled from the arguments
@@ -115,6 +116,33 @@ def _check_body(what: str, function: Callable[..., Any]) -> None:
         )
 
 
+class Limits(NamedTuple):
+    """The limits of one attempt of a step or an isolated task. Times are in seconds, and memory is in MB."""
+
+    timeout: float | None
+    soft_timeout: float | None
+    max_memory: int | None
+
+    @classmethod
+    def clean(cls, owner: str, isolated: bool, timeout: Any, soft_timeout: Any, max_memory: Any) -> Limits:
+        """Convert the options of `owner`, which is named in messages. Raise InvalidOption for bad ones."""
+        hard = _seconds(f"the timeout of {owner}", timeout)
+        soft = _seconds(f"the soft_timeout of {owner}", soft_timeout)
+        for name, value in (("soft_timeout", soft), ("max_memory", max_memory)):
+            if value is not None and not isolated:
+                raise InvalidOption(f"{name} requires a separate process. Give {owner} isolated=True.")
+        if hard is not None and soft is not None and soft >= hard:
+            raise InvalidOption(
+                f"the soft_timeout of {owner} ({soft:g} s) must be shorter than its timeout ({hard:g} s)"
+            )
+        if max_memory is not None and (type(max_memory) is not int or not 1 <= max_memory <= MAX_MEGABYTES):
+            raise InvalidOption(
+                f"the max_memory of {owner} must be an integer from 1 to {MAX_MEGABYTES} (megabytes), "
+                f"got {quoted(max_memory)}"
+            )
+        return cls(hard, soft, max_memory)
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StepDeclaration:
     """A step function and its options. `timeout` is in seconds per attempt, and `max_memory` is in MB."""
@@ -124,6 +152,7 @@ class StepDeclaration:
     atomic: bool = False
     retries: RetryPolicy
     timeout: float | None = None
+    soft_timeout: float | None = None
     isolated: bool = False
     max_memory: int | None = None
     title: str = field(init=False)  # how messages refer to the step
@@ -140,7 +169,9 @@ class StepDeclaration:
         object.__setattr__(self, "title", f"step {self.name!r}")
         object.__setattr__(self, "async_call", f"{getattr(self.function, '__name__', 'its')}.acall()")
         object.__setattr__(self, "is_async", inspect.iscoroutinefunction(self.function))
-        object.__setattr__(self, "timeout", _seconds(f"the timeout of step {self.name!r}", self.timeout))
+        limits = Limits.clean(self.title, self.isolated, self.timeout, self.soft_timeout, self.max_memory)
+        object.__setattr__(self, "timeout", limits.timeout)
+        object.__setattr__(self, "soft_timeout", limits.soft_timeout)
         if self.atomic and self.is_async:
             raise InvalidOption(
                 f"step {self.name!r} is async, and Django has no async transactions: make it a plain def"
@@ -151,12 +182,6 @@ class StepDeclaration:
 
     def _check_isolation(self) -> None:
         """Check that an isolated step can be imported and run by a process with its own connection."""
-        if self.max_memory is not None and not self.isolated:
-            raise InvalidOption(f"max_memory bounds isolated steps: declare {self.title} with isolated=True")
-        if self.max_memory is not None and self.max_memory < 1:
-            raise InvalidOption(
-                f"the max_memory of {self.title} must be at least 1 MB; it is {self.max_memory}"
-            )
         if self.isolated and (self.atomic or self.is_async):
             raise InvalidOption(f"{self.title} is isolated, so it must be a plain def without atomic=True")
         if self.isolated and "<locals>" in self.function.__qualname__:
@@ -303,7 +328,7 @@ class Registry:
 
 
 workflows: Registry = Registry()
-# The names of the isolated steps. A worker needs database connections for their processes.
+# The names of the isolated steps and tasks. A worker needs database connections for their processes.
 isolated_steps: set[str] = set()
 # The dotted paths of the schedulable tasks. `workflows` resolves them once the models are loaded.
 schedulable_tasks: set[str] = set()

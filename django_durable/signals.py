@@ -12,6 +12,9 @@ If a receiver of `transition` raises an exception, the change is rolled back. An
 `cancel()` then raises `exceptions.Refused`. A claim, an outcome, a wait or a change made by maintenance is
 retried later, without blocking other runs. While a receiver is connected, each outcome is written in its own
 transaction.
+
+`process_started` and `process_stopping` are sent with `send_robust()` in a worker, and in each process of
+isolated code. Their argument `isolated` says which of the two it is.
 """
 
 from __future__ import annotations
@@ -22,3 +25,6 @@ workflow_enqueued = Signal()
 executor_lost = Signal()
 
 transition = Signal()
+
+process_started = Signal()
+process_stopping = Signal()

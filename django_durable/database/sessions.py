@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
+from django.db import DataError, connections
 from django.db.backends.signals import connection_created
 
 from django_durable import sql
@@ -75,6 +77,35 @@ def _find_comment_end(sql: str, start: int) -> int:
 
 def register() -> None:
     connection_created.connect(_write_intervals_plainly, dispatch_uid="django_durable.intervals")
+
+
+def abort_queries_on_disconnect(connection: Any, **_: object) -> None:
+    """A receiver of `connection_created` for processes that may be killed.
+
+    By default, PostgreSQL finishes the statement of a dead client, and holds its locks until then.
+    """
+    if connection.vendor == "postgresql" and connection.get_autocommit():
+        # Servers on some systems, such as Windows, reject the setting.
+        with suppress(DataError), connection.cursor() as cursor:
+            cursor.execute(sql.load("set_connection_check"), {"pid": connection.connection.info.backend_pid})
+
+
+def cancel_queries() -> None:
+    """Cancel the queries that a signal handler has interrupted, so that their connections stay usable."""
+    from psycopg import OperationalError, pq  # This module is imported before the driver has been checked.
+
+    copying = (pq.ExecStatus.COPY_IN, pq.ExecStatus.COPY_OUT)  # psycopg ends a COPY itself.
+    for connection in connections.all(initialized_only=True):
+        pgconn = getattr(connection.connection, "pgconn", None)
+        if pgconn is None or pgconn.transaction_status != pq.TransactionStatus.ACTIVE:
+            continue
+        try:
+            connection.connection.cancel()
+        except OperationalError:
+            connection.close()
+            continue
+        while (result := pgconn.get_result()) is not None and result.status not in copying:
+            pass
 
 
 def _write_intervals_plainly(connection: Any, **_: object) -> None:

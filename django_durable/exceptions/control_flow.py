@@ -62,6 +62,13 @@ class GivenUp(ControlFlow):
     """An async body was cancelled while it awaited this call. The call's result is not recorded."""
 
 
+class SoftTimeout(ControlFlow):
+    """Raised inside an isolated step or task when its `soft_timeout` passes, so that it can clean up.
+
+    If it propagates, the attempt fails with StepTimeout.
+    """
+
+
 class Snooze(ControlFlow):
     """Raise this in a workflow body to execute the run again after `delay`, without using up an attempt."""
 

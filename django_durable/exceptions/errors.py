@@ -251,10 +251,10 @@ class StepRetriesExhausted(DurableError):
 
 
 class StepTimeout(DurableError, TimeoutError):
-    """An attempt of a step exceeded its timeout."""
+    """An attempt of a step or an isolated task exceeded its timeout."""
 
-    def __init__(self, step: str, seconds: float) -> None:
-        super().__init__(f"step {step!r} took longer than {seconds:g} s")
+    def __init__(self, step: str, seconds: float, kind: str = "step") -> None:
+        super().__init__(f"{kind} {step!r} took longer than {seconds:g} s")
         self.step = step
 
 
@@ -307,18 +307,18 @@ class StreamClosed(DurableError):
 
 
 class StepOutOfMemory(DurableError, MemoryError):
-    """An isolated step exceeded `max_memory`, and its process was stopped."""
+    """An isolated step or task exceeded `max_memory`, and its process was stopped."""
 
-    def __init__(self, step: str, megabytes: int) -> None:
-        super().__init__(f"step {step!r} needed more memory than its {megabytes} MB")
+    def __init__(self, step: str, megabytes: int, kind: str = "step") -> None:
+        super().__init__(f"{kind} {step!r} needed more memory than its {megabytes} MB")
         self.step = step
         self.megabytes = megabytes
 
 
 class StepProcessDied(DurableError):
-    """The process of an isolated step exited unexpectedly. A negative exit code is a signal number."""
+    """The process of an isolated step or task exited unexpectedly. A negative exit code is a signal."""
 
-    def __init__(self, step: str, exit_code: int) -> None:
-        super().__init__(f"the process of step {step!r} ended too early, with exit code {exit_code}")
+    def __init__(self, step: str, exit_code: int, kind: str = "step") -> None:
+        super().__init__(f"the process of {kind} {step!r} exited unexpectedly with exit code {exit_code}")
         self.step = step
         self.exit_code = exit_code

@@ -30,7 +30,7 @@ OTHER_NAMES = {
     "retry_delay": "interval",
     "schedule_at": "run_at",
     "schedule_in": "delay",
-    "soft_time_limit": "timeout",
+    "soft_time_limit": "soft_timeout",
     "state": "status",
     "task_id": "id",
     "time_limit": "timeout",

@@ -18,6 +18,7 @@ from django_durable.core.options import Options
 from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean
+from django_durable.registry import Limits, isolated_steps
 from django_durable.tasks import contract
 from django_durable.tasks.contract import (
     AnyTask,
@@ -34,7 +35,9 @@ from django_durable.tasks.declaration import (
     DurableTask,
     build_deduplication_id,
     check_options,
+    check_values,
     fill_key,
+    get_limits,
 )
 from django_durable.workflows.runtime.driver import perform, twin
 
@@ -77,6 +80,8 @@ class DurableBackend(BaseBackend):
         super().validate_task(task)
         try:
             check_options(task)
+            if get_limits(task) is not None:
+                isolated_steps.add(task.module_path)
         except (InvalidOption, InvalidIdentifier) as error:
             raise InvalidTask(str(error)) from error
 
@@ -117,11 +122,20 @@ class DurableBackend(BaseBackend):
 
     def check(self, **kwargs: Any) -> list[checks.CheckMessage]:
         problems = [_unknown_option(self.alias, name) for name in self.options if name not in OPTIONS]
+        try:
+            self._check_defaults()
+        except InvalidOption as error:
+            problems.append(checks.Error(f"TASKS[{self.alias!r}]['OPTIONS']: {error}", id="durable.E021"))
         if not apps.is_installed("django_durable"):
             message = f"TASKS[{self.alias!r}] uses DurableBackend, but django_durable is not installed."
             hint = "Add 'django_durable' to INSTALLED_APPS and run migrate."
             problems.append(checks.Error(message, hint, id="durable.E020"))
         return problems
+
+    def _check_defaults(self) -> None:
+        check_values(self.options)
+        # With "isolated": False, the limits are the defaults of the tasks that set isolated=True themselves.
+        Limits.clean("the backend", "isolated" in self.options, *map(self.options.get, Limits._fields))
 
     def option(self, task: AnyTask, name: str) -> Any:
         """Return a backend-specific option from the task, or else from OPTIONS in the settings."""
@@ -143,7 +157,8 @@ class DurableBackend(BaseBackend):
             run_at=None if task.run_after is None else aware(task.run_after),
             max_attempts=self.option(task, "max_attempts"),
             expires_in=self.option(task, "expires_in"),
-            timeout=self.option(task, "timeout"),
+            # The timeout of an isolated task applies to each attempt, so it sets no deadline for the run.
+            timeout=self.option(task, "timeout") if get_limits(task) is None else None,
             limit_key=keys["limit_key"],
             partition_key=keys["partition_key"],
             deduplication_id=build_deduplication_id(task, *own_call) if unique else None,

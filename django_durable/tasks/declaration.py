@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Coroutine, Iterable
+from collections.abc import Callable, Coroutine, Iterable, Mapping
 from dataclasses import FrozenInstanceError, dataclass, fields, replace
 from datetime import datetime, timedelta
 from hashlib import sha256
@@ -26,8 +26,9 @@ from django_durable.core.options import Options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import MAX_BYTES, check_template
 from django_durable.exceptions import InvalidOption
-from django_durable.exceptions.messages import suggestion
-from django_durable.registry import WorkflowDeclaration, get_signature, schedulable_tasks, workflows
+from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.payloads.imports import find_loaded
+from django_durable.registry import Limits, WorkflowDeclaration, get_signature, schedulable_tasks, workflows
 from django_durable.tasks.contract import AnyTask, GenericTask, TaskResult, task_backends
 
 P = ParamSpec("P")
@@ -35,7 +36,8 @@ R = TypeVar("R")
 TaskBackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | float | None]
 
 KEYS = ("limit_key", "partition_key", "unique")
-OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "expires_in", "timeout", *KEYS)
+ISOLATION = ("isolated", "timeout", "soft_timeout", "max_memory")
+OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "expires_in", *ISOLATION, *KEYS)
 DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # Django 6.0 requires these fields.
 CELERY_METHODS = {"delay": "enqueue()", "delay_on_commit": "enqueue()", "apply_async": "using(…).enqueue()"}
 
@@ -44,16 +46,19 @@ class TaskOptions(TypedDict, total=False):
     """The options that both `@task` and `using()` accept."""
 
     max_attempts: int | None
-    backoff: float | TaskBackOff | None
-    retry_on: RetryOn | None
     expires_in: timedelta | float | None
+    isolated: bool | None
     timeout: timedelta | float | None
+    soft_timeout: timedelta | float | None
+    max_memory: int | None
     limit_key: str | None
     partition_key: str | None
     unique: bool | str | None
 
 
 class DecoratorOptions(TaskOptions, total=False):
+    backoff: float | TaskBackOff | None
+    retry_on: RetryOn | None
     priority: int
     queue_name: str
     schedulable: bool
@@ -86,6 +91,11 @@ class ScheduledTask:
     @property
     def options(self) -> Options:
         """The enqueue options that the task and its backend set for this call."""
+        if changes := get_isolation_changes(self._task):
+            raise InvalidOption(
+                f"A schedule can't change the {' or '.join(changes)} of an isolated task. "
+                f"Set it in the decorator of {self.name} instead."
+            )
         backend: Any = self._task.get_backend()  # Only tasks of a DurableBackend reach this code.
         options: Options = backend.get_run_options(self._task, *self._call)
         return options.changed(id=None, on_duplicate="reject")
@@ -99,7 +109,10 @@ class TaskFields(GenericTask[P, R]):
     backoff: float | TaskBackOff | None = None
     retry_on: RetryOn | None = None
     expires_in: timedelta | float | None = None
+    isolated: bool | None = None
     timeout: timedelta | float | None = None
+    soft_timeout: timedelta | float | None = None
+    max_memory: int | None = None
     limit_key: str | None = None
     partition_key: str | None = None
     unique: bool | str | None = None
@@ -110,6 +123,9 @@ class DurableTask(TaskFields[P, R]):
     """A task with extra options. Its options are immutable, but tests can patch its methods.
 
     An option that is None falls back to the backend's OPTIONS, and then to no retries, timeout or key.
+
+    An `isolated` task runs in a separate process, which is killed when an attempt exceeds `timeout` or the
+    task is cancelled. At `soft_timeout`, SoftTimeout is raised inside it. `max_memory` is in megabytes.
 
     `backoff` is either a factor or a callable. The callable takes (exception, task_result) and returns the
     seconds until the next attempt, or None to stop retrying.
@@ -169,12 +185,51 @@ def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -
             raise TypeError(f"{caller} has no option {name!r}{hint}")
 
 
+def check_values(options: Mapping[str, Any]) -> None:
+    """Raise InvalidOption if a task's options, or the defaults in the settings, have an invalid value."""
+    Options().changed(**{name: options.get(name) for name in ("max_attempts", "expires_in", "timeout")})
+    build_retry_policy(options.get("backoff"), options.get("retry_on"))
+    if not isinstance(isolated := options.get("isolated"), bool | None):
+        raise InvalidOption(f"isolated must be True or False, got {quoted(isolated)}")
+
+
+def get_limits(task: AnyTask) -> Limits | None:
+    """Return the limits of each attempt if the task is isolated, or else None. May raise InvalidOption."""
+    own = {name: value for name in ISOLATION if (value := getattr(task, name, None)) is not None}
+    defaults = dict(task.get_backend().options)
+    isolated = own.get("isolated", defaults.get("isolated"))
+    if not isolated and not own:
+        return None
+    if "timeout" in own:  # The default soft timeout was chosen to go with the default timeout.
+        defaults.pop("soft_timeout", None)
+    options = defaults | own if isolated else own
+    limits = Limits.clean(f"task {task.module_path!r}", isolated, *map(options.get, Limits._fields))
+    return limits if isolated else None
+
+
+def get_isolation_changes(task: AnyTask) -> dict[str, Any]:
+    """Return the isolation options that `using()` has changed, as JSON values.
+
+    Only these are stored with a run. The others come from the worker's code, so that a task that exceeded a
+    limit can be retried after the limit was raised.
+    """
+    declared = find_loaded(task.func.__module__, task.func.__qualname__)
+    if (
+        declared is task
+        or not isinstance(declared, DurableTask)
+        or not (get_limits(task) or get_limits(declared))
+    ):
+        return {}
+    return {
+        name: value.total_seconds() if isinstance(value, timedelta) else value
+        for name in ISOLATION
+        if (value := getattr(task, name, None)) != getattr(declared, name)
+    }
+
+
 def check_options(task: AnyTask) -> None:
     """Raise InvalidOption or InvalidIdentifier if a backend-specific option is invalid."""
-    Options().changed(
-        **{name: getattr(task, name, None) for name in ("max_attempts", "expires_in", "timeout")}
-    )
-    build_retry_policy(getattr(task, "backoff", None), getattr(task, "retry_on", None))
+    check_values({name: getattr(task, name, None) for name in OWN_OPTIONS})
     for name in KEYS:
         template = getattr(task, name, None)
         if isinstance(template, str):

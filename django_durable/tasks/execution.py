@@ -5,13 +5,17 @@ from __future__ import annotations
 import asyncio
 import logging
 import sys
-from collections.abc import Callable
+import time
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
+from functools import partial
 from inspect import iscoroutinefunction
 from traceback import format_exception
 from typing import Any
 
 from asgiref.sync import sync_to_async
+from django.db import connections
 from django.dispatch import Signal
 
 from django_durable.core.options import Options
@@ -20,6 +24,7 @@ from django_durable.core.run import Completed, Outcome, Run
 from django_durable.database import routing
 from django_durable.database.retry import is_outage
 from django_durable.exceptions import ControlFlow
+from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.imports import ImportRefused
@@ -37,7 +42,7 @@ from django_durable.tasks.contract import (
     task_finished,
     task_started,
 )
-from django_durable.tasks.declaration import ScheduledTask, build_retry_policy
+from django_durable.tasks.declaration import ScheduledTask, build_retry_policy, get_limits
 from django_durable.tasks.storage import (
     TaskNotFound,
     build_first_result,
@@ -45,9 +50,24 @@ from django_durable.tasks.storage import (
     build_result,
     import_task,
 )
-from django_durable.workflows.runtime.context import enclosing_workflow, running_workflow
+from django_durable.workflows.replay.records import AwaitAttempt, Operation
+from django_durable.workflows.runtime.context import (
+    StepContext,
+    WorkflowContext,
+    around_steps,
+    enclosing_workflow,
+    running_workflow,
+    step_here,
+)
+from django_durable.workflows.runtime.driver import drive, is_eager
+from django_durable.workflows.steps.isolated import call_in_process
+from django_durable.workflows.steps.process import Target
 
 DELAY = "_django_durable_delay"  # the attribute of an error that holds the seconds until the next attempt
+STEP_NOT_RECORDED = (
+    "Task %s is isolated, so its step %r is not recorded and will run again if the task is retried. "
+    "To record steps, declare the task with isolated=False."
+)
 
 logger = logging.getLogger("django_durable.tasks")
 
@@ -133,13 +153,17 @@ def declare_task(task: AnyTask) -> TaskDeclaration:
 
 def _wrap(task: AnyTask) -> Callable[..., Any]:
     def body(*args: Any, **kwargs: Any) -> Any:
-        attempt = TaskAttempt.begin(task, args, kwargs)
+        attempt = TaskAttempt.begin(args, kwargs)
         try:
-            value = task.func(*attempt.context, *args, **kwargs)
+            with attempt.enter_step():
+                if attempt.target is None:
+                    value = _call(task, attempt.result, args, kwargs)
+                else:
+                    value = drive(attempt.context, _wait_for(call_in_process(attempt.target, args, kwargs)))
         except BaseException as error:
             attempt.handle_error(error)
             raise
-        return attempt.normalize(value)
+        return _unwrap(value)
 
     return body
 
@@ -148,61 +172,132 @@ def _wrap_async(task: AnyTask) -> Callable[..., Any]:
     """Wrap an async task. Results and signals run in a thread, because they may query the database."""
 
     async def body(*args: Any, **kwargs: Any) -> Any:
-        attempt = await sync_to_async(TaskAttempt.begin)(task, args, kwargs)
+        attempt = await sync_to_async(TaskAttempt.begin)(args, kwargs)
         try:
-            value = await task.func(*attempt.context, *args, **kwargs)
+            with attempt.enter_step():
+                if attempt.target is None:
+                    value = await _acall(task, attempt.result, args, kwargs)
+                else:
+                    value = await call_in_process(attempt.target, args, kwargs)
         except asyncio.CancelledError:
             raise
         except BaseException as error:
             await sync_to_async(attempt.handle_error)(error)
             raise
-        return attempt.normalize(value)
+        return _unwrap(value)
 
     return body
+
+
+def _wait_for(awaitable: Awaitable[Any]) -> Operation:
+    return (yield AwaitAttempt(awaitable))
+
+
+def _call(task: AnyTask, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+    return _normalize(task, task.func(*_build_context(task, result), *args, **kwargs))
+
+
+async def _acall(
+    task: AnyTask, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]
+) -> Any:
+    return _normalize(task, await task.func(*_build_context(task, result), *args, **kwargs))
+
+
+def _build_context(task: AnyTask, result: TaskResult[..., Any]) -> tuple[TaskContext[..., Any], ...]:
+    return (TaskContext(task_result=result),) if task.takes_context else ()
+
+
+def _normalize(task: AnyTask, value: Any) -> Any:
+    """Return the value in its stored form, or a TypeError for `_unwrap()` if it can't be serialized.
+
+    Raising the error here would lead to a retry, although the task's work is already done.
+    """
+    try:
+        return normalize_json(value)
+    except (TypeError, ValueError, RecursionError) as error:
+        return TypeError(f"The return value of task {task.module_path} is not JSON serializable: {error}")
+
+
+def _unwrap(value: Any) -> Any:
+    if isinstance(value, TypeError):
+        raise value
+    return value
+
+
+def _load_result(
+    args: tuple[Any, ...], kwargs: dict[str, Any]
+) -> tuple[WorkflowContext, TaskResult[..., Any]]:
+    """Return the context and the TaskResult of the current run."""
+    context = enclosing_workflow()
+    assert context is not None, "a task's body is called by a worker"
+    if context.run.attempt:  # Earlier attempts are stored in the run's row.
+        return context, build_result(WorkflowStatus.objects.using(routing.current()).get(pk=context.run.id))
+    return context, build_first_result(context.run, list(args), kwargs)
+
+
+def bind_task(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
+    """Prepare the call of an isolated task. This runs in the task's process."""
+    _, result = _load_result(args, kwargs)
+    around_steps.append(partial(_warn_of_step, result.task.module_path, set()))
+    call = _acall if iscoroutinefunction(result.task.func) else _call
+    return partial(call, result.task, result, args, kwargs)
+
+
+def _warn_of_step(name: str, warned: set[str], step: StepContext) -> AbstractContextManager[None]:
+    if step.name not in warned:
+        warned.add(step.name)
+        logger.warning(STEP_NOT_RECORDED, name, step.name)
+    return nullcontext()
 
 
 class TaskAttempt:
     """One attempt of a task. It sends `task_started`, and decides whether to retry after an error."""
 
-    def __init__(self, task: AnyTask, run: Run, result: TaskResult[..., Any]) -> None:
-        self.task = task
-        self.run = run
+    def __init__(self, context: WorkflowContext, result: TaskResult[..., Any]) -> None:
+        self.context = context
+        self.run = context.run
         self.result = result
+        self.task = result.task
         self.backend = task_backends[result.backend]
+        # A run that recorded calls before its task became isolated has to replay them in the worker.
+        self.limits = None if context.history or context.is_dry_run else get_limits(self.task)
+        self.target: Target | None = None
+        if self.limits is not None and self._may_start_process():
+            self.target = Target("task", self.run.name, self.task.func.__module__, bind_task, self.limits)
 
     @classmethod
-    def begin(cls, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> TaskAttempt:
-        context = enclosing_workflow()
-        assert context is not None, "a task's body is called by a worker"
-        run = context.run
-        if run.attempt:  # Earlier attempts are stored in the run's row.
-            result = build_result(WorkflowStatus.objects.using(routing.current()).get(pk=run.id))
-        else:
-            result = build_first_result(run, list(args), kwargs)
-        attempt = cls(task, run, result)
-        _send(task_started, result)
+    def begin(cls, args: tuple[Any, ...], kwargs: dict[str, Any]) -> TaskAttempt:
+        attempt = cls(*_load_result(args, kwargs))
+        _send(task_started, attempt.result)
         return attempt
 
-    @property
-    def context(self) -> tuple[TaskContext[..., Any], ...]:
-        return (TaskContext(task_result=self.result),) if self.task.takes_context else ()
+    def _may_start_process(self) -> bool:
+        """Return False for most tests, because a process would see neither their rows nor their mocks."""
+        if not self.context.recorder.blocks:  # This is a worker.
+            return True
+        if is_eager.get() or connections[self.context.using].in_atomic_block:
+            return False
+        return bool(getattr(self.task, "isolated", None))  # The project's default applies only in workers.
 
-    def normalize(self, value: Any) -> Any:
-        """Return the value in its stored form.
-
-        If the value cannot be serialized, the task fails without a retry, because its work is already done.
-        """
+    @contextmanager
+    def enter_step(self) -> Iterator[None]:
+        """Make an isolated task the current step, so that its durable calls are not recorded."""
+        if self.limits is None:
+            yield
+            return
+        due = None if self.limits.timeout is None else time.monotonic() + self.limits.timeout
+        token = step_here.set(StepContext(self.run.id, None, self.run.name, self.run.attempt + 1, due))
         try:
-            return normalize_json(value)
-        except (TypeError, ValueError) as error:
-            raise TypeError(
-                f"The return value of task {self.task.module_path} is not JSON serializable: {error}"
-            ) from error
+            yield
+        finally:
+            step_here.reset(token)
 
     def handle_error(self, error: BaseException) -> None:
         """Decide whether the task is retried after this error, and mark the error for `TaskRetries`."""
         if isinstance(error, ControlFlow) or is_outage(error, routing.current()):
             return
+        if self.target is not None:
+            show_traceback(error, "an isolated process")
         path = f"{type(error).__module__}.{type(error).__qualname__}"
         task_error = TaskError(exception_class_path=path, traceback="".join(format_exception(error)))
         self.result.errors.append(task_error)

@@ -33,7 +33,7 @@ from django_durable.tasks.contract import (
     TaskResultStatus,
     task_enqueued,
 )
-from django_durable.tasks.declaration import hash_call
+from django_durable.tasks.declaration import get_isolation_changes, get_limits, hash_call
 from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
 from django_durable.workflows.replay.records import Operation, at_once, converted
 from django_durable.workflows.runtime.context import current
@@ -42,6 +42,7 @@ from django_durable.workflows.runtime.fencing import guarded
 JsonCall = tuple[list[Any], dict[str, Any]]
 
 ENQUEUE = "durable.enqueue_task"
+ISOLATION_FORMAT = 3  # Older workers would run an isolated task without its limits.
 UNKNOWN_WORKER = ""  # for old attempts whose details are no longer stored
 
 STATUSES: Mapping[str, TaskResultStatus] = {
@@ -122,7 +123,10 @@ def _announce(
 def build_headers(task: AnyTask) -> dict[str, Any]:
     """Return the headers that store the task's options that have no column in the run's row."""
     run_after = None if task.run_after is None else task.run_after.isoformat()
-    return {HEADER: {"backend": task.backend, "run_after": run_after}}
+    stored: dict[str, Any] = {"backend": task.backend, "run_after": run_after}
+    if changes := get_isolation_changes(task):
+        stored["isolation"] = changes
+    return {HEADER: stored} if get_limits(task) is None else {HEADER: stored, "min_format": ISOLATION_FORMAT}
 
 
 def build_result(run: WorkflowStatus) -> TaskResult[..., Any]:
@@ -207,8 +211,9 @@ def _rebuild_task(name: str, queue: str, priority: int, headers: str | dict[str,
         "queue_name": queue,
         "backend": stored.get("backend", declared.backend),
         "run_after": None if run_after is None else datetime.fromisoformat(run_after),
+        **stored.get("isolation", {}),
     }
-    if all(getattr(declared, name) == value for name, value in changes.items()):
+    if all(getattr(declared, name, None) == value for name, value in changes.items()):
         return declared
     task: AnyTask = object.__new__(type(declared))
     for field in fields(declared):

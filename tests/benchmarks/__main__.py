@@ -12,6 +12,7 @@ BENCHMARKS = (
     "admin",
     "agents",
     "claim",
+    "isolation",
     "load",
     "pinned",
     "schedules",

@@ -21,6 +21,11 @@ def add(one: int, other: int = 1) -> int:
 
 
 @task
+def count_groups() -> int:
+    return Group.objects.count()
+
+
+@task
 async def add_later(one: int, other: int = 1) -> int:
     await asyncio.sleep(0)
     return one + other

@@ -45,7 +45,12 @@ from django_durable.workflows.replay.records import (
     at_once,
     replayed,
 )
-from django_durable.workflows.runtime.context import WorkflowContext, current, running_workflow
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    enclosing_workflow,
+    running_workflow,
+    step_here,
+)
 from django_durable.workflows.runtime.driver import wants_coroutine
 from django_durable.workflows.runtime.guards import warn_once
 
@@ -169,7 +174,8 @@ def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
 
     A retry repeats the whole transaction, so the enqueue is simply part of it, as it would be in a view.
     """
-    context = current()
+    step = step_here.get()
+    context = enclosing_workflow() if step is None or step.is_task else None
     if context is None or wants_coroutine.get() or find_task(context.run.name) is None:
         return nullcontext()
     is_in_transaction = len(connections[context.using].atomic_blocks) > context.atomic_depth

@@ -72,6 +72,11 @@ class StepContext(NamedTuple):
     due: float | None = None
     limit: asyncio.Timeout | None = None  # the timeout of an async step
 
+    @property
+    def is_task(self) -> bool:
+        """Whether this is an isolated task, which runs like a step but is not recorded as one."""
+        return self.workflow_id is not None and self.number is None
+
     def remaining(self) -> float | None:
         """Return the seconds until this attempt times out (negative afterward), or None without a timeout."""
         return None if self.due is None else self.due - time.monotonic()
@@ -400,6 +405,8 @@ def required(call: str) -> WorkflowContext:
     if context is None:
         step = step_here.get()
         instead = f"step {step.name!r} calls it: do that in the body, between two steps" if step else ""
+        if step is not None and step.is_task:
+            instead = f"task {step.name!r} is isolated. Declare it with isolated=False, and isolate its steps"
         raise OutsideWorkflow(call, instead=instead)
     return context
 

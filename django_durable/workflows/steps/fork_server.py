@@ -1,12 +1,13 @@
-"""A process that loads Django once and forks a process for each isolated step.
+"""A process that loads Django once and forks a process for each call of an isolated step or task.
 
 Forking the worker itself would copy its threads' locks and its connections. The fork server of
 `multiprocessing` belongs to the project, and cannot be used from the daemon processes of some web servers.
 
-    worker -> fork server -> supervisor (one for each step) -> step -> programs that the step starts
+    worker -> fork server -> supervisor (one for each call) -> isolated process -> programs that it starts
 
-The supervisor shares a socket with the worker, the lifeline. When the step exits, or when the worker's end
-of the lifeline closes, the supervisor kills what is left of the step and replies with its exit code.
+The supervisor shares a socket with the worker, the lifeline. When the isolated process exits, or when the
+worker's end of the lifeline closes, the supervisor kills the remaining processes and replies with the exit
+code.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ PROGRAM = (
     f"from {__name__} import serve; serve(int(sys.argv[1]), parent)"
 )
 UNGUARDED = (
-    "The main module called an isolated step while it was being imported for another one. "
+    "The main module called isolated code while the fork server was importing it. "
     'Move its code under `if __name__ == "__main__":`.'
 )
 PR_SET_CHILD_SUBREAPER = 36  # from <linux/prctl.h>
@@ -59,7 +60,7 @@ class ForkServer:
         self._requests: socket.socket
 
     def fork(self, lifeline: socket.socket, channel: socket.socket, logs: socket.socket) -> None:
-        """Request a step process that uses these sockets. Does not wait for it."""
+        """Request a process that uses these sockets, without waiting for it."""
         with self._lock:
             if self._process is None or self._process.poll() is not None:
                 self._start()
@@ -78,7 +79,7 @@ class ForkServer:
                 [sys.executable, *flags, "-c", PROGRAM, str(theirs.fileno())],
                 stdin=subprocess.PIPE,
                 pass_fds=[theirs.fileno()],
-                start_new_session=True,  # Ctrl-C drains the worker, and must not reach its steps.
+                start_new_session=True,  # Ctrl-C drains the worker, and must not reach isolated code.
             )
         assert self._process.stdin is not None
         with self._process.stdin as stdin:
@@ -121,7 +122,7 @@ def _load_project(parent: dict[str, Any]) -> None:
     spawn.prepare(parent)
     django.setup()
     _is_loading.clear()
-    # An app may have connected in ready(), and all steps would share that socket.
+    # An app may have connected in ready(), and all processes would share that socket.
     caches.close_all()
     for connection in connections.all(initialized_only=True):
         connection.close()
@@ -129,7 +130,7 @@ def _load_project(parent: dict[str, Any]) -> None:
             connection.close_pool()
     for stream in (sys.stdout, sys.stderr):
         if hasattr(stream, "reconfigure"):
-            stream.reconfigure(line_buffering=True)  # A step may be killed at any moment.
+            stream.reconfigure(line_buffering=True)  # A process may be killed at any moment.
 
 
 def _fork(function: Callable[[], None], *, closing: socket.socket) -> int:
@@ -149,14 +150,14 @@ def _fork(function: Callable[[], None], *, closing: socket.socket) -> int:
 def _supervise(lifeline: socket.socket, channel: socket.socket, logs: socket.socket) -> None:
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     _adopt_orphans()
-    step = _fork(partial(main, channel, logs), closing=lifeline)
+    child = _fork(partial(main, channel, logs), closing=lifeline)
     channel.close()
     logs.close()
-    threading.Thread(target=_kill_when_closed, args=(lifeline, step), daemon=True).start()
+    threading.Thread(target=_kill_when_closed, args=(lifeline, child), daemon=True).start()
     pid, status = os.wait()
-    while pid != step:
+    while pid != child:
         pid, status = os.wait()
-    _kill_descendants(step, spare_daemons=status == 0)
+    _kill_descendants(child, spare_daemons=status == 0)
     with suppress(ConnectionError):  # The worker is gone.
         lifeline.sendall(b"%d" % os.waitstatus_to_exitcode(status))
 
@@ -169,22 +170,22 @@ def _adopt_orphans() -> None:
         ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
 
 
-def _kill_when_closed(lifeline: socket.socket, step: int) -> None:
+def _kill_when_closed(lifeline: socket.socket, child: int) -> None:
     with suppress(ConnectionError):
         lifeline.recv(1)  # The worker never writes.
     with suppress(ProcessLookupError):
-        os.kill(step, signal.SIGKILL)
+        os.kill(child, signal.SIGKILL)
 
 
-def _kill_descendants(step: int, *, spare_daemons: bool) -> None:
-    """Kill and reap what the step has left behind. A daemon is a process that has left the step's session."""
+def _kill_descendants(child: int, *, spare_daemons: bool) -> None:
+    """Kill and reap the descendants of `child`. A daemon is a process that has left its session."""
     with suppress(ProcessLookupError, PermissionError):
-        os.killpg(step, signal.SIGKILL)
+        os.killpg(child, signal.SIGKILL)
     has_killed = True
     while has_killed:  # Killing a child makes its children ours.
         has_killed = False
         for pid, session in _find_children():
-            if session == step or not spare_daemons:
+            if session == child or not spare_daemons:
                 with suppress(PermissionError):  # It runs as another user.
                     os.kill(pid, signal.SIGKILL)
                     os.waitpid(pid, 0)

@@ -1,4 +1,4 @@
-"""Runs a step that is declared `isolated=True` in a process of its own, which can be killed at any moment.
+"""Runs a step or task that has `isolated=True` in a separate process, which can be killed at any moment.
 
 This is the worker's side. `fork_server` creates the processes, and `process` runs in them.
 """
@@ -15,29 +15,36 @@ import sys
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, ExitStack, nullcontext, suppress
 from contextvars import copy_context
+from functools import partial
 from typing import Any
 from weakref import WeakKeyDictionary
+
+from asgiref.sync import sync_to_async
+from django.db import connections
 
 from django_durable.database import tenants
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES, requesting_connection
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
-from django_durable.registry import StepDeclaration
+from django_durable.registry import Limits, StepDeclaration
 from django_durable.workflows.runtime import telemetry
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
+from django_durable.workflows.runtime.driver import is_eager
 from django_durable.workflows.steps import fork_server
 from django_durable.workflows.steps.process import (
     NUMBER_SIZE,
     IsolatedCall,
     IsolatedResult,
+    Target,
+    bind_step,
     get_levels,
     handle_logs,
 )
 
-# The maximum number of concurrent isolated steps across a worker's async runs. Sync runs have one per slot.
+# The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
 ASYNC_PROCESSES = 8
 EXIT_TIMEOUT = 5.0  # seconds for a process to flush its telemetry, or to disappear after a kill
 CHUNK_SIZE = 1 << 18
-NO_CONNECTION = "%s got no connection to the database, or lost it; it is called again in %.1f s"
+NO_CONNECTION = "%s could not connect to the database, or lost its connection; retrying in %.1f s"
 
 logger = logging.getLogger("django_durable.outages")
 
@@ -47,44 +54,59 @@ _turns: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKe
 
 async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """Call the step in a child process, and return its value or raise its error."""
+    if is_eager.get():  # A process would see neither the rows nor the mocks of the test.
+        return await sync_to_async(step.function)(*args, **kwargs)
+    module = step.function.__module__
+    bind = partial(bind_step, module, step.function.__qualname__)
+    target = Target("step", step.name, module, bind, Limits(step.timeout, step.soft_timeout, step.max_memory))
+    return await call_in_process(target, args, kwargs)
+
+
+async def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+    """Call the target in a child process, as the current step. Return its value or raise its error."""
     # This import needs the database driver, and steps can be declared without it.
     from django_durable.payloads import serializer
 
     if not fork_server.is_supported():
         raise InvalidOption(
-            f"{step.title} is isolated, which needs a POSIX system such as Linux or macOS. "
+            f"{target.title} is isolated, which requires a POSIX system such as Linux or macOS. "
             "Run the worker there, or remove isolated=True."
         )
-    pickled = _pickled(step, args, kwargs)
-    async with _turn():
-        result = await _call_through_outages(step, pickled)
+    pickled = _pickle_call(target, args, kwargs)
+    async with _wait_for_turn():
+        result = await _retry_on_outage(target, pickled)
     if result.is_out_of_memory:
-        raise StepOutOfMemory(step.name, step.max_memory or 0)
+        raise StepOutOfMemory(target.name, target.limits.max_memory or 0, target.kind)
+    if result.control_flow is not None:
+        exception_class, arguments, attributes = result.control_flow
+        exception = exception_class.__new__(exception_class, *arguments)
+        vars(exception).update(attributes)
+        raise exception
     if result.error is not None:
-        raise serializer.decode_error(result.error)
+        raise serializer.decode_error(result.error, in_body=True)
     return result.value
 
 
-async def _call_through_outages(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
-    """Call the step, and call it again after an outage without counting an attempt.
+async def _retry_on_outage(target: Target, pickled: bytes) -> IsolatedResult:
+    """Make the call, and repeat it after an outage without counting an attempt.
 
-    If the database is reachable right after the failure, the step itself may be the cause. It gets at most
+    If the database is reachable right after the failure, the code itself may be the cause. It gets at most
     MAX_LOSSES such calls.
     """
     calls = lost = 0
     while True:
-        result = await _call_in_process(step, pickled)
+        result = await _run_process(target, pickled)
         lost += not result.is_database_away
         if not result.is_outage or lost >= MAX_LOSSES:
             return result
         calls += 1
         pause = LOSS_BACKOFF.delay(calls)
-        logger.warning(NO_CONNECTION, step.title, pause)
+        logger.warning(NO_CONNECTION, target.title, pause)
         with requesting_connection():
             await asyncio.sleep(pause)
 
 
-def _turn() -> AbstractAsyncContextManager[None]:
+def _wait_for_turn() -> AbstractAsyncContextManager[None]:
     """Limit the processes of async runs, so that more runs don't need more connections or memory."""
     context = enclosing_workflow()
     if context is None or not context.is_async:
@@ -92,21 +114,21 @@ def _turn() -> AbstractAsyncContextManager[None]:
     return _turns.setdefault(asyncio.get_running_loop(), asyncio.Semaphore(ASYNC_PROCESSES))
 
 
-async def _call_in_process(step: StepDeclaration, pickled: bytes) -> IsolatedResult:
+async def _run_process(target: Target, pickled: bytes) -> IsolatedResult:
     """Start a process and return its result. It is killed when this coroutine ends or is cancelled.
 
     Nothing here waits for the database threads, because other steps may occupy them for a long time.
     """
     with ExitStack() as sockets:
-        process, is_late = StepProcess(sockets), False
+        process, is_late = IsolatedProcess(sockets), False
         try:
             await process.start(pickled)
-            async with asyncio.timeout(step.timeout):
+            async with asyncio.timeout(target.limits.timeout):
                 await process.wait_for(process.has_returned)
             await process.wait_for(process.has_result)
             await process.wait_for_exit()
         except TimeoutError:
-            # The step may still have finished in time, with its result waiting behind log records that the
+            # The code may still have finished in time, with its result waiting behind log records that the
             # worker was slow to handle.
             is_late = True
         finally:
@@ -114,21 +136,16 @@ async def _call_in_process(step: StepDeclaration, pickled: bytes) -> IsolatedRes
     if process.has_result():
         return await asyncio.to_thread(process.load_result)
     if is_late:
-        raise StepTimeout(step.name, step.timeout or 0)
-    raise StepProcessDied(step.name, process.exit_code)
+        raise StepTimeout(target.name, target.limits.timeout or 0, target.kind)
+    raise StepProcessDied(target.name, process.exit_code, target.kind)
 
 
-def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> bytes:
-    from django.db import connections
-
-    context, function = enclosing_workflow(), step.function
-    work = IsolatedCall(
-        function.__module__,
-        function.__qualname__,
+def _pickle_call(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> bytes:
+    context = enclosing_workflow()
+    call = IsolatedCall(
+        target,
         args,
         kwargs,
-        step.timeout,
-        step.max_memory,
         step_context()._replace(limit=None),  # The timeout belongs to this process's event loop.
         None if context is None else context.run,
         "default" if context is None else context.using,
@@ -139,14 +156,15 @@ def _pickled(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any
         telemetry.capture_trace(),
     )
     try:
-        return pickle.dumps(work)
+        return pickle.dumps(call)
     except Exception as error:
-        what = f"{step.title} is isolated, so its arguments must be picklable"
-        raise InvalidOption(f"{what}: {error}") from None
+        raise InvalidOption(
+            f"{target.title} is isolated, so its arguments must be picklable: {error}"
+        ) from None
 
 
-class StepProcess:
-    """The worker's ends of the three sockets of a step process, and what has arrived on them."""
+class IsolatedProcess:
+    """The worker's ends of the three sockets of a process, and what has arrived on them."""
 
     def __init__(self, sockets: ExitStack) -> None:
         pairs = [[sockets.enter_context(end) for end in socket.socketpair()] for _ in range(3)]
@@ -158,7 +176,7 @@ class StepProcess:
             end.setblocking(False)
 
     async def start(self, pickled: bytes) -> None:
-        """Start the process, and wait until it calls the step."""
+        """Start the process, and wait until it calls the code."""
         _fork_server.fork(*self._theirs)
         for end in self._theirs:
             end.close()
@@ -189,10 +207,10 @@ class StepProcess:
     async def wait_for(self, condition: Callable[[], bool]) -> None:
         """Receive replies and log records until the condition holds or the process has exited."""
         while self._open and not condition():
-            # A daemon that the step has forked may keep the sockets open, so do not wait for them to close.
+            # A daemon that the code has forked may keep the sockets open, so do not wait for them to close.
             has_exited = bool(self._received[self._lifeline])
             if not has_exited:
-                await _readable(*(end.fileno() for end in self._open))
+                await _wait_until_readable(*(end.fileno() for end in self._open))
             if not self._receive() and has_exited:
                 self._open.clear()
             await self._handle_logs()
@@ -203,7 +221,7 @@ class StepProcess:
                 await self.wait_for(lambda: False)
 
     async def kill(self) -> None:
-        """Kill the process and all that it has started."""
+        """Kill the process and its descendants."""
         if not self._open:
             return
         if self._lifeline in self._open:
@@ -238,13 +256,13 @@ class StepProcess:
             await asyncio.shield(loop.run_in_executor(None, copy_context().run, handle_logs, lines))
 
 
-async def _readable(*files: int) -> None:
+async def _wait_until_readable(*files: int) -> None:
     loop = asyncio.get_running_loop()
-    has_come = asyncio.Event()
+    is_readable = asyncio.Event()
     for file in files:
-        loop.add_reader(file, has_come.set)
+        loop.add_reader(file, is_readable.set)
     try:
-        await has_come.wait()
+        await is_readable.wait()
     finally:
         for file in files:
             loop.remove_reader(file)

@@ -1,28 +1,41 @@
-"""Calls an isolated step in its own process, and sends back its result and its logs."""
+"""Calls an isolated step or task in its own process, and sends back its result and its logs."""
 
 from __future__ import annotations
 
+import asyncio
 import json
 import logging
 import os
 import pickle
+import signal
 import socket
 import sys
 import time
-from collections.abc import Callable
-from contextlib import ExitStack
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from functools import partial
 from importlib import import_module
+from inspect import iscoroutinefunction
+from traceback import walk_stack
+from types import FrameType
 from typing import Any, NamedTuple, NoReturn
 
-from django.db import connections
+from asgiref.sync import async_to_sync
+from django.db import connections, transaction
+from django.db.backends.signals import connection_created
 
 from django_durable.core.run import Run
-from django_durable.database import routing, tenants
+from django_durable.database import routing, sessions, tenants
+from django_durable.exceptions import ControlFlow, SoftTimeout, StepTimeout
 from django_durable.exceptions.tracebacks import show_traceback
+from django_durable.registry import Limits
+from django_durable.signals import process_started, process_stopping
 from django_durable.workflows.runtime import telemetry
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, running_workflow, step_here
 
 NUMBER_SIZE = 8  # bytes of a number on the channel
+SHORTEST_ALARM = 0.001  # seconds
+LONGEST_POSTPONEMENT = 0.5  # seconds that a soft timeout waits for atomic() to begin or end a transaction
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -75,8 +88,8 @@ def handle_logs(lines: list[bytearray]) -> None:
     for line in lines:
         try:
             fields = json.loads(line)
-        except ValueError:  # The step has forked, and two of its processes wrote long lines at once.
-            logger.warning("An isolated step sent a garbled log record: %r", bytes(line))
+        except ValueError:  # The code has forked, and two of its processes wrote long lines at once.
+            logger.warning("An isolated process sent a garbled log record: %r", bytes(line))
         else:
             _call_handlers(_decode(fields))
 
@@ -86,13 +99,13 @@ def _decode(fields: dict[str, Any]) -> logging.LogRecord:
 
     if fields["exc_info"] is not None:
         error = serializer.decode_error(fields["exc_info"])
-        show_traceback(error, "an isolated step")
+        show_traceback(error, "an isolated process")
         fields["exc_info"] = (type(error), error, None)
     return logging.makeLogRecord(fields)
 
 
 def _call_handlers(record: logging.LogRecord) -> None:
-    """Do what `Logger.callHandlers()` does. Sentry hooks that method, and has seen the record in the step."""
+    """Do what `Logger.callHandlers()` does. Sentry hooks that method, and has already seen the record."""
     handlers: list[logging.Handler] = []
     each: logging.Logger | None = logging.getLogger(record.name)
     while each is not None:
@@ -103,15 +116,37 @@ def _call_handlers(record: logging.LogRecord) -> None:
             handler.handle(record)
 
 
-class IsolatedCall(NamedTuple):
-    """The input of the process: the function to call, its arguments, and its run."""
+class Target(NamedTuple):
+    """The step or task that a process executes.
 
+    The process imports `module`, and later calls `bind(args, kwargs)` in the run's context to get a function
+    without arguments. `bind` must be picklable.
+    """
+
+    kind: str
+    name: str
     module: str
-    function: str
+    bind: Callable[[tuple[Any, ...], dict[str, Any]], Callable[[], Any]]
+    limits: Limits
+
+    @property
+    def title(self) -> str:
+        return f"{self.kind} {self.name!r}"
+
+
+def bind_step(module: str, qualname: str, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
+    step: Any = sys.modules[module]
+    for name in qualname.split("."):
+        step = getattr(step, name)
+    return partial(step.declaration.function, *args, **kwargs)
+
+
+class IsolatedCall(NamedTuple):
+    """The input of the process: the code to call, its arguments, and its run."""
+
+    target: Target
     args: tuple[Any, ...]
     kwargs: dict[str, Any]
-    timeout: float | None
-    max_memory: int | None
     step: StepContext
     run: Run | None
     using: str
@@ -122,10 +157,12 @@ class IsolatedCall(NamedTuple):
 
 
 class IsolatedResult(NamedTuple):
-    """The output of the process; `error` is serialized."""
+    """The output of the process. `error` is serialized."""
 
     value: Any = None
     error: str | None = None
+    # The class, args and attributes of an exception such as Snooze, which the serializer doesn't rebuild.
+    control_flow: tuple[type[ControlFlow], tuple[Any, ...], dict[str, Any]] | None = None
     is_out_of_memory: bool = False
     is_outage: bool = False
     is_database_away: bool = False  # whether the process also failed to reconnect after the outage
@@ -138,74 +175,77 @@ OUT_OF_MEMORY = pickle.dumps(IsolatedResult(is_out_of_memory=True))
 def main(channel: socket.socket, logs: socket.socket) -> None:
     """Read a call from the channel and execute it.
 
-    The replies are the process id when the step begins, then the size of the result, then the result.
+    The replies are the process id, which starts the timeout, then the size of the result, then the result.
     """
     with channel.makefile("rb") as request:
         directory, sys.path[:], pickled = pickle.load(request)
     os.chdir(directory)
-    work: IsolatedCall = pickle.loads(pickled)
-    function = _prepare(work)
-    forward_logs(logs, work.log_levels)
+    call: IsolatedCall = pickle.loads(pickled)
+    _prepare(call)
+    forward_logs(logs, call.log_levels)
     channel.sendall(os.getpid().to_bytes(NUMBER_SIZE))
-    result = _result(work, function)
+    started = time.monotonic()
+    process_started.send_robust(None, isolated=True)
+    result = _execute(call, started)
     channel.sendall(len(result).to_bytes(NUMBER_SIZE))
     channel.sendall(result)
+    process_stopping.send_robust(None, isolated=True)
+    connections.close_all()
     sys.stdout.flush()
     sys.stderr.flush()
     telemetry.flush()
 
 
-def _prepare(work: IsolatedCall) -> Callable[..., Any]:
-    """Set up the databases and the memory limit, and return the step's function."""
-    for alias, name in work.databases.items():
+def _prepare(call: IsolatedCall) -> None:
+    """Set up the databases, import the code, and set the memory limit."""
+    for alias, name in call.databases.items():
         database = connections[alias].settings_dict
         database["NAME"] = name
-        # A pool would open several connections for this one step.
+        # A pool would open several connections for this one call.
         database.get("OPTIONS", {}).pop("pool", None)
-    step: Any = import_module(work.module)
-    for name in work.function.split("."):
-        step = getattr(step, name)
-    if work.max_memory is not None:
+    connection_created.connect(sessions.abort_queries_on_disconnect)
+    import_module(call.target.module)
+    if (megabytes := call.target.limits.max_memory) is not None:
         import resource
 
-        resource.setrlimit(resource.RLIMIT_DATA, (work.max_memory << 20, work.max_memory << 20))
-    function: Callable[..., Any] = step.declaration.function
-    return function
+        resource.setrlimit(resource.RLIMIT_DATA, (megabytes << 20, megabytes << 20))
 
 
-def _result(work: IsolatedCall, function: Callable[..., Any]) -> bytes:
-    """Call the step, and pickle its value or its error. A value that can't be pickled counts as an error."""
+def _execute(call: IsolatedCall, started: float) -> bytes:
+    """Make the call, and pickle its value or its error. A value that can't be pickled counts as an error."""
     try:
-        return pickle.dumps(IsolatedResult(_call(work, function)))
+        return pickle.dumps(IsolatedResult(_call_in_context(call, started)))
     except MemoryError:
         return OUT_OF_MEMORY
+    except ControlFlow as error:
+        return pickle.dumps(IsolatedResult(control_flow=(type(error), error.args, vars(error))))
     except BaseException as error:
-        return pickle.dumps(_failure(work, error))
+        return pickle.dumps(_describe_failure(call, error))
     finally:
         connections.close_all()
 
 
-def _failure(work: IsolatedCall, error: BaseException) -> IsolatedResult:
+def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResult:
     from django_durable.database.errors import discard_connection
     from django_durable.database.retry import is_outage, is_reachable
     from django_durable.payloads import serializer
 
     result = IsolatedResult(error=serializer.encode_error(error))
-    if work.run is None or not is_outage(error, work.using):
+    if call.run is None or not is_outage(error, call.using):
         return result
-    discard_connection(work.using)
-    return result._replace(is_outage=True, is_database_away=not is_reachable(work.using))
+    discard_connection(call.using)
+    return result._replace(is_outage=True, is_database_away=not is_reachable(call.using))
 
 
-def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
-    """Call the function in the context of its step and run, as the worker would."""
+def _call_in_context(call: IsolatedCall, started: float) -> Any:
+    """Call the code in the context of its step and run, as the worker would."""
     from django_durable.runs.headers import restored
     from django_durable.runs.results import DirectRecorder
 
-    run, using = work.run, work.using
-    # Start the timeout now, because the step may have had to wait for a process.
-    due = None if work.timeout is None else time.monotonic() + work.timeout
-    step_here.set(work.step._replace(due=due))
+    run, using, target = call.run, call.using, call.target
+    # Compute the deadline here, because the call may have had to wait for a process.
+    due = None if target.limits.timeout is None else started + target.limits.timeout
+    step_here.set(call.step._replace(due=due))
     with ExitStack() as stack:
         if run is not None:
             context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)
@@ -213,11 +253,58 @@ def _call(work: IsolatedCall, function: Callable[..., Any]) -> Any:
             stack.enter_context(running_workflow(context))
             stack.enter_context(restored(run.headers, run.id))
         # The caller's tenant and span may differ from those with which the run began.
-        tenants.activate(work.tenants)
-        telemetry.continue_trace(work.trace)
-        return function(*work.args, **work.kwargs)
+        tenants.activate(call.tenants)
+        telemetry.continue_trace(call.trace)
+        return _call_with_soft_timeout(target, target.bind(call.args, call.kwargs), started)
 
 
 def _call_no_step(*call: Any) -> NoReturn:
     """Raise AssertionError. This is unreachable, because a step called inside a step is a plain call."""
     raise AssertionError(call)
+
+
+def _call_with_soft_timeout(target: Target, function: Callable[[], Any], started: float) -> Any:
+    seconds = target.limits.soft_timeout
+    if seconds is None:
+        return async_to_sync(function)() if iscoroutinefunction(function) else function()
+    message = f"{target.title} reached its soft timeout of {seconds:g} s"
+    try:
+        if iscoroutinefunction(function):
+            return async_to_sync(_cancel_at)(started + seconds, function, message)
+        with _interrupt_at(started + seconds, message):
+            return function()
+    except SoftTimeout as error:
+        raise StepTimeout(target.name, seconds, target.kind).with_traceback(error.__traceback__) from None
+
+
+async def _cancel_at(due: float, function: Callable[[], Awaitable[Any]], message: str) -> Any:
+    """Await the function, and cancel it at the monotonic time `due`."""
+    limit = asyncio.timeout(due - time.monotonic())
+    try:
+        async with limit:
+            return await function()
+    except TimeoutError as error:
+        if not limit.expired():
+            raise
+        raise SoftTimeout(message).with_traceback((error.__cause__ or error).__traceback__) from None
+
+
+@contextmanager
+def _interrupt_at(due: float, message: str) -> Iterator[None]:
+    """Raise SoftTimeout in the block at the monotonic time `due`, leaving the database usable."""
+
+    def interrupt(signum: int, frame: FrameType | None) -> None:
+        # An exception in the middle of Django's bookkeeping could leave autocommit turned off.
+        is_in_atomic_code = any(each.f_globals is vars(transaction) for each, _ in walk_stack(frame))
+        if is_in_atomic_code and time.monotonic() < due + LONGEST_POSTPONEMENT:
+            signal.setitimer(signal.ITIMER_REAL, SHORTEST_ALARM)
+            return
+        sessions.cancel_queries()
+        raise SoftTimeout(message)
+
+    signal.signal(signal.SIGALRM, interrupt)
+    signal.setitimer(signal.ITIMER_REAL, max(due - time.monotonic(), SHORTEST_ALARM))
+    try:
+        yield
+    finally:
+        signal.setitimer(signal.ITIMER_REAL, 0)

@@ -6,15 +6,17 @@ import pytest
 
 from django_durable import workflow
 from django_durable.models import WorkflowStatus
-from django_durable.signals import transition
+from django_durable.signals import process_started, process_stopping, transition
 from django_durable.testing import drain
 
 
 @pytest.fixture
 def page(load_page):
-    page = load_page("guides/signals.md", models=Mock())
+    page = load_page("guides/signals.md", models=Mock(), search=Mock())
     yield page
     transition.disconnect(page.record_failure, sender=WorkflowStatus)
+    process_started.disconnect(page.connect_to_search)
+    process_stopping.disconnect(page.disconnect_from_search)
 
 
 @pytest.fixture

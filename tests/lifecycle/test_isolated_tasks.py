@@ -1,0 +1,93 @@
+"""Isolated tasks in a real worker. Each test covers many tasks, because a fork server is slow to start."""
+
+from __future__ import annotations
+
+import pytest
+from django.db import connection
+from django.utils import translation
+
+from django_durable import retrieve
+from tests.lifecycle.workers import until
+from tests.testapp.models import Ledger, Probe
+from tests.workflows.test_isolated_steps import is_running
+
+pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+
+
+@pytest.fixture
+def jobs(settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.testapp import isolated_jobs
+
+    return isolated_jobs
+
+
+def wait_for(result):
+    until(lambda: result.refresh() or result.is_finished, 90)
+    return result
+
+
+def get_errors(result):
+    return [error.exception_class.__name__ for error in wait_for(result).errors]
+
+
+def get_writes(result):
+    return list(Ledger.objects.filter(run_id=result.id).order_by("id").values_list("step", flat=True))
+
+
+def count_sleeping_queries():
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep' "
+            "AND datname = current_database()"
+        )
+        return cursor.fetchone()[0]
+
+
+def test_a_task_is_stopped_at_its_limits_and_can_clean_up(start, jobs):
+    in_transaction, in_autocommit = jobs.clean_up.enqueue(True), jobs.clean_up.enqueue(False)
+    in_coroutine, stubborn = jobs.clean_up_async.enqueue(), jobs.ignore_soft_timeout.enqueue()
+    retried = jobs.hang_once.using(timeout=3).enqueue()
+    small, large = jobs.allocate.enqueue(10), jobs.allocate.enqueue(500)
+    start("--slots", "2", DURABLE_LEASE="30")
+
+    for result in (in_transaction, in_autocommit, in_coroutine, stubborn):
+        assert get_errors(result) == ["StepTimeout"]
+    assert get_writes(in_transaction) == get_writes(in_coroutine) == ["cleanup"]
+    assert get_writes(in_autocommit) == ["work", "cleanup"]
+    assert "query_for_a_minute" in in_transaction.errors[0].traceback
+    assert wait_for(retried).return_value == ["django_durable.exceptions.StepTimeout"]
+    assert (get_errors(small), get_errors(large)) == ([], ["StepOutOfMemory"])
+
+
+def test_a_task_has_its_context_and_ends_as_it_would_in_the_worker(start, jobs):
+    with translation.override("de"):
+        described = jobs.describe.enqueue()
+    plain, isolated = jobs.get_pid.enqueue(), jobs.get_pid.using(isolated=True).enqueue()
+    ended = {how: jobs.end.enqueue(how) for how in ("fail", "unstorable", "exit", "sleep", "snooze")}
+    worker = start("--slots", "2", DURABLE_LEASE="30")
+
+    pid, *context = wait_for(described).return_value
+    assert context == [described.id, 1, "de", True]
+    assert wait_for(plain).return_value == worker.pid != wait_for(isolated).return_value
+    assert get_errors(ended["fail"]) == ["Fail"]
+    assert get_errors(ended["unstorable"]) == ["TypeError"]
+    assert get_errors(ended["exit"]) == ["StepProcessDied"] * 2
+    assert get_errors(ended["sleep"]) == ["OutsideWorkflow"] * 2
+    assert "isolated=False" in ended["sleep"].errors[0].traceback
+    until(lambda: retrieve(ended["snooze"].id).status == "DELAYED")
+    assert retrieve(ended["snooze"].id).record.attempt == 0
+    signals = Probe.objects.filter(run_id="signals", pid=pid).order_by("id")
+    assert [probe.step for probe in signals] == ["started", "stopping"]
+
+
+def test_a_cancel_kills_the_task_its_programs_and_its_query(start, jobs):
+    result = jobs.hold_transaction.enqueue()
+    start("--slots", "1", DURABLE_LEASE="30")
+    until(count_sleeping_queries, 90)
+    probe = Probe.objects.get(run_id=result.id)
+
+    retrieve(result.id).cancel()
+    until(lambda: not (is_running(probe.pid) or is_running(probe.step) or count_sleeping_queries()))
+    assert (get_errors(result), get_writes(result)) == (["WorkflowCancelled"], [])
+    assert wait_for(jobs.get_pid.enqueue()).status == "SUCCESSFUL"

@@ -1,0 +1,92 @@
+"""The options of isolated tasks, and how tests run them. tests/lifecycle has the tests with a worker."""
+
+from __future__ import annotations
+
+import os
+from datetime import timedelta
+
+import pytest
+
+from django_durable import schedules
+from django_durable.exceptions import InvalidOption
+from django_durable.models import WorkflowStatus
+from django_durable.testing import drain, shift
+
+contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def configure(settings):
+    def configure(**options):
+        settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "OPTIONS": options}}
+
+    return configure
+
+
+@pytest.fixture
+def jobs(configure):
+    configure()
+    from tests.testapp import isolated_jobs
+
+    isolated_jobs.calls.clear()
+    return isolated_jobs
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"soft_timeout": 5}, "isolated=True"),
+        ({"max_memory": 500}, "isolated=True"),
+        ({"isolated": "yes"}, "True or False"),
+        ({"isolated": True, "timeout": 5, "soft_timeout": 5}, "shorter than its timeout"),
+        ({"isolated": True, "soft_timeout": "soon"}, "soft_timeout"),
+        ({"isolated": True, "max_memory": "1G"}, "megabytes"),
+        ({"isolated": True, "max_memory": 0}, "megabytes"),
+    ],
+)
+def test_bad_limits_are_rejected_in_the_decorator_and_in_the_settings(jobs, configure, options, message):
+    with pytest.raises(contract.InvalidTask, match=message):
+        jobs.task(**options)(jobs.get_pid.func)
+    configure(**options)
+    [problem] = contract.task_backends["default"].check()
+    assert (problem.id, message in problem.msg) == ("durable.E021", True)
+
+
+def test_an_isolated_task_has_no_deadline_and_is_kept_from_older_workers(jobs, configure):
+    configure(isolated=True, timeout=300, soft_timeout=270, max_memory=500)
+    tasks = jobs.get_pid, jobs.get_pid.using(timeout=60), jobs.get_pid.using(isolated=False)
+    runs = [WorkflowStatus.objects.get(pk=each.enqueue().id) for each in tasks]
+    stored = [(run.timeout, run.headers.get("min_format")) for run in runs]
+    assert stored == [(None, 3), (None, 3), (timedelta(seconds=300), None)]
+
+
+def test_a_schedule_keeps_an_isolated_task_from_older_workers_and_cannot_change_its_limits(jobs):
+    schedules.create("hourly", jobs.describe, cron="0 * * * *")
+    assert schedules.trigger("hourly").record.headers["min_format"] == 3
+    with pytest.raises(InvalidOption, match="decorator"):
+        schedules.create("quick", jobs.describe.using(timeout=5), cron="0 * * * *")
+
+
+def test_drain_runs_an_isolated_task_in_the_transaction_of_the_test(jobs):
+    result = jobs.describe.enqueue()
+    drain()
+    result.refresh()
+    assert (result.return_value[0], jobs.calls) == (os.getpid(), ["describe"])
+
+
+@pytest.mark.django_db(transaction=True)
+def test_tests_start_no_process_for_the_default_of_the_project(jobs, configure):
+    configure(isolated=True)
+    result = jobs.get_pid.enqueue()
+    drain()
+    assert jobs.get_pid.get_result(result.id).return_value == os.getpid()
+
+
+def test_a_task_that_has_recorded_steps_continues_after_the_project_turns_on_isolation(jobs, configure):
+    jobs.call_steps.enqueue()
+    drain()
+    configure(isolated=True)
+    shift(timedelta(hours=2))
+    drain()
+    assert jobs.calls == ["before", "after"]

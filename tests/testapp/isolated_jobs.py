@@ -1,0 +1,131 @@
+"""Isolated tasks, and receivers that record the start and stop of processes. Import it once TASKS is set."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import signal
+import subprocess
+import time
+from contextlib import nullcontext, suppress
+
+from django.db import connection, transaction
+from django.dispatch import receiver
+from django.utils import translation
+
+from django_durable import Fail, Snooze, sleep, step, step_context, workflow, workflow_id
+from django_durable.exceptions import SoftTimeout
+from django_durable.signals import process_started, process_stopping
+from django_durable.tasks import task
+from tests.testapp.models import Ledger, Probe
+
+calls = []
+RETRIED = {"max_attempts": 2, "backoff": lambda error, result: 0}
+
+
+@receiver(process_started)
+@receiver(process_stopping)
+def record_signal(isolated, **kwargs):
+    if isolated:
+        Probe.note("signals", "started" if kwargs["signal"] is process_started else "stopping")
+
+
+def write(text):
+    Ledger.objects.create(run_id=workflow_id(), step=text)
+
+
+def query_for_a_minute():
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_sleep(60)")
+
+
+@task(isolated=True, timeout=60, takes_context=True, schedulable=True)
+def describe(context):
+    calls.append("describe")
+    has_time = 0 < step_context().remaining() <= 60
+    return [os.getpid(), context.task_result.id, context.attempt, translation.get_language(), has_time]
+
+
+@task(isolated=True, timeout=60, soft_timeout=50)
+def clean_up(in_transaction):
+    """Get interrupted in a query, in code that swallows every Exception."""
+    try:
+        with suppress(Exception), transaction.atomic() if in_transaction else nullcontext():
+            write("work")
+            signal.setitimer(signal.ITIMER_REAL, 0.2)  # Bring the limit forward, now that the write is done.
+            query_for_a_minute()
+    except SoftTimeout:
+        write("cleanup")
+        raise
+
+
+@task(isolated=True, timeout=60, soft_timeout=0.1)
+async def clean_up_async():
+    try:
+        await asyncio.Event().wait()
+    finally:
+        await Ledger.objects.acreate(run_id=workflow_id(), step="cleanup")
+
+
+@task(isolated=True, timeout=0.3, soft_timeout=0.1)
+def ignore_soft_timeout():
+    while True:
+        with suppress(SoftTimeout):
+            time.sleep(60)
+
+
+@task(isolated=True, timeout=60, takes_context=True, **RETRIED)
+def hang_once(context):
+    if context.attempt == 1:
+        time.sleep(600)
+    return [error.exception_class_path for error in context.task_result.errors]
+
+
+@task(isolated=True, max_memory=400)
+def allocate(megabytes):
+    return len(bytearray(megabytes << 20))
+
+
+@task(isolated=True, **RETRIED)
+def end(how):
+    write(how)
+    if how == "fail":
+        raise Fail("on purpose")
+    if how == "snooze":
+        raise Snooze(3600)
+    if how == "sleep":
+        sleep(1)
+    if how == "exit":
+        os._exit(3)
+    return (each for each in "not JSON")
+
+
+@workflow
+def follow_up():
+    pass
+
+
+@task(isolated=True)
+def hold_transaction():
+    with transaction.atomic():
+        write("work")
+        follow_up.enqueue()
+        Probe.note(workflow_id(), str(subprocess.Popen(["sleep", "60"]).pid))
+        query_for_a_minute()
+
+
+@step
+def record(text):
+    calls.append(text)
+
+
+@task
+def call_steps():
+    record("before")
+    sleep(3600)
+    record("after")
+
+
+@task
+def get_pid():
+    return os.getpid()
