@@ -23,7 +23,7 @@ from django_durable.exceptions import (
 )
 from django_durable.models import Limit, Queue
 from django_durable.testing import drain
-from django_durable.workflows.calls import results as wait_for_result
+from django_durable.workflows.calls import results
 
 
 @workflow(name="messages.pack")
@@ -156,7 +156,7 @@ def test_an_error_about_a_huge_id_is_short():
 
 @pytest.mark.django_db(transaction=True)
 def test_a_result_that_no_worker_will_bring_says_so(caplog, monkeypatch):
-    monkeypatch.setattr(wait_for_result, "SILENT_FOR", 0.0)
+    monkeypatch.setattr(results, "SILENT_FOR", 0.0)
     with pytest.raises(TimeoutError):
         pack.enqueue(1).result(timeout=0.1)
     (record,) = [record for record in caplog.records if record.levelno == logging.WARNING]

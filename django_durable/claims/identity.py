@@ -9,7 +9,7 @@ from typing import Any
 from uuid import UUID
 
 from django_durable.conf import settings
-from django_durable.models import AppVersion
+from django_durable.models.executor import get_latest_version
 
 # A token must be unique, but need not be secret. uuid4() releases the GIL, which would make each claim wait
 # behind the threads of all slots.
@@ -37,10 +37,7 @@ class WorkerIdentity:
         version = settings().app_version
         if version is None:
             return cls(executor)
-        newest = (
-            AppVersion.objects.using(using).order_by("-promoted_at").values_list("name", flat=True).first()
-        )
-        return cls(executor, version, newest in (None, version))
+        return cls(executor, version, get_latest_version(using) in (None, version))
 
     @property
     def ready(self) -> dict[str, Any]:

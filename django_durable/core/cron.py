@@ -20,11 +20,11 @@ from zoneinfo import ZoneInfo
 from cronsim import CronSim, CronSimError
 
 from django_durable.core.durations import LONGEST_DURATION, in_words
+from django_durable.core.run import EPOCH
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 
 SECOND = timedelta(seconds=1)
-EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 SOME_DAY = datetime(2001, 1, 1)
 NICKNAMES = {
     "@hourly": "0 * * * *",

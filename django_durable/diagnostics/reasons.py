@@ -19,7 +19,8 @@ from django_durable.core.durations import in_words
 from django_durable.core.states import Status
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp, aware
-from django_durable.models import AppVersion, Executor, WorkflowStatus
+from django_durable.models import Executor, WorkflowStatus
+from django_durable.models.executor import get_latest_version
 from django_durable.payloads.errors import summary
 
 NAMED = 3  # the maximum number of versions that a message lists
@@ -153,8 +154,7 @@ class AbleWorkers:
         self.registered = {worker.pk: worker for worker in workers}
         self.with_lease = [worker for worker in workers if worker.lease_expires_at > worker.clock]
         self.alive = [worker for worker in self.with_lease if worker.is_worker]
-        newest = AppVersion.objects.using(using).order_by("-promoted_at").values_list("name", flat=True)
-        self.newest: str | None = newest.first()
+        self.newest = get_latest_version(using)
 
     def serving(self, queue: str) -> list[Executor]:
         return [worker for worker in self.alive if worker.serves(queue)]

@@ -118,12 +118,17 @@ class AppVersion(models.Model):
         return self.name
 
 
+def get_latest_version(using: str) -> str | None:
+    """Return the name of the most recently promoted version, if there is one."""
+    return AppVersion.objects.using(using).values_list("name", flat=True).first()
+
+
 def set_latest(name: str) -> None:
     """Make a version the latest, as after a rollback. Raise DoesNotExist if it is not registered."""
     versions = AppVersion.objects.using(routing.current())
     if not versions.filter(pk=name).update(promoted_at=ClockTimestamp()):
         known = ", ".join(map(repr, versions.values_list("pk", flat=True)[:10]))
         raise AppVersion.DoesNotExist(
-            f"no version {name!r} is registered (there is {known or 'none'}); "
-            "a worker registers its own at its start"
+            f"version {name!r} is not registered (registered: {known or 'none'}). "
+            "Workers register their version when they start."
         )

@@ -10,7 +10,7 @@ from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
-from django_durable.admin.runs import filters as chosen_runs
+from django_durable.admin.runs import filters as filters_module
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -85,7 +85,7 @@ class TestFewRunsOfAQueueOrWorkflow:
 
     @pytest.fixture(autouse=True)
     def _two_are_looked_through(self, monkeypatch):
-        monkeypatch.setattr(chosen_runs, "MOST_SCANNED", 2)
+        monkeypatch.setattr(filters_module, "MOST_SCANNED", 2)
 
     def rows(self, client, **filters):
         response = client.get(LIST, filters)

@@ -37,8 +37,7 @@ from django_durable import send, set_event, step, workflow
 from django_durable.core import durations
 from django_durable.core.cron import Cron
 from django_durable.exceptions import InvalidOption, PayloadUnreadable, ReferenceLost
-from django_durable.payloads import errors as recorded_exceptions
-from django_durable.payloads import serializer
+from django_durable.payloads import errors, serializer
 from django_durable.testing import drain
 from tests.fuzz import watch
 from tests.fuzz.inputs import TEXTS, Inputs, loaded_classes
@@ -52,7 +51,7 @@ def read_payload(text):
 
 
 def read_error(text):
-    assert all(type(part) is str for part in recorded_exceptions.summary(text))
+    assert all(type(part) is str for part in errors.summary(text))
     for in_body in (False, True):
         error = serializer.decode_error(text, in_body=in_body)
         assert isinstance(error, BaseException)

@@ -10,13 +10,13 @@ from itertools import pairwise
 import pytest
 
 from django_durable.core.validators import check_identifier
-from django_durable.runs import ids as module
+from django_durable.runs import ids
 from django_durable.runs.ids import uuid7, uuid7s
 
 
 @pytest.fixture(autouse=True)
 def own_counter(monkeypatch):
-    monkeypatch.setattr(module, "_highest", [0])
+    monkeypatch.setattr(ids, "_highest", [0])
 
 
 def test_an_id_is_a_uuid_of_version_7():
@@ -33,7 +33,7 @@ def test_an_id_holds_the_time_it_was_made():
 
 def test_an_id_holds_parts_of_its_millisecond(monkeypatch):
     monkeypatch.setattr(time, "time_ns", lambda: 10**18 + 500_000)
-    assert uuid.UUID(uuid7()).int >> 64 & 0xFFF == module.STEPS // 2
+    assert uuid.UUID(uuid7()).int >> 64 & 0xFFF == ids.STEPS // 2
 
 
 def test_ids_of_one_thread_increase():
@@ -51,7 +51,7 @@ def test_ids_increase_though_the_clock_stands_or_is_set_back(monkeypatch):
 
 def test_a_millisecond_is_carried_over_when_its_steps_are_used_up(monkeypatch):
     monkeypatch.setattr(time, "time_ns", lambda: 10**18)
-    made = [uuid7() for _ in range(module.STEPS + 2)]
+    made = [uuid7() for _ in range(ids.STEPS + 2)]
     assert made == sorted(made)
     assert {uuid.UUID(text).version for text in made} == {7}
     assert len({text[:13] for text in made}) == 2

@@ -11,7 +11,7 @@ import sys
 import warnings
 from typing import NamedTuple
 
-from django_durable.worker.services import base as background_loop
+from django_durable.worker.services import base
 from django_durable.worker.services.maintenance import Prune
 from django_durable.worker.services.monitors import ReportUnservedQueues
 from tests.simulation import model
@@ -41,7 +41,7 @@ class Simulator:
 
     def __init__(self, server: Server) -> None:
         self.server = server
-        self.runtime = Runtime((background_loop.cut, lambda connection: connection.network.cut([connection])))
+        self.runtime = Runtime((base.cut, lambda connection: connection.network.cut([connection])))
         for job in (Prune, ReportUnservedQueues):  # they take time, and change nothing in so short a life
             job.tick = lambda self: math.inf
         model.prepare(server.control)

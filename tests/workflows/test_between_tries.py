@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from django_durable import Status, step, workflow
-from django_durable.runs import commands as cancels
+from django_durable.runs import commands
 from tests.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db
@@ -18,7 +18,7 @@ def tries():
 
 def cancel(run):
     """From outside of the body that may be running."""
-    cancels.cancel([run.id], using="default")
+    commands.cancel([run.id], using="default")
 
 
 @pytest.mark.parametrize("atomic", [False, True])

@@ -9,7 +9,7 @@ import pytest
 
 from django_durable import Status, arecv, control, send, step, workflow
 from django_durable.models import Message, StepOutput
-from django_durable.workflows.runtime import tasks as async_tasks
+from django_durable.workflows.runtime import tasks as tasks_module
 from django_durable.workflows.runtime.context import GIVEN_UP, enclosing_workflow
 from tests.testapp.models import Ledger
 from tests.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all
@@ -102,7 +102,7 @@ def test_a_replay_gives_up_the_same_call_as_the_first_execution(die_once, mean, 
 
 
 def test_a_cancelled_call_is_made_if_the_replay_does_not_cancel_it_again(die_once, monkeypatch):
-    monkeypatch.setattr(async_tasks, "MARGIN", 0.01)
+    monkeypatch.setattr(tasks_module, "MARGIN", 0.01)
     is_hasty = [True, False]
 
     @workflow
@@ -158,7 +158,9 @@ def test_a_message_that_arrives_after_a_recv_was_cancelled_goes_to_the_next_recv
 
 
 def test_a_retry_of_the_run_repeats_the_call_whose_timeout_failed_it(drain, monkeypatch):
-    monkeypatch.setattr(async_tasks, "MARGIN", 3600.0)  # a call that still counted as given up would time out
+    monkeypatch.setattr(
+        tasks_module, "MARGIN", 3600.0
+    )  # a call that still counted as given up would time out
 
     @workflow(max_attempts=2)
     async def hasty():

@@ -11,7 +11,7 @@ import pytest
 from django_durable import Status, arecv, asleep, retrieve, send, step, workflow
 from django_durable.testing import drain as drain_all
 from django_durable.testing import shift
-from django_durable.workflows.runtime import tasks as suspend_branches
+from django_durable.workflows.runtime import tasks as tasks_module
 from django_durable.workflows.runtime.tasks import ignore_control_flow
 
 pytestmark = pytest.mark.django_db
@@ -77,7 +77,7 @@ def test_a_body_that_suspends_with_open_tasks_logs_no_asyncio_error(complaints, 
 
 
 def test_the_run_suspends_as_soon_as_its_last_branch_has_to_wait(monkeypatch):
-    monkeypatch.setattr(suspend_branches, "LINGER", 1000.0)  # of each that waits while another may go on
+    monkeypatch.setattr(tasks_module, "LINGER", 1000.0)  # of each that waits while another may go on
 
     @workflow
     async def waits():
