@@ -43,17 +43,17 @@ class BackgroundWorker:
 
     def start(self) -> None:
         """Start the worker, unless it is already running, and return immediately."""
-        from django_durable.worker.worker import Worker, refuse_gevent  # This imports the models.
+        from django_durable.worker.worker import Worker, check_gevent  # This imports the models.
 
         if self._thread is not None and self._thread.is_alive():
             return
-        refuse_gevent()
+        check_gevent()
         self._requests = StopRequests()
-        supervisor = Worker(self.options, self._requests)
+        worker = Worker(self.options, self._requests)
 
         def work() -> None:
             try:
-                supervisor.run()
+                worker.run()
             finally:
                 connections.close_all()
 

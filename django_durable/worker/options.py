@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import argparse
 import os
-from argparse import ArgumentParser
+from argparse import SUPPRESS, ArgumentError, ArgumentParser, ArgumentTypeError, BooleanOptionalAction
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass, fields, replace
 from datetime import timedelta
+from functools import partial
 from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
@@ -22,238 +22,15 @@ from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 
 ASYNC_SLOTS = 1000
-
-HANDED_ON = {
-    "queues": "--queue",
-    "exclude": "--exclude",
-    "slots": "--slots",
-    "async_slots": "--async-slots",
-    "max_tasks": "--max-tasks",
-    "max_memory": "--max-memory",
-    "poll_interval": "--poll-interval",
-    "shutdown_timeout": "--shutdown-timeout",
-    "database": "--database",
-    "format": "--format",
-    "verbosity": "--verbosity",
-    "settings": "--settings",
-    "pythonpath": "--pythonpath",
-}
 # The upper bound for numeric options. A timeout of ten times as many seconds overflows in `threading`.
 LARGEST_NUMBER = 10**9
-FLAGS = {
-    "burst": "--burst",
-    "no_listen": "--no-listen",
-    "no_maintenance": "--no-maintenance",
-    "no_scheduler": "--no-scheduler",
-    "reload": "--reload",
-}
 # These options affect the whole process, so a worker on a thread can't use them.
 COMMAND_ONLY = {"child", "format", "metrics_port", "processes", "reload"}
 
 
-def cores() -> list[int]:
-    """Return the CPU cores that this process may use, or an empty list if the OS doesn't report them."""
-    return sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
-
-
-def pin_to_core(number: int) -> None:
-    """Pin this thread, and the threads and processes that it starts, to its `number`-th core."""
-    own = cores()
-    os.sched_setaffinity(0, {own[number % len(own)]})
-
-
-def add_arguments(parser: ArgumentParser) -> None:
-    _add_work(parser.add_argument_group("what to run").add_argument)
-    _add_stopping(parser.add_argument_group("when to stop").add_argument)
-    _add_operation(parser.add_argument_group("operation").add_argument)
-
-
-def _add_work(add: Callable[..., object]) -> None:
-    names = {"action": "append", "type": _named("queue name"), "default": [], "metavar": "NAME"}
-    add("--queue", dest="queues", help="only this queue; repeatable", **names)
-    add("--exclude", help="not this queue; repeatable", **names)
-    add("--database", metavar="ALIAS", help="the database whose queues to serve")
-    add("--slots", type=_from(1, int), default=10, help="sync runs at a time in one process (10)")
-    add("--async-slots", type=_from(1, int), default=1000, help="async runs at a time in one process (1000)")
-    add("--processes", type=_from(1, int), default=1, help="worker processes under this one (1)")
-    add("--no-maintenance", action="store_true", help="leave recovery, deadlines and schedules to others")
-    add("--no-scheduler", action="store_true", help="leave schedules to other workers")
-
-
-def _add_stopping(add: Callable[..., object]) -> None:
-    add("--burst", action="store_true", help="exit when no run is ready or running; delayed runs stay")
-    add("--max-tasks", type=_from(1, int), metavar="N", help="exit after claiming this many runs")
-    add("--max-memory", type=_megabytes, metavar="MB", help="exit when the process uses more than this")
-    add(
-        "--shutdown-timeout",
-        type=_from(0, _seconds),
-        default=25.0,
-        metavar="S",
-        help="how long runs may go on at shutdown, such as 2m (25 seconds)",
-    )
-    add(
-        "--reload",
-        action=argparse.BooleanOptionalAction,
-        help="restart when the code changes (default with DEBUG, except with --burst)",
-    )
-
-
-def _add_operation(add: Callable[..., object]) -> None:
-    add("--poll-interval", type=_from(0.01, _seconds), metavar="S", help="seconds between polls")
-    add("--no-listen", action="store_true", help="do not listen for notices, as behind a transaction pooler")
-    add("--worker-id", type=_named("worker id"), metavar="ID", help="the worker's name (the host name)")
-    add("--core", type=_core, metavar="N", help="pin to CPU core N, from 0; each further process to the next")
-    add("--metrics-port", type=_from(1, int), metavar="N", help="serve Prometheus metrics on this port")
-    add("--heartbeat-file", type=_writable, metavar="PATH", help="touched while all processes are healthy")
-    add("--format", choices=("text", "json"), help="write log lines in this format, overriding LOGGING")
-    add("--child", action="store_true", help=argparse.SUPPRESS)
-
-
-def worker_options(given: Mapping[str, Any]) -> WorkerOptions:
-    """Build the options from parsed arguments, with defaults from the settings. Invalid settings raise."""
-    own = settings()
-    using = given["database"] or database_of_queues(given["queues"])
-    options = WorkerOptions(
-        using=using,
-        queues=tuple(dict.fromkeys(given["queues"])),
-        exclude=tuple(given["exclude"]),
-        slots=given["slots"],
-        async_slots=given["async_slots"],
-        poll_interval=given["poll_interval"] or own.poll_interval,
-        shutdown_timeout=given["shutdown_timeout"],
-        burst=given["burst"],
-        max_tasks=given["max_tasks"],
-        max_memory=given["max_memory"],
-        listens=own.notify and not given["no_listen"],
-        maintains=not given["no_maintenance"],
-        schedules=not given["no_scheduler"],
-        worker_id=given["worker_id"] or "",
-        heartbeat_file=given["heartbeat_file"],
-        core=given["core"],
-    )
-    if options.serves_nothing:
-        names = ", ".join(options.queues)
-        raise ImproperlyConfigured(f"--exclude removes every queue that --queue names: {names}")
-    return options
-
-
-def parse_keywords(keywords: Mapping[str, Any]) -> WorkerOptions:
-    """Build the options from keywords named after the command's options, with the same validation."""
-    parser = ArgumentParser(exit_on_error=False)
-    add_arguments(parser)
-    known = {"queue", *vars(parser.parse_args([]))} - COMMAND_ONLY
-    arguments = []
-    for name, value in keywords.items():
-        if name in COMMAND_ONLY:
-            raise TypeError(f"The option {name!r} needs a worker in its own process: use run_queues.")
-        if name not in known:
-            raise TypeError(f"A worker has no option {name!r}{did_you_mean(closest(name, known))}")
-        option = HANDED_ON.get(name, f"--{name.replace('_', '-')}")
-        if name in FLAGS:
-            arguments += [option] if value else []
-        else:
-            arguments += [f"{option}={each}" for each in _as_list(value)]
-    try:
-        return worker_options(vars(parser.parse_args(arguments)))
-    except argparse.ArgumentError as error:
-        raise InvalidOption(f"Invalid worker option: {error}") from None
-
-
-def _as_list(value: object) -> list[object]:
-    if value is None or value == "":
-        return []
-    if isinstance(value, timedelta):
-        return [value.total_seconds()]
-    return list(value) if isinstance(value, Iterable) and not isinstance(value, str) else [value]
-
-
-def database_of_queues(queues: Iterable[str]) -> str:
-    """Return the database alias for these queues. Raise ImproperlyConfigured if they span several."""
-    databases = {queue: routing.for_enqueue(queue) for queue in queues}
-    if len(set(databases.values())) > 1:
-        places = ", ".join(f"{queue!r} is in {alias!r}" for queue, alias in databases.items())
-        raise ImproperlyConfigured(f"A worker serves one database, but {places}. Start a worker for each.")
-    return next(iter(databases.values()), routing.current())
-
-
-def child_arguments(given: Mapping[str, Any], number: int) -> list[str]:
-    """Return the arguments for child process `number`."""
-    said = ["--child"]
-    for name, option in HANDED_ON.items():
-        value = given.get(name)
-        for item in value if isinstance(value, list) else [value]:
-            said += [] if item is None else [f"{option}={item}"]
-    said += [flag for name, flag in FLAGS.items() if given[name]]
-    for name, option in (("core", "--core"), ("metrics_port", "--metrics-port")):
-        if given[name] is not None:
-            said.append(f"{option}={given[name] + number - 1}")
-    if given["heartbeat_file"]:
-        said.append(f"--heartbeat-file={heartbeat_of(given['heartbeat_file'], number)}")
-    if given["worker_id"]:
-        said.append(f"--worker-id={given['worker_id']}-{number}")
-    return said
-
-
-def heartbeat_of(file: Path, number: int) -> Path:
-    """Return the heartbeat file of child process `number`."""
-    return file.with_name(f"{file.name}.{number}")
-
-
-def _core(text: str) -> int:
-    if not cores():
-        raise argparse.ArgumentTypeError("this system does not support CPU pinning")
-    return int(_from(0, int)(text))
-
-
-def _megabytes(text: str) -> int:
-    if find_spec("resource") is None:
-        raise argparse.ArgumentTypeError("this system cannot measure memory; use --max-tasks instead")
-    return int(_from(1, int)(text))
-
-
-def _writable(text: str) -> Path:
-    path = Path(text)
-    is_writable = os.access(path if path.exists() else path.parent, os.W_OK)
-    if path.is_dir() or not path.parent.is_dir() or not is_writable:
-        raise argparse.ArgumentTypeError(f"no file can be written at {quoted(text)}")
-    return path
-
-
-def _named(kind: str) -> Callable[[str], str]:
-    def name(text: str) -> str:
-        try:
-            return check_identifier(kind, text)
-        except InvalidIdentifier as error:
-            raise argparse.ArgumentTypeError(str(error)) from error
-
-    return name
-
-
-def _seconds(text: str) -> float:
-    """Parse a number of seconds, or a duration such as "2m"."""
-    try:
-        return float(text)
-    except ValueError:
-        return read(text).total_seconds()
-
-
-def _from(least: float, kind: Callable[[str], float]) -> Any:
-    def number(text: str) -> float:
-        value = kind(text)
-        if not least <= value < float("inf"):
-            bounds = f"at least {least:g}" if value < least else f"at least {least:g}, and finite"
-            raise argparse.ArgumentTypeError(f"it has to be {bounds}; it is {quoted(text)}")
-        if value > LARGEST_NUMBER:
-            raise argparse.ArgumentTypeError(f"it has to be at most {LARGEST_NUMBER}; it is {quoted(text)}")
-        return value
-
-    number.__name__ = "whole number" if kind is int else "number"
-    return number
-
-
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WorkerOptions:
-    """The options of a worker.
+    """The options of a worker, and their defaults.
 
     Durations are in seconds and `max_memory` is in megabytes. If `queues` is empty, all queues are served.
     """
@@ -275,7 +52,190 @@ class WorkerOptions:
     heartbeat_file: Path | None = None
     core: int | None = None
 
-    @property
-    def serves_nothing(self) -> bool:
-        """Whether every selected queue is also excluded."""
-        return bool(self.queues) and set(self.queues) <= set(self.exclude)
+
+def get_cores() -> list[int]:
+    """Return the CPU cores that this process may use, or an empty list if the OS doesn't report them."""
+    return sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
+
+
+def pin_to_core(number: int) -> None:
+    """Pin this thread, and the threads and processes that it starts, to its `number`-th core."""
+    cores = get_cores()
+    os.sched_setaffinity(0, {cores[number % len(cores)]})
+
+
+def _parse_number(text: str, minimum: float = 1, convert: Callable[[str], float] = int) -> float:
+    try:
+        value = convert(text)
+    except ValueError:
+        kind = "an integer" if convert is int else "a number of seconds or a duration such as 2m"
+        raise ArgumentTypeError(f"expected {kind}, got {quoted(text)}") from None
+    if not minimum <= value <= LARGEST_NUMBER:
+        bound = f"at most {LARGEST_NUMBER}" if value > LARGEST_NUMBER else f"at least {minimum:g}"
+        raise ArgumentTypeError(f"must be {bound}, got {quoted(text)}")
+    return value
+
+
+def _parse_seconds(text: str) -> float:
+    try:
+        return float(text)
+    except ValueError:
+        return read(text).total_seconds()
+
+
+def _parse_core(text: str) -> float:
+    if not get_cores():
+        raise ArgumentTypeError("this system does not support CPU pinning")
+    return _parse_number(text, 0)
+
+
+def _parse_megabytes(text: str) -> float:
+    if find_spec("resource") is None:
+        raise ArgumentTypeError("this system cannot measure memory; use --max-tasks instead")
+    return _parse_number(text)
+
+
+def _parse_path(text: str) -> Path:
+    path = Path(text)
+    is_writable = os.access(path if path.exists() else path.parent, os.W_OK)
+    if path.is_dir() or not path.parent.is_dir() or not is_writable:
+        raise ArgumentTypeError(f"cannot write to {quoted(text)}")
+    return path
+
+
+def _parse_name(text: str, kind: str = "queue name") -> str:
+    try:
+        return check_identifier(kind, text)
+    except InvalidIdentifier as error:
+        raise ArgumentTypeError(str(error)) from error
+
+
+FLAG = {"action": "store_true"}
+COUNT = {"type": _parse_number, "metavar": "N"}
+QUEUE = {"action": "append", "type": _parse_name, "default": [], "metavar": "NAME"}
+TIMEOUT = {"type": partial(_parse_number, minimum=0, convert=_parse_seconds), "metavar": "S"}
+INTERVAL = {"type": partial(_parse_number, minimum=0.01, convert=_parse_seconds), "metavar": "S"}
+WORKER_ID = {"type": partial(_parse_name, kind="worker id"), "metavar": "ID"}
+CORE = {"type": _parse_core, "metavar": "N"}
+MEGABYTES = {"type": _parse_megabytes, "metavar": "MB"}
+PATH = {"type": _parse_path, "metavar": "PATH"}
+
+# The options of run_queues by group, each with its help text and its arguments for add_argument().
+GROUPS: dict[str, dict[str, tuple[str, Mapping[str, Any]]]] = {
+    "what to run": {
+        "queues": ("Serve only this queue. Can be repeated.", QUEUE),
+        "exclude": ("Do not serve this queue. Can be repeated.", QUEUE),
+        "database": ("The database whose queues to serve.", {"metavar": "ALIAS"}),
+        "slots": ("How many sync runs each process executes at once (default: %(default)s).", COUNT),
+        "async_slots": ("How many async runs each process executes at once (default: %(default)s).", COUNT),
+        "processes": ("How many worker processes to start (default: 1).", COUNT | {"default": 1}),
+        "no_maintenance": ("Leave recovery, deadlines and schedules to other workers.", FLAG),
+        "no_scheduler": ("Leave schedules to other workers.", FLAG),
+    },
+    "when to stop": {
+        "burst": ("Exit when no run is ready or running. Delayed runs are left.", FLAG),
+        "max_tasks": ("Exit after claiming this many runs.", COUNT),
+        "max_memory": ("Exit when the process uses more than this much memory.", MEGABYTES),
+        "shutdown_timeout": ("How long to wait for runs when stopping (default: %(default)gs).", TIMEOUT),
+        "reload": (
+            "Restart when the code changes. This is the default with DEBUG, except with --burst.",
+            {"action": BooleanOptionalAction},
+        ),
+    },
+    "operation": {
+        "poll_interval": ("Seconds between polls.", INTERVAL | {"default": None}),
+        "no_listen": ("Do not listen for notifications, for use behind a transaction pooler.", FLAG),
+        "worker_id": ("The worker's name (default: the host name).", WORKER_ID | {"default": None}),
+        "core": ("Pin to CPU core N, from 0. Further processes take the next cores.", CORE),
+        "metrics_port": ("Serve Prometheus metrics on this port.", COUNT),
+        "heartbeat_file": ("Touch this file while all processes are healthy.", PATH),
+        "format": ("Write the log in this format, overriding LOGGING.", {"choices": ("text", "json")}),
+        "child": (SUPPRESS, FLAG),
+    },
+}
+OPTIONS = {name: arguments for group in GROUPS.values() for name, (_, arguments) in group.items()}
+
+
+def add_arguments(parser: ArgumentParser) -> None:
+    defaults = asdict(WorkerOptions(using=""))
+    for title, options in GROUPS.items():
+        group = parser.add_argument_group(title)
+        for name, (text, arguments) in options.items():
+            default = {"default": defaults[name]} if name in defaults else {}
+            group.add_argument(_get_flag(name), dest=name, help=text, **{**default, **arguments})
+
+
+def build_options(given: Mapping[str, Any]) -> WorkerOptions:
+    """Build the options from parsed arguments, with defaults from the settings. Invalid settings raise."""
+    queues, exclude = tuple(dict.fromkeys(given["queues"])), tuple(given["exclude"])
+    if queues and set(queues) <= set(exclude):
+        raise ImproperlyConfigured(f"--exclude removes every queue that --queue names: {', '.join(queues)}")
+    values = {field.name: given[field.name] for field in fields(WorkerOptions) if field.name in OPTIONS}
+    return replace(
+        WorkerOptions(using=given["database"] or _find_database(queues), **values),
+        queues=queues,
+        exclude=exclude,
+        poll_interval=given["poll_interval"] or settings().poll_interval,
+        listens=settings().notify and not given["no_listen"],
+        maintains=not given["no_maintenance"],
+        schedules=not given["no_scheduler"],
+        worker_id=given["worker_id"] or "",
+    )
+
+
+def parse_keywords(keywords: Mapping[str, Any]) -> WorkerOptions:
+    """Build the options from keywords named after the command's options, with the same validation."""
+    known = {"queue", *OPTIONS} - COMMAND_ONLY
+    for name in keywords:
+        if name in COMMAND_ONLY:
+            raise TypeError(f"The option {name!r} needs a worker in its own process: use run_queues.")
+        if name not in known:
+            raise TypeError(f"A worker has no option {name!r}{did_you_mean(closest(name, known))}")
+    parser = ArgumentParser(exit_on_error=False)
+    add_arguments(parser)
+    try:
+        return build_options(vars(parser.parse_args(_format_arguments(keywords))))
+    except ArgumentError as error:
+        raise InvalidOption(f"Invalid worker option: {error}") from None
+
+
+def build_child_arguments(given: Mapping[str, Any], number: int) -> list[str]:
+    """Return the arguments for child process `number`, counting from 1."""
+    values = {name: given.get(name) for name in (*OPTIONS, "verbosity", "settings", "pythonpath")}
+    for name in ("core", "metrics_port"):
+        values[name] = None if given[name] is None else given[name] + number - 1
+    values["heartbeat_file"] = given["heartbeat_file"] and get_child_file(given["heartbeat_file"], number)
+    values["worker_id"] = given["worker_id"] and f"{given['worker_id']}-{number}"
+    return ["--child", *_format_arguments(values | {"processes": None})]
+
+
+def get_child_file(file: Path, number: int) -> Path:
+    """Return the heartbeat file of child process `number`."""
+    return file.with_name(f"{file.name}.{number}")
+
+
+def _get_flag(name: str) -> str:
+    return "--queue" if name == "queues" else f"--{name.replace('_', '-')}"
+
+
+def _format_arguments(values: Mapping[str, Any]) -> list[str]:
+    """Turn the values of options into command-line arguments."""
+    arguments = []
+    for name, given in values.items():
+        value = given.total_seconds() if isinstance(given, timedelta) else given
+        if OPTIONS.get(name) is FLAG or name == "reload":
+            arguments += [_get_flag(name)] if value else []
+        elif isinstance(value, Iterable) and not isinstance(value, str):
+            arguments += [f"{_get_flag(name)}={each}" for each in value]
+        elif value not in (None, ""):
+            arguments.append(f"{_get_flag(name)}={value}")
+    return arguments
+
+
+def _find_database(queues: Iterable[str]) -> str:
+    """Return the database alias for these queues. Raise ImproperlyConfigured if they span several."""
+    databases = {queue: routing.for_enqueue(queue) for queue in queues}
+    if len(set(databases.values())) > 1:
+        places = ", ".join(f"{queue!r} is in {alias!r}" for queue, alias in databases.items())
+        raise ImproperlyConfigured(f"A worker serves one database, but {places}. Start a worker for each.")
+    return next(iter(databases.values()), routing.current())

@@ -131,7 +131,7 @@ def log_stacks() -> None:
     for ident, frame in sys._current_frames().items():
         name = names.get(ident, str(ident))
         stack = "".join(traceback.format_stack(frame))
-        logger.warning("thread %s:\n%s", name, stack, extra={"event": "stack", "thread_name": name})
+        logger.warning("Thread %s:\n%s", name, stack, extra={"event": "stack", "thread_name": name})
 
 
 class ExitStatus(NamedTuple):

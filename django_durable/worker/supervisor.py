@@ -12,23 +12,24 @@ import time
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
-from subprocess import Popen
 
 from django.apps import apps
 from django.utils.autoreload import StatReloader
 
-from django_durable.worker.options import heartbeat_of
+from django_durable.core.retry import Backoff
+from django_durable.worker.options import get_child_file
 from django_durable.worker.signals import StopRequests, log_stacks
 
 INTERVAL = 1.0  # seconds between polls
 INSTALLED = "site-packages"
 
-WATCH = 0.2
+CHECK_INTERVAL = 0.2
 GRACE = 10.0  # seconds to wait for workers beyond their shutdown timeout
 HEALTHY = 10.0  # seconds after which a crash no longer counts as a failed start
-LONGEST_PAUSE = 30.0
+BACKOFF = Backoff(1.0, 30.0)  # after the second failed start in a row
 BURST_TRIES = 3  # failed starts after which a burst gives up on a child
 FAILED = 1  # exit code of a process that ended with an error
+STOP, FORCE = b".", b"!"  # the requests that a parent writes to the standard input of its children
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -85,7 +86,7 @@ def watch_late_imports(requests: StopRequests) -> None:
 
 
 def log_change(path: Path) -> None:
-    logger.info("%s changed: draining, to start again", path, extra={"event": "reload"})
+    logger.info("%s changed; restarting the worker", path, extra={"event": "reload"})
 
 
 class ChildProcess:
@@ -110,6 +111,12 @@ class ChildProcess:
     def is_reaped(self) -> bool:
         return self.process is None
 
+    def send(self, request: bytes) -> None:
+        """Send STOP or FORCE. Do nothing if the process has exited."""
+        if self.process is not None and self.process.stdin is not None:
+            with suppress(OSError):
+                os.write(self.process.stdin.fileno(), request)
+
     def reap(self) -> int:
         """Reap the process, schedule its restart, and return its exit code (negative for a signal)."""
         assert self.process is not None
@@ -119,8 +126,7 @@ class ChildProcess:
         self.process = None
         lived = time.monotonic() - self._began
         self.deaths = 0 if code == 0 or lived > HEALTHY else self.deaths + 1
-        pause = min(2.0 ** min(self.deaths - 2, 16), LONGEST_PAUSE) if self.deaths > 1 else 0.0
-        self.starts_at = time.monotonic() + pause
+        self.starts_at = time.monotonic() + BACKOFF.delay(self.deaths - 1)
         return code
 
 
@@ -156,21 +162,18 @@ class ProcessSupervisor:
 
     def run(self) -> int:
         """Supervise the children until they are done or stopped, and return the exit code."""
-        logger.info(
-            "worker processes: %d",
-            len(self.children),
-            extra={"event": "start", "processes": len(self.children)},
-        )
+        count = len(self.children)
+        logger.info("Starting worker processes: %d", count, extra={"event": "start", "processes": count})
         while not self.requests.wants_stop and self.children:
-            self._fill()
-            self.requests.wakeup.wait(WATCH)
+            self._start_children()
+            self.requests.wakeup.wait(CHECK_INTERVAL)
             self._watch()
-            self._start_changed_code()
+            self._restart_if_code_changed()
             self._beat()
         self._stop()
         return self.requests.exit_code or (FAILED if self._has_failed else 0)
 
-    def _fill(self) -> None:
+    def _start_children(self) -> None:
         for child in self.children:
             if child.is_reaped and time.monotonic() >= child.starts_at and not self.requests.wants_stop:
                 child.spawn()
@@ -187,17 +190,17 @@ class ProcessSupervisor:
             elif self.burst and (code == FAILED or child.deaths >= BURST_TRIES):
                 self.children.remove(child)
                 self._has_failed = True
-                _log_exit(pid, code, "nothing")
+                _log_exit(pid, code, "not replacing it")
             elif not self.requests.wants_stop:
                 waits = self.changes is not None and code == FAILED
                 child.starts_at = math.inf if waits else child.starts_at
-                _log_exit(pid, code, "when the code changes, another" if waits else "another")
+                _log_exit(pid, code, "waiting for a code change" if waits else "replacing it")
 
-    def _start_changed_code(self) -> None:
+    def _restart_if_code_changed(self) -> None:
         path = None if self.changes is None else self.changes.next()
         if path is not None:
             log_change(path)
-            self._pull(STOP)
+            self._send(STOP)
             for child in self.children:
                 child.starts_at = 0.0
 
@@ -205,47 +208,42 @@ class ProcessSupervisor:
         """Set the time of the shared heartbeat file to the oldest heartbeat of the children."""
         if self.heartbeat_file is None or not self.children:
             return
-        own = [heartbeat_of(self.heartbeat_file, self._numbers[child]) for child in self.children]
+        own = [get_child_file(self.heartbeat_file, self._numbers[child]) for child in self.children]
         with suppress(OSError):  # A child may not have started yet.
             oldest = min(file.stat().st_mtime for file in own)
             self.heartbeat_file.touch()
             os.utime(self.heartbeat_file, (oldest, oldest))
 
     def _stop(self) -> None:
-        self._pull(STOP)
+        self._send(STOP)
         until = time.monotonic() + self.shutdown_timeout + GRACE
         is_forced = False
         while any(child.is_running for child in self.children) and time.monotonic() < until:
             if self.requests.wants_force and not is_forced:
                 is_forced = True
                 until = min(until, time.monotonic() + GRACE)
-                self._pull(FORCE)
-            self.requests.wakeup.wait(WATCH)
+                self._send(FORCE)
+            self.requests.wakeup.wait(CHECK_INTERVAL)
         for child in self.children:
             if child.is_running and child.process:
                 logger.error(
-                    "worker %d did not stop in time; killing it", child.process.pid, extra={"event": "kill"}
+                    "Worker %d did not stop in time; killing it", child.process.pid, extra={"event": "kill"}
                 )
                 child.process.kill()
             if not child.is_reaped:
                 child.reap()
 
-    def _pull(self, word: bytes) -> None:
+    def _send(self, request: bytes) -> None:
         for child in self.children:
-            if child.process is not None:
-                pull(child.process, word)
+            child.send(request)
 
 
-def _log_exit(pid: int, code: int, successor: str) -> None:
+def _log_exit(pid: int, code: int, action: str) -> None:
     extra = {"event": "child_ended", "pid": pid, "exit_code": code}
     if code == 0:
-        logger.info("worker %d exited normally; %s replaces it", pid, successor, extra=extra)
+        logger.info("Worker %d exited normally; %s", pid, action, extra=extra)
     else:
-        logger.error("worker %d died (%d); %s replaces it", pid, code, successor, extra=extra)
-
-
-STOP = b"."
-FORCE = b"!"
+        logger.error("Worker %d died with exit code %d; %s", pid, code, action, extra=extra)
 
 
 def detach_stdin() -> int:
@@ -256,32 +254,30 @@ def detach_stdin() -> int:
     return pipe
 
 
-def watch_parent(requests: StopRequests, descriptor: int) -> None:
-    """Start a thread that reads the parent's stop requests from this file descriptor."""
-    threading.Thread(
-        target=_follow, args=(requests, descriptor), name="durable-parent-watch", daemon=True
-    ).start()
+def watch_parent(requests: StopRequests, pipe: int) -> None:
+    """Start a thread that reads the parent's requests, and stops this worker if the parent dies."""
+
+    def watch() -> None:
+        with suppress(OSError):
+            while request := os.read(pipe, 1):
+                requests.force() if request == FORCE else requests.stop()
+        requests.stop()
+
+    threading.Thread(target=watch, name="durable-parent-watch", daemon=True).start()
 
 
-def pull(child: Popen[bytes], word: bytes) -> None:
-    """Send STOP or FORCE to a child. Do nothing if the child has exited."""
-    with suppress(OSError, ValueError):
-        os.write(child.stdin.fileno(), word) if child.stdin else None
-
-
-def _follow(requests: StopRequests, descriptor: int) -> None:
-    with suppress(OSError):
-        while word := os.read(descriptor, 1):
-            requests.force() if word == FORCE else requests.stop()
-    requests.stop()
-
-
-def start_again(command: str, options: Sequence[str]) -> list[str]:
+def build_command(command: str, options: Sequence[str]) -> list[str]:
     """Build the command line of a child: manage.py if this process used it, else `python -m`."""
-    return [sys.executable, *subprocess._args_from_interpreter_flags(), *_launcher(), command, *options]  # type: ignore[attr-defined]
+    return [
+        sys.executable,
+        *subprocess._args_from_interpreter_flags(),
+        *_find_entry_point(),
+        command,
+        *options,
+    ]  # type: ignore[attr-defined]
 
 
-def _launcher() -> list[str]:
+def _find_entry_point() -> list[str]:
     main = sys.modules["__main__"]
     spec = getattr(main, "__spec__", None)
     if spec is not None and spec.name.endswith("__main__"):

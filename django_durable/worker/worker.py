@@ -26,11 +26,10 @@ from django_durable.database import routing
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import record_disruption
 from django_durable.maintenance.retention import Pruner
-from django_durable.worker.budget import connections_needed
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.pool.suspects import Suspects
-from django_durable.worker.services.base import LONGEST_PAUSE, Job, JobThread, OutageLog
+from django_durable.worker.services.base import Job, JobThread, OutageLog
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.listener import CapacityNotices, Listener
 from django_durable.worker.services.maintenance import (
@@ -51,15 +50,20 @@ from django_durable.worker.services.poller import AdoptStrayRuns, Poller, WriteA
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import Releaser, ResultWriter
 from django_durable.worker.signals import ExitStatus, StopRequests, fork_signals, log_stacks
+from django_durable.worker.startup import count_connections
 from django_durable.worker.wakeups import Wakeup
 
 WAIT_FOR_MAINTENANCE = 5.0  # seconds that claims wait for the first maintenance pass
 PAUSES_PER_LEASE = 6
 
 MEGABYTE = 1024 * 1024
-RECYCLED = {"event": "recycled"}
+DRAINING = "Stopping: %d runs have %g s to finish. Send another signal (Ctrl-C) to release them now."
+RARE_POLLS = (
+    "The poll interval of this worker (%g s) is not below DURABLE['LEASE'] (%g s), so recovered runs may "
+    "wait longer than a lease for the next poll."
+)
 
-WATCH = 1.0  # seconds between checks of the threads
+CHECK_INTERVAL = 1.0  # seconds between checks of the threads
 QUICK_CHECK_INTERVAL = 0.02  # seconds between checks in burst mode and while draining
 GRACE = 5.0  # seconds for writing results and releasing runs after the drain
 GRACE_WHEN_FORCED = 2.0  # replaces GRACE after a second signal
@@ -117,7 +121,7 @@ class WorkerThreads:
         self.watchdog = Watchdog(
             self.job_threads,
             settings.lease,
-            on_cut=self.failover.note_cut,
+            on_cut=self.failover.record_cut,
             on_heartbeat_waiting=self.heartbeat.touch_file,
         )
         self._opens_at = 0.0
@@ -180,6 +184,8 @@ class WorkerThreads:
             app_version=self.settings.app_version,
             queues=self.options.queues,
             excluded_queues=self.options.exclude,
+            slots=self.options.slots,
+            async_slots=self.options.async_slots,
         )
         return Heartbeat(
             registration,
@@ -210,7 +216,7 @@ class WorkerThreads:
                 self.ownership,
                 self.failover,
                 ReportBlockedLoop(self.slots.event_loop),
-                longest_pause=min(LONGEST_PAUSE, self.settings.lease / PAUSES_PER_LEASE),
+                longest_pause=self.settings.lease / PAUSES_PER_LEASE,
                 on_outage=self._heartbeat_interrupted,
             ),
             thread(
@@ -224,7 +230,7 @@ class WorkerThreads:
             ),
         ]
         if self.options.maintains:
-            threads.append(thread("maintenance", *self._maintenance_jobs(), gives_way=True))
+            threads.append(thread("maintenance", *self._maintenance_jobs(), shares_connection=True))
         if self.options.listens:
             listener = self.listener
             threads.append(thread("listener", listener, using=listener.using, interrupt=listener.interrupt))
@@ -311,17 +317,13 @@ class ExitCondition:
 
     def is_met(self) -> bool:
         """Return whether the worker has reached its run or memory limit, or finished its burst."""
-        if self.threads.slots.is_spent and self.threads.slots.is_idle:
-            logger.info(
-                "claimed %d runs, which is --max-tasks: exiting", self.options.max_tasks, extra=RECYCLED
-            )
+        options, slots, extra = self.options, self.threads.slots, {"event": "recycled"}
+        if slots.is_spent and slots.is_idle:
+            logger.info("Exiting after %d runs, as set by --max-tasks", options.max_tasks, extra=extra)
             return True
-        if self.options.max_memory is not None and (used := resident_megabytes()) > self.options.max_memory:
+        if options.max_memory is not None and (used := resident_megabytes()) > options.max_memory:
             logger.info(
-                "uses %d MB, more than the limit of %d: exiting",
-                used,
-                self.options.max_memory,
-                extra=RECYCLED,
+                "Exiting at %d MB of memory, as the limit is %d", used, options.max_memory, extra=extra
             )
             return True
         return self.options.burst and self._burst_is_over()
@@ -356,7 +358,7 @@ def resident_megabytes() -> int:
         return peak // MEGABYTE if sys.platform == "darwin" else peak // 1024
 
 
-def refuse_gevent() -> None:
+def check_gevent() -> None:
     """Raise if threads are greenlets, because Django would see the worker's event loop in all of them."""
     monkey = sys.modules.get("gevent.monkey")
     if monkey is not None and monkey.is_module_patched("threading"):
@@ -384,22 +386,21 @@ class Worker:
         if self.options.core is not None:
             pin_to_core(self.options.core)
         self.threads.start()
-        self._announce()
+        self._log_start()
         while not self.requests.wants_stop and not self.exit_condition.is_met():
-            self.requests.wakeup.wait(QUICK_CHECK_INTERVAL if self.options.burst else WATCH)
+            self.requests.wakeup.wait(QUICK_CHECK_INTERVAL if self.options.burst else CHECK_INTERVAL)
             self._watch()
         is_hung = not self._stop()
-        self._close(time.monotonic() - began)
+        self._log_end(time.monotonic() - began)
         return ExitStatus(self.requests.exit_code, is_hung)
 
     def _stop(self) -> bool:
         """Drain and stop the worker. Return whether all threads ended."""
         running, limit = len(self.threads.slots.owned), self.options.shutdown_timeout
         if running:
-            message = "stopping: %d runs have %g s to end; a second signal (Ctrl-C) releases them now"
-            _say("stopping", message, running, limit)
+            logger.info(DRAINING, running, limit, extra={"event": "stopping"})
         else:
-            _say("stopping", "stopping")
+            logger.info("Stopping", extra={"event": "stopping"})
         self.threads.stop_claiming()
         drained_by = time.monotonic() + self.options.shutdown_timeout
         while not self.threads.is_drained and time.monotonic() < drained_by and not self.requests.wants_force:
@@ -416,42 +417,27 @@ class Worker:
         for job_thread in self.threads.job_threads.values():
             if not job_thread.is_alive and not job_thread.is_stopping:
                 logger.critical(
-                    "%s stopped unexpectedly; restarting it", job_thread.name, extra=_event("dead_part")
+                    "The %s thread died; restarting it", job_thread.name, extra={"event": "dead_part"}
                 )
                 job_thread.start()
         self.threads.watchdog.check()
 
-    def _announce(self) -> None:
-        names = ", ".join(self.options.queues) or "all"
-        if self.options.exclude:
-            names += f" but {', '.join(self.options.exclude)}"
-        needed = connections_needed(self.options)
-        extra = _event("start", queues=names, slots=self.options.slots, connections=needed, pid=os.getpid())
-        message = "worker %d: queues %s, %d slots, up to %d connections to the database %r"
-        logger.info(message, os.getpid(), names, self.options.slots, needed, self.options.using, extra=extra)
-        self._check_interval(settings().lease)
+    def _log_start(self) -> None:
+        options, pid, needed = self.options, os.getpid(), count_connections(self.options)
+        names = ", ".join(options.queues) or "all"
+        if options.exclude:
+            names += f" except {', '.join(options.exclude)}"
+        extra = {"event": "start", "queues": names, "slots": options.slots, "connections": needed, "pid": pid}
+        message = "Started worker %d with %d slots and up to %d connections to database %r. Queues: %s"
+        logger.info(message, pid, options.slots, needed, options.using, names, extra=extra)
+        lease = settings().lease
+        if options.poll_interval >= lease > settings().poll_interval:  # A system check covers the setting.
+            logger.warning(RARE_POLLS, options.poll_interval, lease, extra={"event": "seldom"})
 
-    def _check_interval(self, lease: float) -> None:
-        """Warn if --poll-interval is not below the lease. A system check covers the setting."""
-        if self.options.poll_interval >= lease > settings().poll_interval:
-            message = (
-                "the poll interval of this worker (%g s) is not below DURABLE['LEASE'] (%g s): "
-                "recovered runs may wait longer than a lease for the next poll"
-            )
-            logger.warning(message, self.options.poll_interval, lease, extra=_event("seldom"))
-
-    def _close(self, seconds: float) -> None:
-        done = dict(self.threads.slots.active.totals)
-        given_back = done.pop("released", 0)
-        counts = ", ".join(f"{count} {word}" for word, count in done.items()) or "nothing claimed"
-        extra = _event("end", seconds=seconds, released=given_back, **done)
-        message = "worker %d ends after %.1f s: %s, %d released"
-        logger.info(message, os.getpid(), seconds, counts, given_back, extra=extra)
-
-
-def _say(event: str, message: str, *args: object) -> None:
-    logger.info(message, *args, extra=_event(event))
-
-
-def _event(event: str, **facts: object) -> dict[str, object]:
-    return {"event": event, **facts}
+    def _log_end(self, seconds: float) -> None:
+        totals = dict(self.threads.slots.active.totals)
+        released = totals.pop("released", 0)
+        counts = ", ".join(f"{count} {label}" for label, count in totals.items()) or "nothing claimed"
+        extra = {"event": "end", "seconds": seconds, "released": released, **totals}
+        message = "Worker %d stopped after %.1f s: %s, %d released"
+        logger.info(message, os.getpid(), seconds, counts, released, extra=extra)

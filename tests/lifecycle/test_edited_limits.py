@@ -83,6 +83,6 @@ def test_a_place_that_a_stopping_worker_leaves_is_filled_without_waiting_for_a_p
     gated.enqueue("second")
     start("--poll-interval=100", "-v2").says("held back")
     stopping.send(signal.SIGTERM)
-    stopping.says("stopping")
+    stopping.says("Stopping")
     open_gate("first")
     until(have_entered(2), 20)

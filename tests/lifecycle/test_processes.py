@@ -26,7 +26,7 @@ def test_a_killed_child_is_replaced_and_its_work_taken_over(start):
     victim = WorkflowStatus.objects.get(pk=runs[0].id).executor
     assert victim is not None
     os.kill(victim.pid, signal.SIGKILL)
-    parent.says(r"worker \d+ died \(-9\)")
+    parent.says(r"Worker \d+ died with exit code -9")
     until(lambda: len(pids() - first) == 1)
     open_gate("g")
     until(are_all(Status.SUCCESS))
@@ -62,7 +62,7 @@ def test_a_second_signal_ends_all_processes_at_once_and_releases_their_runs(star
     parent = start("--processes=2", "--slots=1", "--shutdown-timeout=60")
     until(lambda: Probe.objects.filter(ev="enter").count() == 2)
     parent.send(signal.SIGTERM)
-    until(lambda: parent.lines.count("stopping: 1 runs") == 2)
+    until(lambda: parent.lines.count("Stopping: 1 runs") == 2)
     parent.send(signal.SIGTERM)
     assert parent.wait() == 143
     assert set(WorkflowStatus.objects.values_list("status", "claims")) == {(Status.ENQUEUED, 0)}

@@ -30,7 +30,7 @@ def test_sigterm_lets_running_runs_finish_and_stops_further_claims(start):
     worker = start("--slots=2")
     until(lambda: entered() == 2)
     worker.send(signal.SIGTERM)
-    worker.says("stopping: 2 runs")
+    worker.says("Stopping: 2 runs")
     open_gate("g")
     assert worker.wait() == 0
     assert [status for (status,) in columns("status")] == [Status.SUCCESS] * 2 + [Status.ENQUEUED] * 3
@@ -63,7 +63,7 @@ def test_a_second_signal_releases_the_runs_at_once(start, number, code):
     worker = start("--shutdown-timeout=60")
     until(lambda: entered() == 1)
     worker.send(number)
-    worker.says("stopping: 1 runs")
+    worker.says("Stopping: 1 runs")
     began = time.monotonic()
     worker.send(number)
     assert worker.wait() == code
@@ -77,7 +77,7 @@ def test_the_lease_is_renewed_as_long_as_a_drain_takes(start):
     until(lambda: entered() == 1)
     second = start().says("registered")
     first.send(signal.SIGTERM)
-    first.says("stopping")
+    first.says("Stopping")
     renewed = first.executor().lease_expires_at
     until(lambda: (first.executor().lease_expires_at - renewed).total_seconds() > LEASE * 1.5)
     open_gate("g")
@@ -108,7 +108,7 @@ def test_sigquit_logs_the_stack_of_every_thread_and_stops_nothing(start):
     until(lambda: entered() == 1)
     # the stack of a thread that is just leaving a generator is cut short, so it may take a second signal
     until(lambda: "in pass_gate" in worker.lines or worker.send(signal.SIGQUIT))
-    worker.says("thread durable-slot-1:(.|\n)*pass_gate").says("thread durable-poller:")
+    worker.says("Thread durable-slot-1:(.|\n)*pass_gate").says("Thread durable-poller:")
     open_gate("g")
     until(are_all(Status.SUCCESS))
     assert worker.stop() == 0

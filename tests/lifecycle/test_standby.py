@@ -31,7 +31,7 @@ def test_running_runs_continue_once_the_database_accepts_writes_again(start):
     until(lambda: Probe.objects.filter(ev="enter").exists())
     with nothing_can_be_written():
         terminate_backends(worker)
-        worker.says("takes no writes").says("lease was not renewed")
+        worker.says("is read-only").says("lease was not renewed")
     open_gate("g")
     until(are_all(Status.SUCCESS))
     assert Ledger.objects.count() == 1
@@ -41,7 +41,7 @@ def test_running_runs_continue_once_the_database_accepts_writes_again(start):
 
 def test_a_worker_started_on_a_read_only_database_works_once_it_accepts_writes(start):
     with nothing_can_be_written():
-        worker = start().says("takes no writes")
+        worker = start().says("is read-only")
     six_steps.enqueue()
     until(are_all(Status.SUCCESS))
     assert worker.stop() == 0

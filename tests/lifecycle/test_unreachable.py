@@ -32,11 +32,11 @@ def entered() -> int:
 
 def test_a_worker_without_a_database_waits_for_it_and_can_be_stopped(start, tmp_path):
     nowhere = f"postgresql://postgres@/nowhere?host={tmp_path}&port=1"
-    worker = start(DATABASE_URL=nowhere).says("lost the database")
+    worker = start(DATABASE_URL=nowhere).says("Lost the connection")
     began = time.monotonic()
     assert worker.stop() == 0
     assert time.monotonic() - began < 10
-    assert worker.lines.count("lost the database") == 1
+    assert worker.lines.count("Lost the connection") == 1
     assert "Traceback" not in worker.lines
 
 
@@ -45,7 +45,7 @@ def test_a_worker_that_found_no_database_works_when_it_comes(start, tmp_path):
     folder.mkdir()
     run = six_steps.enqueue()
     url = f"postgresql://postgres@/{database_url().split('/')[3].split('?')[0]}?host={folder}&port=5432"
-    start(DATABASE_URL=url).says("lost the database")
+    start(DATABASE_URL=url).says("Lost the connection")
     proxy = Proxy(folder, database_url())
     try:
         until(lambda: run.status == Status.SUCCESS)
@@ -81,7 +81,7 @@ def test_a_worker_that_was_connected_once_waits_even_after_a_permanent_connectio
         with connection.cursor() as cursor:
             cursor.execute("ALTER ROLE durable_passing RENAME TO durable_passing_away")
         terminate_backends(worker)
-        worker.says("lost the database")
+        worker.says("Lost the connection")
         run = six_steps.enqueue()
         with connection.cursor() as cursor:
             cursor.execute("ALTER ROLE durable_passing_away RENAME TO durable_passing")
@@ -99,7 +99,7 @@ def test_unresponsive_connections_are_cut_and_reopened(start, proxy):
     until(lambda: first.status == Status.SUCCESS)
     proxy.deaden()
     second = six_steps.enqueue()
-    worker.says("connection is cut")
+    worker.says("closing its connection")
     until(lambda: second.status == Status.SUCCESS)
     assert worker.stop() == 0
 

@@ -27,9 +27,13 @@ pytestmark = pytest.mark.django_db(transaction=True)
 def default_queue(transactional_db):
     Queue.objects.get_or_create(name="default")
     yield
-    for process in inline._processes:
-        process._threads.shutdown()
-    inline._processes.clear()
+    wait_for_started_runs()
+    inline._executors.clear()
+
+
+def wait_for_started_runs():
+    for executor in inline._executors.values():
+        executor._threads.shutdown()
 
 
 def declare(function):
@@ -47,8 +51,7 @@ def test_a_started_run_is_cancelled_at_its_deadline_where_no_worker_is():
     with pytest.raises(WorkflowCancelled):
         run.result(timeout=10)
     let_go.set()
-    for process in inline._processes:
-        process._threads.shutdown()
+    wait_for_started_runs()
     assert run.status == Status.CANCELLED
 
 
@@ -93,7 +96,7 @@ def test_a_started_run_stays_queued_if_its_queue_or_limit_changes_before_the_com
         with peer.cursor() as cursor:
             cursor.execute(change)
     peer.close()
-    inline._processes[-1]._threads.shutdown()
+    wait_for_started_runs()
     assert run.status == Status.ENQUEUED
 
 
@@ -115,8 +118,7 @@ def test_the_process_is_registered_while_something_runs_and_not_longer():
     assert (executor.pid, run.record.executor_id) == (os.getpid(), executor.id)
     go.set()
     run.result(timeout=10)
-    for process in inline._processes:
-        process._threads.shutdown()
+    wait_for_started_runs()
     assert not Executor.objects.exists()
 
 
@@ -137,9 +139,9 @@ class Frozen:
 
         holds.start()
         assert self.held.wait(10)
-        (self.process,) = inline._processes
+        self.process = inline._get_executor("default")
         self.lost = Executor.objects.get().id
-        self.process._lease.trusted_until = 0.0
+        self.process._heartbeat.trusted_until = 0.0
         lost = {"executor": self.lost, "batch": 10, "max_claims": 101, "refused": []}
         statements.fetch("update_runs_of_crashed", lost, "default")
         assert forget(self.lost, "default")
@@ -176,12 +178,9 @@ def test_a_process_that_was_taken_for_lost_starts_under_a_new_executor(frozen, c
 
 
 def test_a_lease_that_cannot_be_renewed_is_followed_by_another(frozen):
-    class OneBeat(threading.Event):
-        def wait(self, timeout=None):
-            return self.is_set() or self.set()
-
-    frozen.process._keep(OneBeat())
-    assert Executor.objects.get().id == frozen.process._lease.executor != frozen.lost
+    frozen.process._renew_at = 0.0
+    frozen.process.tick()
+    assert Executor.objects.get().id == frozen.process._heartbeat.executor != frozen.lost
     frozen.end()
     assert not Executor.objects.exists()
 
@@ -197,9 +196,9 @@ def test_a_process_drops_its_executor_even_if_the_row_cannot_be_deleted(monkeypa
 
     monkeypatch.setattr("django_durable.worker.services.heartbeat.forget", refuse)
     returns.start().result(timeout=10)
-    inline._processes[0]._threads.shutdown()
+    wait_for_started_runs()
     assert "not now" in caplog.text
-    assert inline._processes[0]._lease.executor is None
+    assert inline._get_executor("default")._heartbeat.executor is None
 
 
 def test_a_started_run_that_waits_long_leaves_the_process():
@@ -208,8 +207,7 @@ def test_a_started_run_that_waits_long_leaves_the_process():
         sleep(3600)
 
     run = sleeps.start()
-    for process in inline._processes:
-        process._threads.shutdown()
+    wait_for_started_runs()
     assert (run.status, run.record.executor_id) == (Status.WAITING, None)
 
 
@@ -234,10 +232,9 @@ def test_an_execution_that_crashes_is_logged_and_its_run_is_deferred_for_a_worke
     def returns():
         return 1
 
-    monkeypatch.setattr(Runner, "run", lambda *_: sys.exit("broken"))
+    monkeypatch.setattr(Runner, "execute", lambda *_: sys.exit("broken"))
     run = returns.start()
-    for process in inline._processes:
-        process._threads.shutdown()
+    wait_for_started_runs()
     (told,) = [record for record in caplog.records if record.name == "django_durable.start"]
     assert (told.levelname, told.workflow_id) == ("CRITICAL", run.id)
     assert (run.status, run.record.executor_id) == (Status.DELAYED, None)
@@ -278,7 +275,7 @@ def test_a_run_stays_queued_if_a_receiver_refuses_its_claim():
     transition.connect(refuse)
     try:
         run = echo.start(1)
-        inline._processes[0]._threads.shutdown()
+        wait_for_started_runs()
     finally:
         transition.disconnect(refuse)
     assert run.status == Status.ENQUEUED

@@ -86,8 +86,8 @@ def test_start_holds_a_lease_in_each_database():
     try:
         assert [run.result(timeout=120) for run in runs] == [1, 1]
     finally:
-        while inline._processes:  # no thread may outlive the second database
-            inline._processes.pop()._threads.shutdown()
+        while inline._executors:  # no thread may outlive the second database
+            inline._executors.popitem()[1]._threads.shutdown()
 
 
 def test_a_worker_refuses_queues_of_two_databases():

@@ -11,9 +11,7 @@ import pytest
 from django.db import OperationalError, connections
 
 from django_durable.worker.services.base import (
-    LONGEST_PAUSE,
-    SHORTEST_PAUSE,
-    SPREAD,
+    BACKOFF,
     Job,
     JobThread,
     OutageLog,
@@ -110,7 +108,7 @@ def test_a_lost_connection_is_logged_as_an_outage_and_the_next_try_reconnects(ru
     assert told(caplog) == [("outage", "WARNING"), ("outage_over", "INFO")]
 
 
-@pytest.mark.parametrize(("code", "words"), [("25006", "takes no writes"), ("53100", "is out of disk")])
+@pytest.mark.parametrize(("code", "words"), [("25006", "is read-only"), ("53100", "is out of disk")])
 def test_an_outage_is_logged_again_when_its_cause_changes(run, caplog, code, words):
     def refused() -> None:
         with connections["default"].cursor() as cursor:
@@ -118,7 +116,7 @@ def test_an_outage_is_logged_again_when_its_cause_changes(run, caplog, code, wor
 
     run(lose_connection, refused, refused, lose_connection, ask)
     lost, changed, over = caplog.messages
-    assert "lost the database" in lost
+    assert "Lost the connection" in lost
     assert words in changed
     assert "is back" in over
 
@@ -184,10 +182,12 @@ def test_a_wake_does_not_shorten_the_pause_after_a_failure(monkeypatch):
 def test_jobs_that_failed_together_try_again_at_different_times():
     job_threads = [JobThread("part", Script(), using="default") for _ in range(20)]
     for failures in range(8):
-        pauses = [job_thread._failed(job_thread._timers[0], ValueError("down")) for job_thread in job_threads]
-        longest = min(SHORTEST_PAUSE * 2**failures, LONGEST_PAUSE)
-        assert all(longest * SPREAD <= pause <= longest for pause in pauses)
-        assert max(pauses) - min(pauses) > longest * SPREAD / 4
+        pauses = [
+            job_thread._handle_error(job_thread._timers[0], ValueError("down")) for job_thread in job_threads
+        ]
+        longest = min(BACKOFF.first * 2**failures, BACKOFF.longest)
+        assert all(longest * BACKOFF.jitter <= pause <= longest for pause in pauses)
+        assert max(pauses) - min(pauses) > longest * BACKOFF.jitter / 4
 
 
 def test_cutting_the_connection_frees_a_job_that_is_stuck_in_a_query(caplog):

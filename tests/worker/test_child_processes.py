@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
@@ -43,9 +42,9 @@ class TestParentPipe:
         assert (requests.wants_stop, requests.wants_force) == (True, False)
 
     def test_sending_stop_to_an_ended_child_raises_nothing(self):
-        child = subprocess.Popen([sys.executable, "-c", ""], stdin=subprocess.PIPE)
-        child.wait(SECONDS)
-        supervisor.pull(child, supervisor.STOP)
-        assert child.stdin is not None
-        child.stdin.close()
-        supervisor.pull(child, supervisor.STOP)
+        child = supervisor.ChildProcess([sys.executable, "-c", ""])
+        child.spawn()
+        child.process.wait(SECONDS)
+        child.send(supervisor.STOP)
+        assert child.reap() == 0
+        child.send(supervisor.STOP)

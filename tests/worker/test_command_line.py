@@ -19,9 +19,9 @@ from django_durable import logs, step, workflow
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked
 from django_durable.instrumentation import Span, report
 from django_durable.payloads.errors import describe
-from django_durable.worker.options import add_arguments, child_arguments, heartbeat_of, worker_options
+from django_durable.worker.options import add_arguments, build_child_arguments, build_options, get_child_file
 from django_durable.worker.signals import StopRequests
-from django_durable.worker.supervisor import ProcessSupervisor, start_again
+from django_durable.worker.supervisor import ProcessSupervisor, build_command
 
 BASE = {"verbosity": 1, "settings": None, "pythonpath": None}
 
@@ -54,7 +54,7 @@ SAYS_ALL = (
 def test_a_child_process_gets_the_options_of_its_parent():
     told = parse(*SAYS_ALL)
     again = parse(
-        *[argument for argument in child_arguments(told, 1) if not argument.startswith("--verbosity")]
+        *[argument for argument in build_child_arguments(told, 1) if not argument.startswith("--verbosity")]
     )
     assert again == {**told, "child": True, "heartbeat_file": Path("beat.1")}
 
@@ -64,28 +64,28 @@ def test_the_parents_heartbeat_file_is_as_old_as_the_oldest_file_of_its_children
     parent = ProcessSupervisor(
         [["a"], ["b"]], StopRequests(), shutdown_timeout=0, burst=False, heartbeat_file=file
     )
-    heartbeat_of(file, 1).touch()
+    get_child_file(file, 1).touch()
     parent._beat()
     assert not file.exists()
-    heartbeat_of(file, 2).touch()
-    os.utime(heartbeat_of(file, 2), (1_000, 1_000))
+    get_child_file(file, 2).touch()
+    os.utime(get_child_file(file, 2), (1_000, 1_000))
     parent._beat()
     assert file.stat().st_mtime == 1_000
 
 
 def test_each_child_has_an_id_of_its_own():
-    assert "--worker-id=here-2" in child_arguments(parse("--worker-id=here"), 2)
+    assert "--worker-id=here-2" in build_child_arguments(parse("--worker-id=here"), 2)
 
 
 def test_each_child_has_a_core_of_its_own():
-    assert "--core=3" in child_arguments(parse("--core=1"), 3)
+    assert "--core=3" in build_child_arguments(parse("--core=1"), 3)
 
 
 def test_a_process_that_is_kept_on_a_core_starts_its_threads_there():
     code = (
-        "import threading; from django_durable.worker.options import cores, pin_to_core; own = cores(); "
-        "pin_to_core(len(own) + 1); seen = []; "
-        "thread = threading.Thread(target=lambda: seen.append(cores())); thread.start(); thread.join(); "
+        "import threading; from django_durable.worker.options import get_cores, pin_to_core; "
+        "own = get_cores(); pin_to_core(len(own) + 1); seen = []; "
+        "thread = threading.Thread(target=lambda: seen.append(get_cores())); thread.start(); thread.join(); "
         "print(seen == [[own[1 % len(own)]]])"
     )
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, timeout=30)
@@ -100,7 +100,7 @@ def test_a_system_that_keeps_no_process_on_a_core_says_so(monkeypatch, capsys):
 
 
 def test_a_child_process_gets_only_default_options_if_none_were_given():
-    assert child_arguments(parse(), 1) == [
+    assert build_child_arguments(parse(), 1) == [
         "--child",
         "--slots=10",
         "--async-slots=1000",
@@ -119,13 +119,13 @@ def test_a_worker_of_no_queue_is_refused(arguments, processes):
 
 
 def test_a_worker_of_some_of_the_queues_or_of_all_others_is_not_refused():
-    assert not worker_options(parse("--queue=a", "--queue=b", "--exclude=a")).serves_nothing
-    assert not worker_options(parse("--exclude=a")).serves_nothing
+    assert build_options(parse("--queue=a", "--queue=b", "--exclude=a")).queues == ("a", "b")
+    assert build_options(parse("--exclude=a")).exclude == ("a",)
 
 
 def test_the_settings_apply_when_no_option_is_given(settings):
     settings.DURABLE = {"POLL_INTERVAL": 3.0, "NOTIFY": False, "DATABASE": "default"}
-    options = worker_options(parse())
+    options = build_options(parse())
     assert (options.using, options.poll_interval, options.listens, options.maintains) == (
         "default",
         3.0,
@@ -152,7 +152,7 @@ def test_an_invalid_option_is_refused_with_a_short_message_that_names_it(argumen
 
 
 def test_a_queue_that_is_named_twice_counts_once():
-    assert worker_options(parse("--queue=a", "--queue=a")).queues == ("a",)
+    assert build_options(parse("--queue=a", "--queue=a")).queues == ("a",)
 
 
 def test_a_child_process_is_started_with_the_same_manage_py(monkeypatch, tmp_path):
@@ -160,7 +160,7 @@ def test_a_child_process_is_started_with_the_same_manage_py(monkeypatch, tmp_pat
     manage.touch()
     monkeypatch.setattr(sys.modules["__main__"], "__spec__", None)
     monkeypatch.setattr(sys, "argv", [str(manage), "run_queues"])
-    command = start_again("run_queues", ["--burst"])
+    command = build_command("run_queues", ["--burst"])
     assert command[0] == sys.executable
     assert command[-3:] == [str(manage), "run_queues", "--burst"]
 
@@ -168,7 +168,7 @@ def test_a_child_process_is_started_with_the_same_manage_py(monkeypatch, tmp_pat
 def test_a_child_process_is_started_with_python_m_django_if_there_is_no_manage_py(monkeypatch):
     monkeypatch.setattr(sys.modules["__main__"], "__spec__", None)
     monkeypatch.setattr(sys, "argv", ["/usr/bin/pytest"])
-    assert start_again("run_queues", [])[-3:] == ["-m", "django", "run_queues"]
+    assert build_command("run_queues", [])[-3:] == ["-m", "django", "run_queues"]
 
 
 @pytest.fixture

@@ -89,7 +89,7 @@ def connect(monkeypatch):
             "PASSWORD": "secret",
         }
         monkeypatch.setattr(startup, "connections", ConnectionHandler({"default": {**base, **settings}}))
-        return startup.refused_for_good("default")
+        return startup.find_permanent_error("default")
 
     return connect
 

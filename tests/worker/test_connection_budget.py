@@ -5,17 +5,17 @@ from __future__ import annotations
 import textwrap
 
 import pytest
+from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
 from django_durable import step, workflow
-from django_durable.worker.budget import (
-    LEAST,
-    WITH_NOTICES,
-    TooFewConnections,
-    connections_needed,
-    within_budget,
-)
 from django_durable.worker.options import WorkerOptions
+from django_durable.worker.startup import (
+    MIN_CONNECTIONS,
+    MIN_CONNECTIONS_TO_LISTEN,
+    count_connections,
+    fit_to_connections,
+)
 
 pytestmark = pytest.mark.django_db
 OPTIONS = WorkerOptions(using="default", slots=4)
@@ -30,39 +30,46 @@ def pool(monkeypatch):
 
 
 def test_enough_connections_leave_the_options_unchanged_and_log_nothing(caplog):
-    assert within_budget(OPTIONS) == OPTIONS
+    assert fit_to_connections(OPTIONS) == OPTIONS
     assert caplog.records == []
 
 
 def test_a_pool_that_is_too_small_is_named_with_what_is_missing(pool, caplog):
-    pool({"max_size": WITH_NOTICES})
-    assert within_budget(OPTIONS) == OPTIONS
+    pool({"max_size": MIN_CONNECTIONS_TO_LISTEN})
+    assert fit_to_connections(OPTIONS) == OPTIONS
     (record,) = caplog.records
-    needed = connections_needed(OPTIONS)
-    assert (record.event, record.needed, record.available) == ("few_connections", needed, WITH_NOTICES)
-    assert f"{needed - WITH_NOTICES} are missing" in record.message
+    needed = count_connections(OPTIONS)
+    assert (record.event, record.needed, record.available) == (
+        "few_connections",
+        needed,
+        MIN_CONNECTIONS_TO_LISTEN,
+    )
+    assert f"{needed - MIN_CONNECTIONS_TO_LISTEN} are missing" in record.message
 
 
 def test_a_pool_of_the_default_size_turns_listening_off(pool):
     pool(True)
-    assert within_budget(OPTIONS).listens is False
+    assert fit_to_connections(OPTIONS).listens is False
 
 
 def test_a_pool_that_leaves_no_connection_for_a_run_is_refused(pool):
-    pool({"min_size": 1, "max_size": LEAST - 1})
-    with pytest.raises(TooFewConnections, match=f"at least {LEAST} connections .* {LEAST - 1} are available"):
-        within_budget(OPTIONS)
+    pool({"min_size": 1, "max_size": MIN_CONNECTIONS - 1})
+    with pytest.raises(
+        ImproperlyConfigured,
+        match=f"at least {MIN_CONNECTIONS} connections .* {MIN_CONNECTIONS - 1} are available",
+    ):
+        fit_to_connections(OPTIONS)
 
 
 def test_the_processes_of_isolated_steps_are_counted_once_such_a_step_is_declared(monkeypatch):
     declared: set[str] = set()
-    for module in ("registry", "worker.budget"):
+    for module in ("registry", "worker.startup"):
         monkeypatch.setattr(f"django_durable.{module}.isolated_steps", declared)
 
     @workflow
     async def awaits():
         pass
 
-    assert connections_needed(OPTIONS) == 4 + 4 + 8
+    assert count_connections(OPTIONS) == 4 + 4 + 8
     step(isolated=True)(textwrap.dedent)
-    assert connections_needed(OPTIONS) == 4 + 2 * (4 + 8)
+    assert count_connections(OPTIONS) == 4 + 2 * (4 + 8)

@@ -7,7 +7,7 @@ from django.db.migrations.recorder import MigrationRecorder
 
 from django_durable.worker import startup
 from django_durable.worker.signals import StopRequests
-from django_durable.worker.startup import await_migrations, pending
+from django_durable.worker.startup import find_unapplied_migrations, wait_for_migrations
 
 pytestmark = pytest.mark.django_db
 MISSING = "sessions.0001_initial"
@@ -32,27 +32,27 @@ def applied():
 
 
 def test_the_worker_continues_once_no_migration_is_missing(applied, caplog):
-    assert pending("default") == [MISSING]
+    assert find_unapplied_migrations("default") == [MISSING]
     requests = StopRequests()
     requests.wakeup = Bell(applied)
-    await_migrations("default", requests)
+    wait_for_migrations("default", requests)
     assert requests.wakeup.waits == 1
     assert f"missing: {MISSING}" in caplog.text
-    assert pending("default") == []
+    assert find_unapplied_migrations("default") == []
 
 
 def test_the_worker_stops_waiting_for_migrations_after_a_timeout(applied, caplog):
-    await_migrations("default", StopRequests(), longest=0)
+    wait_for_migrations("default", StopRequests(), timeout=0)
     assert "migrations are missing" in caplog.text
 
 
 def test_a_stop_request_ends_the_wait_for_migrations(applied):
     requests = StopRequests()
     requests.stop()
-    await_migrations("default", requests)
-    assert pending("default") == [MISSING]
+    wait_for_migrations("default", requests)
+    assert find_unapplied_migrations("default") == [MISSING]
 
 
 def test_a_separate_database_needs_only_the_migrations_of_this_app(applied, monkeypatch):
     monkeypatch.setattr(startup, "DEFAULT_DB_ALIAS", "another")
-    assert pending("default") == []
+    assert find_unapplied_migrations("default") == []

@@ -212,7 +212,7 @@ def test_a_job_thread_that_died_is_started_again(caplog):
 
 
 def test_a_worker_logs_its_options_at_the_start_and_its_counts_at_the_end(caplog, monkeypatch):
-    monkeypatch.setattr("django_durable.worker.budget.isolated_steps", set())
+    monkeypatch.setattr("django_durable.worker.startup.isolated_steps", set())
     echo.enqueue(1)
     with caplog.at_level(logging.INFO, "django_durable"):
         burst("--queue=default")
@@ -305,7 +305,7 @@ def test_a_deadline_is_kept_while_the_worker_drains():
 
 
 def test_a_heartbeat_file_that_cannot_be_written_is_refused(tmp_path):
-    with pytest.raises(CommandError, match="no file can be written at"):
+    with pytest.raises(CommandError, match="cannot write to"):
         burst(f"--heartbeat-file={tmp_path}/missing/beat")
 
 
@@ -321,10 +321,10 @@ def test_a_worker_logs_json_lines_with_format_json(capsys):
     ("argument", "word"),
     [
         ("--slots=0", "at least 1"),
-        ("--slots=x", "invalid"),
+        ("--slots=x", "expected an integer"),
         ("--poll-interval=0", "at least 0.01"),
         ("--poll-interval=nan", "at least 0.01"),
-        ("--poll-interval=inf", "and finite"),
+        ("--poll-interval=inf", "at most"),
         ("--shutdown-timeout=-1", "at least 0"),
         ("--max-tasks=0", "at least 1"),
         ("--database=nowhere", "nowhere"),

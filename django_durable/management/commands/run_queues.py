@@ -28,15 +28,23 @@ from django_durable.database.errors import get_sqlstate
 from django_durable.exceptions.messages import first_line
 from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
 from django_durable.worker import supervisor
-from django_durable.worker.options import WorkerOptions, add_arguments, child_arguments, worker_options
+from django_durable.worker.options import WorkerOptions, add_arguments, build_child_arguments, build_options
 from django_durable.worker.signals import ExitStatus, StopRequests
-from django_durable.worker.startup import await_migrations, bound_waits, refused_for_good
-from django_durable.worker.supervisor import CodeChanges, ProcessSupervisor, start_again, watch_late_imports
 
 UNSEEN = (
-    "A transaction is open here on {!r}, as in a TestCase: workers see nothing of it, so nothing that was "
+    "A transaction is open on {!r}, as in a TestCase. Workers cannot see uncommitted runs, so nothing "
     "enqueued in it will run. Call django_durable.testing.drain() instead, or use a TransactionTestCase."
 )
+
+# Default libpq parameters. The project's own OPTIONS take precedence. Connections over a Unix socket ignore
+# all but the first.
+TIMEOUTS = {
+    "connect_timeout": 10,
+    "keepalives_idle": 30,
+    "keepalives_interval": 10,
+    "keepalives_count": 3,
+    "tcp_user_timeout": 30_000,
+}
 
 # The garbage collector's threshold. With the default, a worker for agents spends 20% of its time collecting.
 NEW_OBJECTS = 10_000
@@ -68,7 +76,7 @@ class Command(BaseCommand):
     def check(self, *args: Any, **kwargs: Any) -> None:
         """Run the system checks. Skip them if the database is down, because the worker will wait for it."""
         _require_driver()
-        bound_waits(*_postgres_aliases())
+        _set_connection_timeouts()
         try:
             super().check(*args, **{"databases": _postgres_aliases(), **kwargs})
         except (OperationalError, ProgrammingError) as error:
@@ -82,10 +90,10 @@ class Command(BaseCommand):
         _require_driver()
         undo = logs.configure(options["verbosity"], options["format"])
         self.requests.install()
-        bound_waits(*_postgres_aliases())
+        _set_connection_timeouts()
         try:
             is_parent = options["processes"] > 1 or self._reloads(options)
-            exit_status = self._parent(options) if is_parent else self._worker(options)
+            exit_status = self._run_supervisor(options) if is_parent else self._run_worker(options)
         finally:
             undo()
             self.requests.restore()
@@ -97,41 +105,43 @@ class Command(BaseCommand):
         wanted = options["reload"]
         return bool(self._may_reload and django_settings.DEBUG) if wanted is None else bool(wanted)
 
-    def _worker(self, options: dict[str, Any]) -> ExitStatus:
+    def _run_worker(self, options: dict[str, Any]) -> ExitStatus:
         # These imports need the database driver, which has been checked by now.
-        from django_durable.worker.budget import TooFewConnections, within_budget
+        from django_durable.worker.startup import fit_to_connections
         from django_durable.worker.worker import Worker
 
         parsed = _parse_options(options)
         self._require_databases(parsed.using, waits=not (options["child"] or options["burst"]))
         try:
-            parsed = within_budget(parsed)
-        except TooFewConnections as error:
+            parsed = fit_to_connections(parsed)
+        except ImproperlyConfigured as error:
             raise CommandError(str(error)) from None
         except OperationalError as error:  # The database is down, and the worker will wait for it.
-            logger.warning("could not count the available connections: %s", first_line(error))
+            logger.warning("Could not count the available connections: %s", first_line(error))
         _close_idle_connections()
         if options["child"]:
             supervisor.watch_parent(self.requests, supervisor.detach_stdin())
             if options["reload"]:
-                watch_late_imports(self.requests)
+                supervisor.watch_late_imports(self.requests)
         if options["metrics_port"] is not None:
             _serve_metrics(options["metrics_port"])
         gc.freeze()  # Loaded modules are never garbage, so collections need not scan them.
         return Worker(parsed, self.requests).run()
 
-    def _parent(self, options: dict[str, Any]) -> ExitStatus:
+    def _run_supervisor(self, options: dict[str, Any]) -> ExitStatus:
         using = _parse_options(options).using
         self._require_databases(using, waits=not options["burst"])
         _close_idle_connections()
         reloads = self._reloads(options)
         commands = [
-            start_again("run_queues", child_arguments({**options, "reload": reloads}, number))
+            supervisor.build_command(
+                "run_queues", build_child_arguments({**options, "reload": reloads}, number)
+            )
             for number in range(1, options["processes"] + 1)
         ]
         timeout = options["shutdown_timeout"]
-        changes = CodeChanges() if reloads else None
-        parent = ProcessSupervisor(
+        changes = supervisor.CodeChanges() if reloads else None
+        parent = supervisor.ProcessSupervisor(
             commands,
             self.requests,
             shutdown_timeout=timeout,
@@ -147,12 +157,17 @@ class Command(BaseCommand):
         A database that is down is not an error, because the worker will wait for it. If `waits` is true,
         first wait for a `migrate` that was started at the same time.
         """
+        from django_durable.worker.startup import (  # needs the driver
+            find_permanent_error,
+            wait_for_migrations,
+        )
+
         for alias in dict.fromkeys((using, routing.for_listening(using))):
             require_postgres(alias)
-            if reason := refused_for_good(alias):
-                raise CommandError(f"the database {alias!r} cannot be used as it is configured: {reason}")
+            if reason := find_permanent_error(alias):
+                raise CommandError(f"Database {alias!r} cannot be used as it is configured: {reason}")
         if waits:
-            await_migrations(using, self.requests)
+            wait_for_migrations(using, self.requests)
         with suppress(DatabaseError, InterfaceError):  # The database is down, or it denies the query.
             if missing := missing_migrations(using):
                 option = "" if using == DEFAULT_DB_ALIAS else f" --database {using}"
@@ -165,6 +180,12 @@ class Command(BaseCommand):
 
 def _postgres_aliases() -> list[str]:
     return [alias for alias in connections if connections[alias].vendor == "postgresql"]
+
+
+def _set_connection_timeouts() -> None:
+    for alias in _postgres_aliases():
+        options = connections[alias].settings_dict["OPTIONS"]
+        options.update(TIMEOUTS | options)
 
 
 def _close_idle_connections() -> None:
@@ -184,11 +205,11 @@ def _serve_metrics(port: int) -> None:
 
 
 def _parse_options(options: dict[str, Any]) -> WorkerOptions:
-    from django_durable.worker.worker import refuse_gevent  # This import needs the database driver.
+    from django_durable.worker.worker import check_gevent  # This import needs the database driver.
 
     try:
-        refuse_gevent()
-        return worker_options(options)
+        check_gevent()
+        return build_options(options)
     except ImproperlyConfigured as error:
         raise CommandError(first_line(error)) from None
 

@@ -89,7 +89,7 @@ def leave_clean() -> None:
     try:
         _undo_changes()
     except Exception:
-        logger.exception("the connections of a thread could not be cleaned; they are closed")
+        logger.exception("Could not reset the connections of a thread; closing them")
         connections.close_all()
 
 

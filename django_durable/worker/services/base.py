@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import math
-import random
 import socket
 import threading
 import time
@@ -16,6 +15,7 @@ import psycopg
 from django.db import InterfaceError, OperationalError, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
+from django_durable.core.retry import Backoff
 from django_durable.database.errors import (
     ErrorKind,
     classify_error,
@@ -27,16 +27,13 @@ from django_durable.database.retry import is_connection_wanted
 from django_durable.exceptions.messages import first_line
 from django_durable.worker.wakeups import Wakeup
 
-LOST = "lost the database %r; all work waits for it: %s"
+LOST = "Lost the connection to database %r; waiting for it to return: %s"
 CAUSES: dict[ErrorKind | None, str] = {
-    ErrorKind.READ_ONLY: "the database %r takes no writes; all work waits for it: %s",
-    ErrorKind.SERVER_FULL: "the database %r is out of disk or memory; all work waits for it: %s",
+    ErrorKind.READ_ONLY: "Database %r is read-only; waiting until it accepts writes: %s",
+    ErrorKind.SERVER_FULL: "Database %r is out of disk space or memory; waiting for it to recover: %s",
 }
 
-SHORTEST_PAUSE = 0.05
-LONGEST_PAUSE = 5.0
-# Jitter shortens a back-off to as little as this fraction, so that workers don't all reconnect at once.
-SPREAD = 0.5
+BACKOFF = Backoff(0.05, 5.0, jitter=0.5)  # The jitter keeps workers from all reconnecting at once.
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -50,32 +47,26 @@ class FailureLog:
         self._since = 0.0
         self._logged: set[Hashable] = set()
 
-    def failed(self, error: BaseException) -> None:
+    def failed(self, error: BaseException, *, log: bool = True) -> None:
         if not self.failures:
             self._since = time.monotonic()
         self.failures += 1
         kind = (type(error), get_sqlstate(error))
-        if kind not in self._logged:
+        if log and kind not in self._logged:
             self._logged.add(kind)
             extra = {"event": "failure", "duty": self.what, "sqlstate": kind[1]}
-            logger.error("%s failed; it is tried again: %s", self.what, error, exc_info=error, extra=extra)
+            logger.error(
+                "Job %r failed and will be retried: %s", self.what, error, exc_info=error, extra=extra
+            )
 
     def succeeded(self) -> None:
-        if not self.failures:
-            return
         if self._logged:
             seconds = time.monotonic() - self._since
             extra = {"event": "recovered", "duty": self.what, "seconds": seconds, "failures": self.failures}
-            logger.info(
-                "%s works again after %d failures, %.1f s", self.what, self.failures, seconds, extra=extra
-            )
+            message = "Job %r recovered after %d failures in %.1f s"
+            logger.info(message, self.what, self.failures, seconds, extra=extra)
         self.failures = 0
         self._logged.clear()
-
-    def excused(self) -> None:
-        """Count a failure that is logged elsewhere."""
-        self._since = self._since if self.failures else time.monotonic()
-        self.failures += 1
 
 
 class OutageLog:
@@ -85,7 +76,7 @@ class OutageLog:
     """
 
     def __init__(self) -> None:
-        self._away: set[object] = set()
+        self._affected: set[object] = set()
         self._logged: set[str] = set()
         self._since = 0.0
         self._lock = threading.Lock()
@@ -93,10 +84,10 @@ class OutageLog:
     def began(self, part: object, alias: str, error: BaseException) -> None:
         message = CAUSES.get(classify_error(error), LOST)
         with self._lock:
-            if not self._away:
+            if not self._affected:
                 self._since = time.monotonic()
                 self._logged.clear()
-            self._away.add(part)
+            self._affected.add(part)
             if message in self._logged:
                 return
             self._logged.add(message)
@@ -104,14 +95,14 @@ class OutageLog:
 
     def ended(self, part: object, alias: str) -> None:
         with self._lock:
-            if part not in self._away:
+            if part not in self._affected:
                 return
-            self._away.discard(part)
-            if self._away:
+            self._affected.discard(part)
+            if self._affected:
                 return
             seconds = time.monotonic() - self._since
         extra = {"event": "outage_over", "database": alias, "seconds": seconds}
-        logger.info("the database %r is back after %.1f s", alias, seconds, extra=extra)
+        logger.info("Database %r is back after %.1f s", alias, seconds, extra=extra)
 
 
 def cut(raw: psycopg.Connection[Any]) -> None:
@@ -146,15 +137,13 @@ class JobTimer:
         """Return whether the job should run now. A wake-up doesn't shorten the back-off after a failure."""
         return now >= self.due or (self.woken and not self.failure_log.failures)
 
-    def due_in(self, now: float) -> float:
-        return 0.0 if self.is_due(now) else self.due - now
-
 
 class JobThread:
     """Runs jobs on its own thread and database connection until it is stopped.
 
     `start` and `stop` may be called in any order, any number of times. A job that raises is retried after a
     back-off, and each kind of error is logged once. A lost connection is closed, so the retry reconnects.
+    With `shares_connection`, the thread closes its connection between rounds while a run is waiting for one.
     """
 
     def __init__(
@@ -163,24 +152,19 @@ class JobThread:
         *jobs: Job,
         using: str,
         outages: OutageLog | None = None,
-        longest_pause: float = LONGEST_PAUSE,
+        longest_pause: float = BACKOFF.longest,
         interrupt: Callable[[], None] | None = None,
-        gives_way: bool = False,
+        shares_connection: bool = False,
         on_outage: Callable[[], None] = lambda: None,
     ) -> None:
-        """Set up the thread without starting it.
-
-        If `gives_way` is true, the thread closes its connection between rounds while a run is waiting for
-        one.
-        """
         self.name = name
         self.using = using
-        self.longest_pause = longest_pause
         self.rounds = 0
+        self._backoff = BACKOFF._replace(longest=min(longest_pause, BACKOFF.longest))
         self._timers = [JobTimer(job) for job in jobs]
         self._outages = outages or OutageLog()
         self._interrupt = interrupt
-        self._gives_way = gives_way
+        self._shares_connection = shares_connection
         self._on_outage = on_outage
         self._wakeup = Wakeup()
         self._lock = threading.Lock()
@@ -280,56 +264,53 @@ class JobThread:
             if self._stopping:
                 return
             if timer.is_due(time.monotonic()):
-                self._take(timer)
-        if self._gives_way and is_connection_wanted():
+                self._tick(timer)
+        if self._shares_connection and is_connection_wanted():
             connections[self.using].close()
         self.rounds += 1
 
-    def _take(self, timer: JobTimer) -> None:
+    def _tick(self, timer: JobTimer) -> None:
         timer.woken = False
         self._ticking_since = time.monotonic()
         try:
             due_in = timer.job.tick()
         except BaseException as error:  # A thread has no caller that could handle the error.
-            due_in = self._failed(timer, error)
+            due_in = self._handle_error(timer, error)
         else:
-            self._succeeded(timer)
+            if timer.failure_log.failures:
+                timer.failure_log.succeeded()
+                self._outages.ended(timer, self.using)
         self._ticking_since = None
         timer.due = time.monotonic() + due_in
 
     def _next_due_in(self) -> float:
         now = time.monotonic()
-        return min((timer.due_in(now) for timer in self._timers), default=math.inf)
+        return min(
+            (0.0 if timer.is_due(now) else timer.due - now for timer in self._timers), default=math.inf
+        )
 
-    def _succeeded(self, timer: JobTimer) -> None:
-        if timer.failure_log.failures:
-            timer.failure_log.succeeded()
-            self._outages.ended(timer, self.using)
-
-    def _failed(self, timer: JobTimer, error: BaseException) -> float:
-        is_away = is_unavailable(error)
-        if is_away:
-            timer.failure_log.excused()
+    def _handle_error(self, timer: JobTimer, error: BaseException) -> float:
+        """Log the error of a job, and return the seconds until its retry."""
+        is_outage = is_unavailable(error)
+        timer.failure_log.failed(error, log=not is_outage)
+        if is_outage:
             self._outages.began(timer, self.using, error)
             self._on_outage()
-        else:
-            timer.failure_log.failed(error)
-        if is_away or isinstance(error, OperationalError | InterfaceError):
+        if is_outage or isinstance(error, OperationalError | InterfaceError):
             discard_connection(self.using)
-        pause = min(SHORTEST_PAUSE * 2.0 ** min(timer.failure_log.failures - 1, 16), self.longest_pause)
-        return pause * random.uniform(SPREAD, 1.0)
+        return self._backoff.delay(timer.failure_log.failures)
 
     def _finish(self) -> None:
         for timer in self._timers:
             try:
-                self._let_finish(timer.job)
+                self._finish_job(timer.job)
             except Exception as error:
                 extra = {"event": "unfinished", "duty": timer.job.name}
-                logger.warning("%s could not finish: %s", timer.job.name, error, extra=extra)
+                logger.warning("Job %r could not finish: %s", timer.job.name, error, extra=extra)
         self._connection = None
         connections.close_all()
 
-    def _let_finish(self, job: Job) -> None:
+    def _finish_job(self, job: Job) -> None:
         try:
             job.finish()
         except (OperationalError, InterfaceError):

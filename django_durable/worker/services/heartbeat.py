@@ -29,68 +29,20 @@ from django_durable.signals import executor_lost
 from django_durable.worker.services.base import FailureLog, Job
 
 MARGIN = 0.1  # the last fraction of the lease, which this process does not rely on
-LOST = "executor %s lost its lease, and its runs were given to other workers; it continues as %s. %s"
+LOST = "Executor %s lost its lease, and its runs were given to other workers. It continues as %s. %s"
 STALLED = (
     "The process was stopped or starved for longer than DURABLE['LEASE']. If a step holds the GIL for that "
     "long, it loses its run to another worker every time: declare it with isolated=True."
 )
 OUTAGE = "The database was unavailable when this process tried to renew its lease."
-LAPSED = "the lease was not renewed in time: nothing is claimed, and others may take over what runs here"
+LAPSED = "The lease was not renewed in time. No runs are claimed, and other workers may take over those here."
 
 logger = logging.getLogger("django_durable.worker")
-
-
-class Lease:
-    """The lease of a worker, or of a process that calls `start()`."""
-
-    def __init__(self, registration: Registration, log: logging.Logger = logger) -> None:
-        self.registration = registration
-        self.executor: UUID | None = None
-        self._log = log
-        self._met_outage = False  # since the last renewal
-        self.trusted_until = 0.0
-
-    @property
-    def is_trusted(self) -> bool:
-        return time.monotonic() < self.trusted_until
-
-    def renew_or_register(self) -> UUID:
-        """Renew the lease. Register a new executor if there is none, or if others have declared it lost."""
-        began, former = time.monotonic(), self.executor
-        if former is not None and self._renew(former):
-            executor = former
-        else:
-            self.trusted_until = 0.0
-            executor = uuid4()
-            self.registration.register(executor)
-            self.executor = executor
-            if former is not None:
-                extra = {"event": "executor_lost", "executor": str(former), "successor": str(executor)}
-                self._log.error(LOST, former, executor, OUTAGE if self._met_outage else STALLED, extra=extra)
-                executor_lost.send_robust(Executor, executor=former, successor=executor)
-        self.trusted_until = began + self.registration.lease * (1 - MARGIN)
-        self._met_outage = False
-        return executor
-
-    def _renew(self, executor: UUID) -> bool:
-        # Blame an outage only if the lease was still valid. A process that was paused may also find its
-        # connection dead.
-        is_in_time = self.is_trusted
-        try:
-            return self.registration.renew(executor)
-        except Error as error:
-            self._met_outage |= is_in_time and is_unavailable(error)
-            raise
-
-    def end(self) -> None:
-        """Delete the executor. If it still owns runs, expire its lease so that others recover them now."""
-        executor, self.executor, self.trusted_until = self.executor, None, 0.0
-        if executor is not None and not forget(executor, self.registration.using):
-            self.registration.withdraw(executor)
+start_logger = logging.getLogger("django_durable.start")
 
 
 class Heartbeat(Job):
-    """Renews the lease of a worker, and touches its heartbeat file."""
+    """Renews the lease of a worker or of a process that calls `start()`, and touches the heartbeat file."""
 
     name = "heartbeat"
 
@@ -108,34 +60,61 @@ class Heartbeat(Job):
         self.on_change = on_change
         self.on_worker_count = on_worker_count
         self.is_stuck = is_stuck
-        self._lease = Lease(registration)
+        self.trusted_until = 0.0
+        self._executor: UUID | None = None
+        self._logger = logger if registration.is_worker else start_logger
         self._file_log = FailureLog("touching the heartbeat file")
+        self._met_outage = False  # since the last renewal
         self._is_lapse_logged = False
 
     @property
     def executor(self) -> UUID | None:
         """The executor id to claim runs under, or None if the lease may have expired."""
-        return self._lease.executor if self._lease.is_trusted else None
+        return self._executor if time.monotonic() < self.trusted_until else None
 
     def tick(self) -> float:
-        began, former = time.monotonic(), self._lease.executor
-        if former is not None and not self._lease.is_trusted and not self._is_lapse_logged:
+        began, former, trusted_until = time.monotonic(), self._executor, self.trusted_until
+        is_worker = self.registration.is_worker
+        if is_worker and former is not None and began >= trusted_until and not self._is_lapse_logged:
             self._is_lapse_logged = True
             logger.warning(LAPSED, extra={"event": "lease_lapsed", "executor": str(former)})
-        trusted_until = self._lease.trusted_until
-        executor = self._lease.renew_or_register()
-        self._log_renewal(executor, is_first=former is None)
+        executor = self.renew_or_register()
+        if self._is_lapse_logged:
+            self._is_lapse_logged = False
+            logger.info("Renewed the lease", extra={"event": "lease_renewed", "executor": str(executor)})
         if executor != former or time.monotonic() >= trusted_until:
             self.on_change()
         self.touch_file()
-        self.on_worker_count(
-            Executor.objects.using(self.registration.using).alive().filter(is_worker=True).count()
-        )
+        if is_worker:
+            executors = Executor.objects.using(self.registration.using)
+            self.on_worker_count(executors.alive().filter(is_worker=True).count())
         interval = self.registration.lease / HEARTBEATS_PER_LEASE
         # Renew a new lease early, to find out whether renewal works while there is still time to retry.
         if executor != former:
             interval /= 2
         return max(0.0, interval - (time.monotonic() - began))
+
+    def renew_or_register(self) -> UUID:
+        """Renew the lease. Register a new executor if there is none, or if others have declared it lost."""
+        began, former = time.monotonic(), self._executor
+        if former is not None and self._renew(former):
+            executor = former
+        else:
+            self.trusted_until, executor = 0.0, uuid4()
+            self.registration.register(executor)
+            self._executor = executor
+            if former is not None:
+                extra = {"event": "executor_lost", "executor": str(former), "successor": str(executor)}
+                self._logger.error(
+                    LOST, former, executor, OUTAGE if self._met_outage else STALLED, extra=extra
+                )
+                executor_lost.send_robust(Executor, executor=former, successor=executor)
+            elif self.registration.is_worker:
+                extra = {"event": "registered", "executor": str(executor)}
+                logger.info("This worker is registered as executor %s", executor, extra=extra)
+        self.trusted_until = began + self.registration.lease * (1 - MARGIN)
+        self._met_outage = False
+        return executor
 
     def touch_file(self) -> None:
         """Tell a liveness probe that the worker is working, or waiting for the database."""
@@ -149,20 +128,26 @@ class Heartbeat(Job):
             self._file_log.succeeded()
 
     def finish(self) -> None:
-        self._lease.end()
+        """Delete the executor. If it still owns runs, expire its lease so that others recover them now."""
+        executor, self._executor, self.trusted_until = self._executor, None, 0.0
+        if executor is not None and not forget(executor, self.registration.using):
+            executors = Executor.objects.using(self.registration.using)
+            executors.filter(pk=executor).update(lease_expires_at=ClockTimestamp())
 
-    def _log_renewal(self, executor: UUID, *, is_first: bool) -> None:
-        extra = {"executor": str(executor)}
-        if is_first:
-            logger.info("registered as executor %s", executor, extra={"event": "registered", **extra})
-        if self._is_lapse_logged:
-            self._is_lapse_logged = False
-            logger.info("the lease is renewed again", extra={"event": "lease_renewed", **extra})
+    def _renew(self, executor: UUID) -> bool:
+        """Extend the lease from now. Return False if others have declared the executor lost."""
+        # Blame an outage only if the lease was still valid. A paused process also finds its connection dead.
+        is_in_time, lease = self.executor is not None, timedelta(seconds=self.registration.lease)
+        try:
+            return bool(Executor.objects.using(self.registration.using).renew(executor, lease))
+        except Error as error:
+            self._met_outage |= is_in_time and is_unavailable(error)
+            raise
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Registration:
-    """Writes and renews the row of an executor. `lease` is in seconds."""
+    """The fields of an executor's row. `lease` is in seconds."""
 
     using: str
     lease: float
@@ -170,6 +155,8 @@ class Registration:
     app_version: str | None = None
     queues: tuple[str, ...] = ()
     excluded_queues: tuple[str, ...] = ()
+    slots: int | None = None
+    async_slots: int | None = None
     is_worker: bool = True  # Only a worker makes its app version the newest.
 
     def register(self, executor_id: UUID) -> None:
@@ -187,17 +174,10 @@ class Registration:
                 app_version=self.app_version,
                 queues=list(self.queues),
                 excluded_queues=list(self.excluded_queues),
+                slots=self.slots,
+                async_slots=self.async_slots,
                 is_worker=self.is_worker,
                 started_at=ClockTimestamp(),
                 heartbeat_at=ClockTimestamp(),
                 lease_expires_at=ClockTimestamp() + Seconds(timedelta(seconds=self.lease)),
             )
-
-    def renew(self, executor_id: UUID) -> bool:
-        """Extend the lease from now. Return False if others have declared the executor lost."""
-        executors = Executor.objects.using(self.using)
-        return bool(executors.renew(executor_id, timedelta(seconds=self.lease)))
-
-    def withdraw(self, executor_id: UUID) -> None:
-        """Expire the lease now, so that the executor's runs can be recovered at once."""
-        Executor.objects.using(self.using).filter(pk=executor_id).update(lease_expires_at=ClockTimestamp())

@@ -49,7 +49,7 @@ ALL_STUCK = (
     "All slots are stuck in runs that were cancelled, timed out or taken over, so this worker cannot start "
     "sync runs. It no longer touches its heartbeat file."
 )
-UNSERVED = "queue %r has queued runs and no worker serves it: start one, or see --queue and --exclude"
+UNSERVED = "Queue %r has queued runs and no worker serves it. Start one, or check --queue and --exclude."
 
 INTERVAL = 0.5
 
@@ -58,8 +58,8 @@ FEW_CALLS = 100
 PLACES = (*map(sysconfig.get_path, ("stdlib", "purelib", "platlib")), str(Path(__file__).parents[1]))
 LIBRARIES = (*(place + os.sep for place in PLACES), "<")  # not project code; "<" is for "<frozen …>"
 BLOCKED = (
-    "%s has kept the event loop busy for more than %g s, so no other async run went on meanwhile: "
-    "%s:%d, %s. Move the blocking call into a step that is a plain def, or wrap it in sync_to_async()"
+    "%s has kept the event loop busy for more than %g s, which held up all other async runs: "
+    "%s:%d, %s. Move the blocking call into a step that is a plain def, or wrap it in sync_to_async()."
 )
 REPLAYING = (
     "Replaying the %d records of workflow %s %s has delayed all other async runs by more than %g s. "
@@ -69,7 +69,7 @@ REPLAYING = (
 OLD_WORKERS_INTERVAL = 30.0  # seconds
 
 MIN_STUCK_AFTER = 5.0  # seconds; a tick is stuck once it takes longer than both this and a lease
-STUCK = "%s has waited %.0f s for the database; its connection is cut"
+STUCK = "The %s thread has waited %.0f s for the database; closing its connection"
 MOVED = "Database %r now leads to another server. Closing %d connections to the one that stopped answering."
 
 logger = logging.getLogger("django_durable.worker")
@@ -134,13 +134,13 @@ class ReportUnservedQueues(Job):
         workers = AbleWorkers(self.using)
         names = Queue.objects.using(self.using).filter(paused_at=None).values_list("name", flat=True)
         unserved = [name for name in names if not workers.serving(name)]
-        waiting = self._with_work(unserved) if unserved else set()
+        waiting = self._filter_by_work(unserved) if unserved else set()
         for name in sorted(waiting - self._reported):
             logger.warning(UNSERVED, name, extra={"event": "unserved_queue", "queue": name})
         self._reported = waiting
         return MINUTE * random.uniform(0.9, 1.1)
 
-    def _with_work(self, queues: list[str]) -> set[str]:
+    def _filter_by_work(self, queues: list[str]) -> set[str]:
         params = {"queues": queues, "version": None, "newest": True, "skipped": None}
         return {row[0] for row in statements.fetch("select_queues_with_work", params, self.using)}
 
@@ -203,7 +203,7 @@ def _report_replay(context: WorkflowContext) -> None:
 
 def _report(context: WorkflowContext | None, frames: list[FrameType]) -> None:
     run = None if context is None else context.run
-    who = "a task" if run is None else f"workflow {run.name} {run.id}"
+    who = "A task" if run is None else f"Workflow {run.name} {run.id}"
     frame = next((frame for frame in frames if not frame.f_code.co_filename.startswith(LIBRARIES)), frames[0])
     path, line = frame.f_code.co_filename, frame.f_lineno
     extra = {"event": "blocked_loop", "workflow_id": run and run.id, "workflow": run and run.name}
@@ -283,7 +283,7 @@ class LeaveFrozenServer(Job):
         self._lock = threading.Lock()
         connection_created.connect(self._remember)
 
-    def note_cut(self) -> None:
+    def record_cut(self) -> None:
         if self._cut_at is None:
             self._cut_at = time.monotonic()
         self.wake()

@@ -35,26 +35,22 @@ NOT_RECORDED = (
     "or make the body async and use asyncio.gather."
 )
 
-
-sync_bodies: dict[int, Run] = {}  # the runs whose sync body is executing, by thread id
-_warned: set[str] = set()
-
 WRITES = {"INSERT", "UPDATE", "DELETE"}
 OWN_TABLES = '"durable_'  # prefix of the package's own tables
 NOT_THE_PROJECT = {"asgiref", "asyncio", "concurrent", "contextlib", "django", "django_durable", "threading"}
 WRITES_AGAIN = (
-    "the body of workflow %s %s writes to the database outside of a step (%s), and does so again whenever it "
-    "comes back from a wait, a crash or a retry; let a step do it, with atomic=True for exactly once"
+    "The body of workflow %s %s writes to the database outside of a step (%s). The write is repeated after "
+    "every wait, crash or retry. Move it into a step, with atomic=True if it must happen exactly once."
 )
-
-
-_here = threading.local()
-_logged: set[tuple[str, str]] = set()
-
 FEWER_CALLS = (
-    "the body of workflow %s %s ended without a call of %r, which its history holds as number %d: was the "
-    "code changed while it was under way?"
+    "The body of workflow %s %s ended without a call of %r, which its history has as number %d. Did the code "
+    "change while the run was in progress?"
 )
+
+sync_bodies: dict[int, Run] = {}  # the runs whose sync body is executing, by thread id
+_warned: set[str] = set()
+_logged: set[tuple[str, str]] = set()
+_here = threading.local()
 
 logger = logging.getLogger("django_durable.bodies")
 
@@ -104,23 +100,23 @@ def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None
 
 def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
     if isinstance(sql, str) and sql[:6] in WRITES and OWN_TABLES not in sql[:40]:
-        _warn()
+        _warn_of_write()
     return execute(sql, *rest)
 
 
-def _warn() -> None:
+def _warn_of_write() -> None:
     context = current()
     if context is None or context.is_dry_run:
         return
     if not context.calls and workflows.get(context.run.name).may_do_without_steps:
         return
-    source = (context.run.name, _line())
+    source = (context.run.name, _find_source_line())
     if source not in _logged:
         _logged.add(source)
         logger.warning(WRITES_AGAIN, context.run.name, context.run.id, source[1])
 
 
-def _line() -> str:
+def _find_source_line() -> str:
     """Return the project's source line that sent the query. An async body is not on this stack."""
     frame: FrameType | None = sys._getframe(1)
     while frame is not None:
