@@ -58,6 +58,8 @@ PAUSES_PER_LEASE = 6
 
 MEGABYTE = 1024 * 1024
 DRAINING = "Stopping: %d runs have %g s to finish. Send another signal (Ctrl-C) to release them now."
+STUCK = "Exiting, so that a new worker can replace this one and its stuck slots."
+STUCK_EXIT_CODE = 75  # EX_TEMPFAIL. Unlike 1, it tells a parent that starting another worker will help.
 RARE_POLLS = (
     "The poll interval of this worker (%g s) is not below DURABLE['LEASE'] (%g s), so recovered runs may "
     "wait longer than a lease for the next poll."
@@ -371,10 +373,15 @@ def check_gevent() -> None:
 class Worker:
     """A worker. When asked to stop, it drains and then releases the runs that are left.
 
-    A second signal skips the drain.
+    A second signal skips the drain. Python can't stop a thread, so a worker that `has_own_process` exits with
+    an error once all its slots have been stuck for the shutdown timeout.
     """
 
-    def __init__(self, options: WorkerOptions, requests: StopRequests) -> None:
+    def __init__(
+        self, options: WorkerOptions, requests: StopRequests, *, has_own_process: bool = False
+    ) -> None:
+        self.has_own_process = has_own_process
+        self.is_stuck = False
         self.options = options
         self.requests = requests
         self.threads = WorkerThreads(options, settings(), requests.wakeup)
@@ -387,16 +394,30 @@ class Worker:
             pin_to_core(self.options.core)
         self.threads.start()
         self._log_start()
-        while not self.requests.wants_stop and not self.exit_condition.is_met():
+        while not (self.requests.wants_stop or self.exit_condition.is_met() or self._check_stuck()):
             self.requests.wakeup.wait(QUICK_CHECK_INTERVAL if self.options.burst else CHECK_INTERVAL)
             self._watch()
         is_hung = not self._stop()
         self._log_end(time.monotonic() - began)
-        return ExitStatus(self.requests.exit_code, is_hung)
+        return ExitStatus(STUCK_EXIT_CODE if self.is_stuck else self.requests.exit_code, is_hung)
+
+    def _check_stuck(self) -> bool:
+        since = self.threads.ownership.stuck_since
+        if self.has_own_process and since is not None:
+            self.is_stuck = time.monotonic() - since >= self.options.shutdown_timeout
+        if self.is_stuck:
+            logger.critical(STUCK, extra={"event": "stuck_exit"})
+            log_stacks()
+        return self.is_stuck
+
+    def _count_unfinished(self) -> int:
+        """Count the runs to wait for. A worker that exits because of stuck runs doesn't wait for those."""
+        active = self.threads.slots.active.copy().keys()
+        return len(active - self.threads.ownership.stuck if self.is_stuck else active)
 
     def _stop(self) -> bool:
         """Drain and stop the worker. Return whether all threads ended."""
-        running, limit = len(self.threads.slots.owned), self.options.shutdown_timeout
+        running, limit = self._count_unfinished(), self.options.shutdown_timeout
         if running:
             logger.info(DRAINING, running, limit, extra={"event": "stopping"})
         else:
@@ -404,6 +425,8 @@ class Worker:
         self.threads.stop_claiming()
         drained_by = time.monotonic() + self.options.shutdown_timeout
         while not self.threads.is_drained and time.monotonic() < drained_by and not self.requests.wants_force:
+            if self.is_stuck and not self._count_unfinished():
+                break
             self.requests.wakeup.wait(QUICK_CHECK_INTERVAL)
             self._watch()
         return self.threads.finish(

@@ -8,7 +8,7 @@ import time
 import pytest
 
 from django_durable import Status, control
-from django_durable.models import Executor, WorkflowStatus
+from django_durable.models import Executor, Queue, WorkflowStatus
 from tests.lifecycle.workers import LEASE, are_all, hits, open_gate, until
 from tests.testapp.lifecycle_workflows import gated, six_steps
 from tests.testapp.models import Probe
@@ -100,6 +100,20 @@ def test_a_burst_ends_when_every_queue_is_paused(start):
     control.pause("default")
     assert start("--burst").wait() == 0
     assert run.status == Status.ENQUEUED
+
+
+def test_a_worker_whose_slots_are_all_stuck_exits_with_an_error_and_frees_their_limit(start):
+    Queue.objects.set("default", concurrency=2)
+    *stuck, waiting = gated.enqueue_many([(("never",), {}), (("never",), {}), (("g",), {})])
+    worker = start("--slots=2", "--shutdown-timeout=0")
+    until(lambda: entered() == 2)
+    control.cancel([run.id for run in stuck])
+    assert worker.wait() == 75
+    assert "in pass_gate" in worker.lines
+    open_gate("g")
+    start()
+    until(lambda: waiting.status == Status.SUCCESS)
+    assert [run.status for run in stuck] == [Status.CANCELLED] * 2
 
 
 def test_sigquit_logs_the_stack_of_every_thread_and_stops_nothing(start):

@@ -126,7 +126,7 @@ class Command(BaseCommand):
         if options["metrics_port"] is not None:
             _serve_metrics(options["metrics_port"])
         gc.freeze()  # Loaded modules are never garbage, so collections need not scan them.
-        return Worker(parsed, self.requests).run()
+        return Worker(parsed, self.requests, has_own_process=True).run()
 
     def _run_supervisor(self, options: dict[str, Any]) -> ExitStatus:
         using = _parse_options(options).using

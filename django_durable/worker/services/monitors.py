@@ -46,8 +46,8 @@ SLOT_STUCK = (
     "%d of %d slots are stuck this way."
 )
 ALL_STUCK = (
-    "All slots are stuck in runs that were cancelled, timed out or taken over, so this worker cannot start "
-    "sync runs. It no longer touches its heartbeat file."
+    "This worker cannot start sync runs, because its slots are stuck in runs that were cancelled, timed out "
+    "or taken over. It no longer touches its heartbeat file."
 )
 UNSERVED = "Queue %r has queued runs and no worker serves it. Start one, or check --queue and --exclude."
 
@@ -90,7 +90,7 @@ class CheckOwnership(Job):
         self._slots = slots
         self._running: set[Execution] = set()
         self._lost_at: dict[Execution, float] = {}
-        self._stuck: set[Execution] = set()
+        self.stuck: set[Execution] = set()
 
     def tick(self) -> float:
         now, states = time.monotonic(), self._slots.active.copy()
@@ -106,12 +106,13 @@ class CheckOwnership(Job):
 
     def _report(self, stuck: set[Execution], now: float) -> None:
         slots = self._slots.sync_slots
-        for execution in stuck - self._stuck:
+        for execution in stuck - self.stuck:
             run, seconds = execution.run, now - self._lost_at[execution]
             extra = {"event": "slot_held", "workflow_id": run.id, "workflow": run.name, "held": len(stuck)}
             logger.warning(SLOT_STUCK, run.name, run.id, seconds, len(stuck), slots, extra=extra)
-        self._stuck = stuck
-        if len(stuck) < slots:
+        self.stuck = stuck
+        # A worker that has reached --max-tasks uses no other slots, and would wait for these forever.
+        if not stuck or len(stuck) < (len(self._slots.active) if self._slots.is_spent else slots):
             self.stuck_since = None
         elif self.stuck_since is None:
             self.stuck_since = now
