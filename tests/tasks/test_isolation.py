@@ -62,10 +62,10 @@ def test_an_isolated_task_has_no_deadline_and_is_kept_from_older_workers(jobs, c
 
 
 def test_a_schedule_keeps_an_isolated_task_from_older_workers_and_cannot_change_its_limits(jobs):
-    schedules.create("hourly", jobs.describe, cron="0 * * * *")
-    assert schedules.trigger("hourly").record.headers["min_format"] == 3
+    schedules.set("hourly", jobs.describe, cron="0 * * * *")
+    assert schedules.run_now("hourly").record.headers["min_format"] == 3
     with pytest.raises(InvalidOption, match="decorator"):
-        schedules.create("quick", jobs.describe.using(timeout=5), cron="0 * * * *")
+        schedules.set("quick", jobs.describe.using(timeout=5), cron="0 * * * *")
 
 
 def test_drain_runs_an_isolated_task_in_the_transaction_of_the_test(jobs):
