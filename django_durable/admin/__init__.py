@@ -2,11 +2,20 @@
 
 from __future__ import annotations
 
+from django_durable.admin.overview import OverviewAdmin
 from django_durable.admin.queues import LimitAdmin, QueueAdmin
 from django_durable.admin.runs.admin import RunAdmin
 from django_durable.admin.schedules import ScheduleAdmin
 from django_durable.admin.workers import ExecutorAdmin
 
-__all__ = ["ExecutorAdmin", "LimitAdmin", "QueueAdmin", "RunAdmin", "ScheduleAdmin", "WorkflowAdmin"]
+__all__ = [
+    "ExecutorAdmin",
+    "LimitAdmin",
+    "OverviewAdmin",
+    "QueueAdmin",
+    "RunAdmin",
+    "ScheduleAdmin",
+    "WorkflowAdmin",
+]
 
 WorkflowAdmin = RunAdmin  # an alias for backwards compatibility

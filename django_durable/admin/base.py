@@ -30,6 +30,7 @@ from django.http import (
 from django.template.response import TemplateResponse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
+from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext as _
 
@@ -56,7 +57,7 @@ def requested_database(request: HttpRequest) -> str:
         linked_from = QueryDict(request.headers.get("Referer", "").partition("?")[2]).get(DATABASE)
         alias = str(next(each for each in (linked_from, session.get(LAST_SHOWN), known[0]) if each in known))
     if alias not in known:
-        raise Http404(f"The database {alias!r} holds no queues.")
+        raise Http404(f"The database {alias!r} has no queues.")
     if session.get(LAST_SHOWN) != alias:
         session[LAST_SHOWN] = alias
     return alias
@@ -99,7 +100,7 @@ def _redirect_or_refuse(request: HttpRequest, run_id: str | None) -> Any:
     """
     if request.method not in ("GET", "HEAD"):
         return HttpResponseBadRequest(
-            _("This form names no database, so nothing was changed. Reload the page and try again.")
+            _("This form does not name a database, so nothing was changed. Reload the page and try again.")
         )
     alias = requested_database(request)
     if run_id is not None:
@@ -136,6 +137,7 @@ class DurableAdmin(Admin):
         models.DurationField: {"form_class": LengthField},
     }
     show_full_result_count = False
+    change_list_template = "admin/durable/change_list.html"
 
     @property
     def using(self) -> str:
@@ -151,6 +153,26 @@ class DurableAdmin(Admin):
 
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[RowLinks]:
         return RowLinks
+
+    def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
+        """Load, for all rows of a page at once, what the columns of the list need."""
+
+    def changelist_view(
+        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        context = {"title": capfirst(self.opts.verbose_name_plural), "durable_alias": routing.pinned()}
+        return super().changelist_view(request, context | (extra_context or {}))
+
+    def render_change_form(
+        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
+    ) -> HttpResponse:
+        """Use the object as the heading, instead of "Change queue" or "View worker"."""
+        if self.model is not WorkflowStatus and context.get("subtitle"):
+            context |= {
+                "title": f"{capfirst(self.opts.verbose_name)} {context['subtitle']}",
+                "subtitle": None,
+            }
+        return super().render_change_form(request, context, *args, **kwargs)
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Any]:
         return super().get_queryset(request).using(self.using)

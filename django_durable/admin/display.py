@@ -28,7 +28,7 @@ from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import Cause, Reason, format_time, has_timed_out
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, Tally
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
@@ -40,6 +40,8 @@ DATABASE = "database"  # the query parameter that names the database of a page
 # A browser removes these segments from a path, even if they are percent-encoded. Django's `quote` never
 # produces their replacements, because it escapes each underscore.
 DOT_SEGMENTS = {".": "_2E", "..": "_2E_2E"}
+
+MOST_COUNTED = 10_000  # Larger counts are shown as "10,000+".
 
 LIMITS = frozenset({Cause.LIMIT_FULL, Cause.LIMIT_IS_ZERO, Cause.LIMIT_BLOCKS_ITSELF, Cause.RATE_FULL})
 
@@ -66,6 +68,15 @@ def moment(instant: datetime | None, shown: str = "") -> SafeString | str:
     local = localtime(aware(instant))
     full = f"{date_format(local)}, {local:%H:%M:%S %Z}"
     return format_html('<time datetime="{}" title="{}">{}</time>', local.isoformat(), full, shown or full)
+
+
+def ago(instant: datetime, now: datetime) -> SafeString | str:
+    """Render how long ago a time was, in whole seconds or larger units, with the time as its tooltip."""
+    parts = _parts(max(int((now - instant).total_seconds()), 0)) or ["0 s"]
+    time = " ".join(
+        [parts[0], *(part for part in parts[1:2] if part.endswith(("h", "min")) and part[0] != "0")]
+    )
+    return moment(instant, _("%(time)s ago") % {"time": time})
 
 
 def second(instant: datetime) -> SafeString | str:
@@ -188,6 +199,27 @@ def with_query(address: str, query: str) -> str:
     return f"{address}{'&' if '?' in address else '?'}{query}"
 
 
+@dataclass(frozen=True, slots=True)
+class LinkedCount:
+    """A count that links to the list of what it counts."""
+
+    tally: Tally
+    url: str
+    alarms: bool = False  # whether to highlight a nonzero count
+
+    @property
+    def number(self) -> int:
+        return self.tally.number
+
+    def __str__(self) -> str:
+        return str(self.tally)
+
+    @property
+    def link(self) -> SafeString:
+        css_class = "durable-none" if not self.number else "durable-alarm" if self.alarms else ""
+        return format_html('<a href="{}" class="{}">{}</a>', self.url, css_class, self)
+
+
 class Links:
     """Builds URLs within the AdminSite named `site`, since a project may have several sites."""
 
@@ -221,7 +253,25 @@ class Links:
 
 
 class RowLinks(ChangeList):
-    """A change list whose links also work for rows with the key `.` or `..`."""
+    """A change list that lets its ModelAdmin add data to the rows of a page.
+
+    Its links also work for rows with the key `.` or `..`.
+    """
+
+    own_parameters: tuple[str, ...] = ("refresh",)  # URL parameters that Django must not treat as lookups
+
+    def get_filters_params(self, params: Any = None) -> Any:
+        found = super().get_filters_params(params)
+        return {name: value for name, value in found.items() if name not in self.own_parameters}
+
+    def get_results(self, request: HttpRequest) -> None:
+        super().get_results(request)
+        self.result_list = self.load_page()
+        model_admin: Any = self.model_admin
+        model_admin.complete_rows(request, self.result_list)
+
+    def load_page(self) -> list[Any]:
+        return list(self.result_list)
 
     def url_for_result(self, result: Any) -> str:
         if result.pk in DOT_SEGMENTS:

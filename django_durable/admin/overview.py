@@ -1,88 +1,116 @@
-"""The app's front page: problems that need attention, one row per queue, and recent failures."""
+"""The app's front page: totals by status, problems that need attention, throughput, failures and queues."""
 
 from __future__ import annotations
 
+import math
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import timedelta
-from typing import Any
+from datetime import UTC, datetime, timedelta
+from typing import Any, NamedTuple
 
-from django.db.models import Q
-from django.http import HttpRequest
+from django.apps.registry import Apps
+from django.contrib import admin
+from django.db import models
+from django.db.models.functions import Left
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import path, reverse
+from django.utils.formats import date_format
 from django.utils.functional import cached_property
-from django.utils.html import format_html
+from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
+from django.utils.timezone import localtime
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
-from django_durable.admin.base import may
-from django_durable.admin.charts import HistogramBar, bars
-from django_durable.admin.display import Links, length
+from django_durable.admin.base import ReadOnlyAdmin, may
+from django_durable.admin.display import MOST_COUNTED, TONES, LinkedCount, Links, ago, length
 from django_durable.admin.runs.actions import COMMANDS
-from django_durable.admin.runs.filters import APPROVAL, SPANS, waits_for_approval
-from django_durable.core.states import PARKED, Status
+from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
+from django_durable.admin.runs.filters import APPROVAL, IN_FLIGHT, SPANS, STATUS_NAMES, waits_for_approval
+from django_durable.core.states import Status
 from django_durable.database import routing, statements
-from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
+from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type
 from django_durable.diagnostics.stats import (
     FailureGroup,
     FailureSummary,
+    Problem,
     QueueAtWork,
+    Tally,
+    count_statuses,
+    explain_queues,
+    find_problems,
     queues_at_work,
     recent_failures,
 )
-from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
-from django_durable.models import WorkflowStatus
+from django_durable.models import LostWorker, WorkflowStatus
 
 MOST_QUEUES = 100
-MOST_COUNTED = 10_000  # Larger counts are shown as "10,000+".
-MOST_EXPLAINED = 25  # queues for which the page explains why the first run waits
-HOUR = 3600
-BARS_PER_HOUR = 30  # bars per hour in the charts
 MOST_GROUPS = 12  # groups of failures shown
-REFRESH = (0, 5, 15, 60)  # seconds to choose from
+MOST_CHARTED = 50_000  # Each large chart counts only this many of the newest runs.
+PERIODS = {
+    "hour": (timedelta(minutes=1), gettext_lazy("per minute")),
+    "day": (timedelta(minutes=30), gettext_lazy("per 30 minutes")),
+    "week": (timedelta(hours=3), gettext_lazy("per 3 hours")),
+}
+HOUR = 3600
+SMALL_BARS = 30  # the number of bars in the chart of a queue
+SMALL_HEIGHT = 24
 
 
-@dataclass(frozen=True, slots=True)
-class LinkedCount:
-    """A count that links to the list of what it counts."""
+class OverviewLink(models.Model):
+    """Puts the overview into the admin's menu, which lists only models.
 
-    number: int
-    url: str
-    alarms: bool = False  # whether to highlight a nonzero count
+    It has its own registry, so it gets no table, migration or permissions.
+    """
+
+    id = models.IntegerField(primary_key=True)
+
+    class Meta:
+        apps = Apps()
+        app_label = "durable"
+        verbose_name = verbose_name_plural = gettext_lazy("overview")
 
     def __str__(self) -> str:
-        return f"{MOST_COUNTED:,}+" if self.number > MOST_COUNTED else f"{self.number:,}"
+        return _("overview")
+
+
+@admin.register(OverviewLink)
+class OverviewAdmin(ReadOnlyAdmin):
+    def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        return may(request, "view_workflowstatus")
 
     @property
-    def link(self) -> SafeString:
-        css_class = "durable-none" if not self.number else "durable-alarm" if self.alarms else ""
-        return format_html('<a href="{}" class="{}">{}</a>', self.url, css_class, self)
+    def urls(self) -> list[Any]:
+        view = self.admin_site.admin_view(self.changelist_view)
+        return [path("", view, name="durable_overviewlink_changelist")]
+
+    def changelist_view(self, request: HttpRequest, extra_context: Any = None) -> HttpResponse:
+        return redirect(reverse("admin:app_list", args=["durable"], current_app=self.admin_site.name))
+
+
+class ProblemRow(NamedTuple):
+    problem: Problem
+    runs: LinkedCount
+    oldest: str
+    resume_url: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Backlog:
-    """The number of queued runs, and how long the oldest has waited."""
-
-    waiting: LinkedCount
-    waited: timedelta | None
-
-    @property
-    def oldest(self) -> str:
-        return "" if self.waited is None else length(self.waited)
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class QueueRow(Backlog):
+class QueueRow:
     name: str
     url: str
-    unpause_url: str
     paused: bool
+    waiting: LinkedCount
+    oldest: str
     oldest_url: str
     running: LinkedCount
     in_flight: LinkedCount
     limit: int | None
     workers: LinkedCount
     failed: LinkedCount
+    finished: LinkedCount
     chart: SafeString
     reasons: tuple[Reason, ...]
 
@@ -93,47 +121,63 @@ class QueueRow(Backlog):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FailureRow:
-    """Failures of one workflow with one type of error."""
+    """Failures of one workflow with one cause. `message` is that of the latest."""
 
     name: str
     error: str
+    message: str
     count: LinkedCount
-    ago: str
+    ago: SafeString | str
     last_url: str
     retry_url: str
+
+
+class Histogram(NamedTuple):
+    """A bar chart with axes. The first `uncounted` periods were not counted completely."""
+
+    title: str
+    unit: str
+    total: Tally
+    width: int
+    uncounted: int
+    bars: SafeString
+    scale: list[str]
+    times: list[str]
 
 
 def overview(request: HttpRequest) -> dict[str, Any]:
     """Build the page's context from the parts that the user has permission to view."""
     links = Links(getattr(request, "current_app", None) or "admin")
-    shown: dict[str, Any] = {"refresh": _refresh(request), "choices": REFRESH, "links": links}
     if not may(request, "view_workflowstatus"):
-        return shown
+        return {}
     page = Overview(links, routing.current())
     wanted = request.GET.get("failures", "")
     span = wanted if wanted in SPANS else "hour"
-    shown |= {"failures": page.failures(span), "span": span, "spans": SPANS.items()}
-    shown |= {"parked": page.parked(), "approvals": page.approvals(), "search_url": links.runs()}
+    failures, hidden_groups = page.list_failures(span, with_messages=may(request, "view_payload"))
+    shown = {
+        "search_url": links.runs(),
+        "tabs": page.list_statuses(),
+        "span": span,
+        "spans": SPANS.items(),
+        "charts": page.draw_charts(span),
+        "failures": failures,
+        "hidden_groups": hidden_groups,
+        "failures_url": links.runs(status=Status.ERROR, ended=span),
+        "approvals": page.count_approvals(),
+        "problems": page.list_problems(with_queues=may(request, "view_queue")),
+    }
     if may(request, COMMANDS["retry"].permission):
         shown["retry_url"] = links.to("workflowstatus", "retry", page="ask", status=Status.ERROR, ended=span)
+    if may(request, "view_executor"):
+        shown["lost_workers"] = page.count_lost_workers()
     if may(request, "view_queue"):
-        queues = page.queues()
-        needs_you = [*page.missing(), *page.needing(queues)]
-        shown |= {"queues": queues, "needs_you": needs_you, "more": len(queues) >= MOST_QUEUES}
-        shown["may_pause"] = may(request, "pause_queue")
+        queues = page.list_queues()
+        shown |= {
+            "queues": queues,
+            "more": len(queues) >= MOST_QUEUES,
+            "may_pause": may(request, "pause_queue"),
+        }
     return shown
-
-
-def _refresh(request: HttpRequest) -> int:
-    wanted = request.GET.get("refresh", "")
-    return int(wanted) if wanted in map(str, REFRESH) else 0
-
-
-def _chart_label(ends: Sequence[HistogramBar], *, is_cut: bool) -> str:
-    words = {"ended": sum(part.ended for part in ends), "failed": sum(part.failed for part in ends)}
-    if is_cut:  # So many runs ended that only the newest, across all queues, were counted.
-        return _("Lately: %(ended)s ended, %(failed)s of them failed") % words
-    return _("Last hour: %(ended)s ended, %(failed)s of them failed") % words
 
 
 class Overview:
@@ -142,100 +186,207 @@ class Overview:
     def __init__(self, links: Links, using: str) -> None:
         self.links = links
         self.using = using
-        self.is_cut = False
+        self.now = datetime.now(UTC)
 
     @cached_property
     def _failed(self) -> FailureSummary:
         return recent_failures(self.using, MOST_COUNTED + 1)
 
     @cached_property
-    def workers(self) -> AbleWorkers:
+    def _workers(self) -> AbleWorkers:
         return AbleWorkers(self.using)
 
-    def queues(self) -> list[QueueRow]:
-        found = queues_at_work(self.using, MOST_COUNTED + 1, queues=MOST_QUEUES)
-        ends = self._ends()
-        firsts = [queue.first for queue in found if queue.first is not None]
-        reasons = reasons_in_brief(firsts[:MOST_EXPLAINED], self.using)
-        return [self._row(queue, ends[queue.name], reasons.get(queue.first or "", ())) for queue in found]
+    @cached_property
+    def _counts(self) -> dict[str, Tally]:
+        return count_statuses(self.using, MOST_COUNTED)
 
-    def needing(self, queues: Sequence[QueueRow]) -> list[tuple[Backlog, Reason]]:
-        """Return the problems that need attention. "No worker is alive" appears only once for all queues."""
-        found = [(queue, reason) for queue in queues for reason in queue.reasons if reason.needs_you]
-        nobody = [reason for _queue, reason in found if reason.cause == Cause.NO_WORKER]
-        if self.workers.alive or not nobody:
-            return [*found]
-        count = sum(queue.waiting.number for queue in queues)
-        waiting = LinkedCount(count, self.links.runs(status=Status.ENQUEUED))
-        waited = max(queue.waited for queue in queues if queue.waited is not None)
-        others = [(queue, reason) for queue, reason in found if reason not in nobody]
-        return [(Backlog(waiting=waiting, waited=waited), nobody[0]), *others]
+    @cached_property
+    def _queues(self) -> list[QueueAtWork]:
+        return queues_at_work(self.using, MOST_COUNTED + 1, queues=MOST_QUEUES)
 
-    def missing(self) -> Iterator[tuple[Backlog, Reason]]:
-        """Yield the backlog, and the reason for it, of each queue that has runs but does not exist."""
-        params = {"queues": MOST_QUEUES, "most": MOST_COUNTED + 1}
-        for name, count, waited in statements.fetch("select_runs_without_queue", params, self.using):
-            waiting = LinkedCount(count, self.links.runs(status=Status.ENQUEUED, queue=name))
-            for reason in why_queue_waits(name, self.using)[:1]:
-                yield Backlog(waiting=waiting, waited=waited), reason
+    @cached_property
+    def _reasons(self) -> dict[str, tuple[Reason, ...]]:
+        return explain_queues(self._queues, self.using)
 
-    def failures(self, span: str) -> list[FailureRow]:
-        """Return the failures grouped by workflow and error type, most recent first."""
+    def list_statuses(self) -> list[StatusTab]:
+        return [
+            StatusTab(
+                STATUS_NAMES[status], TONES[status], self._counts[status], self.links.runs(status=status)
+            )
+            for status in TABS
+        ]
+
+    def list_problems(self, *, with_queues: bool) -> list[ProblemRow]:
+        problems = find_problems(self._queues, self._reasons, self._counts, self._workers, MOST_COUNTED)
+        return [self._build_problem(each) for each in problems if with_queues or each.queue is None]
+
+    def _build_problem(self, problem: Problem) -> ProblemRow:
+        in_queue = {} if problem.queue is None else {"queue": problem.queue}
+        runs = LinkedCount(problem.runs, self.links.runs(status=problem.status, **in_queue))
+        resume = (
+            self.links.to("queue", problem.queue, page="unpause") if problem.cause == Cause.PAUSED else ""
+        )
+        return ProblemRow(problem, runs, "" if problem.waited is None else length(problem.waited), resume)
+
+    def count_approvals(self) -> LinkedCount:
+        found = WorkflowStatus.objects.using(self.using).filter(waits_for_approval()).order_by()
+        return self._link(found[: MOST_COUNTED + 1].count(), status=APPROVAL)
+
+    def count_lost_workers(self) -> LinkedCount:
+        """Count the workers that were lost in the last hour."""
+        lost = LostWorker.objects.using(self.using).filter(recovered_at__gt=self.now - SPANS["hour"][0])
+        return LinkedCount(Tally(lost.count()), self.links.to("executor"))
+
+    def _link(
+        self, count: int, *, is_partial: bool = False, alarms: bool = False, **filters: Any
+    ) -> LinkedCount:
+        tally = Tally(min(count, MOST_COUNTED), is_partial or count > MOST_COUNTED)
+        return LinkedCount(tally, self.links.runs(**filters), alarms)
+
+    def list_failures(self, span: str, *, with_messages: bool) -> tuple[list[FailureRow], int]:
+        """Return the largest groups of failures, and the number of groups that were left out."""
         within, _words = SPANS[span]
         found = self._failed if span == "hour" else recent_failures(self.using, MOST_COUNTED + 1, within)
-        return [self._failure(alike, span) for alike in found.groups[:MOST_GROUPS]]
+        groups = sorted(found.groups, key=lambda group: -group.times)[:MOST_GROUPS]
+        latest = WorkflowStatus.objects.using(self.using).filter(pk__in=[group.last for group in groups])
+        errors = dict(latest.values_list("pk", Left("error", LONGEST_ERROR))) if with_messages else {}
+        is_partial = sum(found.in_queue.values()) > MOST_COUNTED
+        rows = [
+            self._build_failure(each, errors.get(each.last), span, is_partial=is_partial) for each in groups
+        ]
+        return rows, len(found.groups) - len(groups)
 
-    def parked(self) -> LinkedCount:
-        """Count the runs that were parked because their workers died too often."""
-        return self._count(Q(status=PARKED), PARKED)
-
-    def approvals(self) -> LinkedCount:
-        """Count the runs whose agents wait for approval."""
-        return self._count(waits_for_approval(), APPROVAL)
-
-    def _count(self, condition: Q, status: str) -> LinkedCount:
-        found = WorkflowStatus.objects.using(self.using).filter(condition).order_by()
-        return LinkedCount(found[: MOST_COUNTED + 1].count(), self.links.runs(status=status))
-
-    def _failure(self, failed: FailureGroup, span: str) -> FailureRow:
-        name, error = failed.workflow, failed.error or ""
-        alike = {"status": Status.ERROR, "ended": span, "name": name, "error": error}
+    def _build_failure(
+        self, group: FailureGroup, error: str | None, span: str, *, is_partial: bool
+    ) -> FailureRow:
+        cause = format_error_type(group.error)
+        filters: dict[str, Any] = {
+            "status": Status.ERROR,
+            "ended": span,
+            "name": group.workflow,
+            "error": cause,
+        }
         return FailureRow(
-            name=name,
-            error=error.rpartition(":")[2],
-            count=LinkedCount(failed.times, self.links.runs(**alike)),
-            ago=length(failed.ago),
-            last_url=self.links.run(failed.last),
-            retry_url=self.links.to("workflowstatus", "retry", page="ask", **alike),
+            name=group.workflow,
+            error=cause,
+            message=format_message(error, group.workflow),
+            count=self._link(group.times, is_partial=is_partial, **filters),
+            ago=ago(self.now - group.ago, self.now),
+            last_url=self.links.run(group.last),
+            retry_url=self.links.to("workflowstatus", "retry", page="ask", **filters),
         )
 
-    def _row(self, queue: QueueAtWork, ends: list[HistogramBar], reasons: tuple[Reason, ...]) -> QueueRow:
-        name, runs = queue.name, self.links.runs
-        failed = self._failed.in_queue.get(name, 0)
+    def draw_charts(self, span: str) -> list[Histogram]:
+        """Count the runs that finished and those that failed, in periods that begin at round times."""
+        period, unit = PERIODS[span]
+        size = SPANS[span][0] // period
+        midnight = localtime(self.now).replace(hour=0, minute=0, second=0, microsecond=0).astimezone(UTC)
+        end = midnight + period * ((self.now - midnight) // period + 1)
+        edges = [end - period * (size - index) for index in range(size + 1)]
+        params = {"start": edges[0], "seconds": period.total_seconds(), "most": MOST_CHARTED}
+        finished, failed = [0] * size, [0] * size
+        for is_failure, index, count in statements.fetch("select_throughput", params, self.using):
+            (failed if is_failure else finished)[min(index, size - 1)] += count
+        return [
+            self._draw_histogram(_("Throughput"), unit, "work", finished, edges),
+            self._draw_histogram(_("Failures"), unit, "bad", failed, edges, status=Status.ERROR),
+        ]
+
+    def _draw_histogram(
+        self, title: str, unit: Any, tone: str, counts: list[int], edges: list[datetime], **filters: object
+    ) -> Histogram:
+        is_partial = sum(counts) >= MOST_CHARTED
+        uncounted = next(index for index, count in enumerate(counts) if count) + 1 if is_partial else 0
+        top = _round_up(max(counts))
+        local = [localtime(edge) for edge in edges]
+        shows_days = edges[-1] - edges[0] > timedelta(days=1)
+
+        def format_edge(index: int) -> str:
+            return f"{date_format(local[index], 'D') if shows_days else ''} {local[index]:%H:%M}".strip()
+
+        def draw_bar(index: int, count: int) -> SafeString:
+            height = max(round(100 * count / top), 2)
+            start, end = local[index].isoformat(), local[index + 1].isoformat()
+            return format_html(
+                '<a href="{}" tabindex="-1"><title>{}\N{EN DASH}{}: {}</title>'
+                '<path class="durable-bar-{}" d="M{}.1 100h.8v-{}h-.8z"></path></a>',
+                self.links.runs(**filters, ended_after=start, ended_before=end),
+                *(format_edge(index), format_edge(index + 1), Tally(count, index < uncounted)),
+                *(tone, index, height),
+            )
+
+        bars = format_html_join("", "{}", ((draw_bar(*bar),) for bar in enumerate(counts) if bar[1]))
+        scale = [f"{value:,}" for value in (top, top // 2, 0)]
+        times = [format_edge(index) for index in range(0, len(edges), len(counts) // 4)]
+        total = Tally(sum(counts), is_partial)
+        return Histogram(title, unit, total, len(counts), uncounted, bars, scale, times)
+
+    def list_queues(self) -> list[QueueRow]:
+        params = {"whole": HOUR, "seconds": HOUR / SMALL_BARS, "most": MOST_COUNTED}
+        found = statements.fetch("select_recent_ends", params, self.using)
+        periods: dict[str, list[tuple[int, int, int]]] = defaultdict(list)
+        for queue, age, ended, failed in found:
+            periods[queue].append((SMALL_BARS - 1 - min(max(age, 0), SMALL_BARS - 1), ended, failed))
+        totals = [ended for _queue, _age, ended, _failed in found]
+        top, is_partial = max(totals, default=1), sum(totals) >= MOST_COUNTED
+        return [
+            self._build_queue(each, periods[each.name], top, is_partial=is_partial) for each in self._queues
+        ]
+
+    def _build_queue(
+        self, queue: QueueAtWork, periods: list[tuple[int, int, int]], top: int, *, is_partial: bool
+    ) -> QueueRow:
+        name = queue.name
+        finished = sum(ended for _index, ended, _failed in periods)
         return QueueRow(
             name=name,
             url=self.links.to("queue", name),
-            unpause_url=self.links.to("queue", name, page="unpause"),
             paused=queue.is_paused,
-            waiting=LinkedCount(queue.waiting, runs(status=Status.ENQUEUED, queue=name)),
-            waited=queue.waited,
+            waiting=self._link(queue.waiting, status=Status.ENQUEUED, queue=name),
+            oldest="" if queue.waited is None else length(queue.waited),
             oldest_url=self.links.run(queue.oldest) if queue.oldest else "",
-            running=LinkedCount(queue.running, runs(status=Status.PENDING, queue=name)),
-            in_flight=LinkedCount(queue.in_flight, runs(status="in_flight", queue=name)),
+            running=self._link(queue.running, status=Status.PENDING, queue=name),
+            in_flight=self._link(queue.in_flight, status=IN_FLIGHT, queue=name),
             limit=queue.concurrency,
-            workers=LinkedCount(len(self.workers.serving(name)), self.links.to("executor", serves=name)),
-            failed=LinkedCount(failed, runs(status=Status.ERROR, queue=name, ended="hour"), alarms=True),
-            chart=bars(ends, _chart_label(ends, is_cut=self.is_cut)),
-            reasons=reasons,
+            workers=LinkedCount(
+                Tally(len(self._workers.serving(name))), self.links.to("executor", serves=name)
+            ),
+            failed=self._link(
+                self._failed.in_queue.get(name, 0),
+                is_partial=sum(self._failed.in_queue.values()) > MOST_COUNTED,
+                alarms=True,
+                status=Status.ERROR,
+                queue=name,
+                ended="hour",
+            ),
+            finished=self._link(finished, is_partial=is_partial, queue=name, ended="hour"),
+            chart=_draw_sparkline(periods, top),
+            reasons=self._reasons.get(name, ()),
         )
 
-    def _ends(self) -> dict[str, list[HistogramBar]]:
-        params = {"whole": HOUR, "seconds": HOUR / BARS_PER_HOUR, "most": MOST_COUNTED}
-        ends: dict[str, list[HistogramBar]] = defaultdict(lambda: [HistogramBar(0, 0)] * BARS_PER_HOUR)
-        found = statements.fetch("select_recent_ends", params, self.using)
-        self.is_cut = sum(ended for _queue, _part, ended, _failed in found) >= MOST_COUNTED
-        for queue, part, ended, failed in found:
-            ends[queue][BARS_PER_HOUR - 1 - min(max(part, 0), BARS_PER_HOUR - 1)] = HistogramBar(
-                ended, failed
-            )
-        return ends
+
+def _round_up(count: int) -> int:
+    """Return the top of an axis: a round, even number that is at least `count`."""
+    magnitude: int = 10 ** int(math.log10(max(count, 1)))
+    return next(
+        step * magnitude
+        for step in (1, 2, 3, 4, 6, 8, 10)
+        if step * magnitude >= count and step * magnitude % 2 == 0
+    )
+
+
+def _draw_sparkline(periods: Sequence[tuple[int, int, int]], top: int) -> SafeString:
+    """Draw the (position, finished, failed) counts of a queue. All queues share the scale `top`."""
+
+    def draw_bar(position: int, count: int) -> str:
+        height = max(count / top * SMALL_HEIGHT, 1.5)
+        return f"M{position * 5} {SMALL_HEIGHT}h4v-{height:.1f}h-4z" if count else ""
+
+    return format_html(
+        '<svg class="durable-bars" viewBox="0 0 {} {}" aria-hidden="true">'
+        '<path class="durable-bar-work" d="{}"></path><path class="durable-bar-bad" d="{}"></path></svg>',
+        SMALL_BARS * 5,
+        SMALL_HEIGHT,
+        "".join(draw_bar(position, finished) for position, finished, _failed in periods),
+        "".join(draw_bar(position, failed) for position, _finished, failed in periods),
+    )

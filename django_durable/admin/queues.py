@@ -11,6 +11,7 @@ from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import path
+from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
@@ -18,9 +19,20 @@ from django.views.decorators.http import require_POST
 
 from django_durable import control
 from django_durable.admin.base import DurableAdmin, log, may, require
-from django_durable.admin.display import NOTHING, Links, ReasonsOnPage, back, chip
-from django_durable.core.durations import in_words
-from django_durable.database import routing
+from django_durable.admin.display import (
+    MOST_COUNTED,
+    NOTHING,
+    LinkedCount,
+    Links,
+    ReasonsOnPage,
+    back,
+    chip,
+    length,
+)
+from django_durable.core.states import Status
+from django_durable.database import routing, statements
+from django_durable.diagnostics.reasons import AbleWorkers, format_rate
+from django_durable.diagnostics.stats import QueueAtWork, Tally, queues_at_work
 from django_durable.diagnostics.waiting import count_stranded_runs, why_queue_waits
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
 from django_durable.models.limit import LimitQuerySet
@@ -29,19 +41,20 @@ from django_durable.planner.limits import COUNTS, PERIODS
 PARTITION_LIMITS = [name for name in COUNTS if name.startswith("partition_")]
 QUEUE_LIMITS = [name for name in COUNTS if name not in PARTITION_LIMITS]
 SHORT_FORMS = {
-    "concurrency": gettext_lazy("%(count)s at once"),
-    "worker_concurrency": gettext_lazy("%(count)s a worker"),
+    "concurrency": gettext_lazy("Concurrency %(count)s"),
+    "worker_concurrency": gettext_lazy("%(count)s per worker"),
 }
 OPTIONS = ("fair", "polling_interval", "waiting_holds_slot")
 MOST_VERSIONS = 5
+MOST_QUEUED = 100_000  # the maximum number of queued runs among which those of each limit key are counted
 DECLARED = gettext_lazy(
-    "This queue is declared in DURABLE['QUEUES']: its limits are set there, and again after each migrate."
+    "This queue is declared in DURABLE['QUEUES']. Change its limits there, then run migrate."
 )
 
 
 SWITCHES = {
     "pause": (control.pause, gettext_noop("paused"), gettext_lazy("Pause selected queues")),
-    "unpause": (control.unpause, gettext_noop("unpaused"), gettext_lazy("Unpause selected queues")),
+    "unpause": (control.unpause, gettext_noop("resumed"), gettext_lazy("Resume selected queues")),
 }
 
 
@@ -67,7 +80,7 @@ class QueueForm(forms.ModelForm):  # type: ignore[type-arg]
 @admin.register(Queue)
 class QueueAdmin(DurableAdmin):
     form = QueueForm
-    list_display = ["name", "state", "limits", "partition_limits", "order", "owner"]
+    list_display = ["name", "state", "queued", "running", "workers", "limits", "order", "owner"]
     search_fields = ["name"]
     actions = [_action(name) for name in SWITCHES]
 
@@ -110,16 +123,20 @@ class QueueAdmin(DurableAdmin):
         """Protect queues that are still needed, such as those whose unfinished runs would wait forever."""
         deleted, counts, lacking, protected = super().get_deleted_objects(objs, request)
         for queue in objs:
-            protected = [*protected, *_reasons_to_keep(queue)]
+            protected = [*protected, *_list_reasons_to_keep(queue)]
         return deleted, counts, lacking, protected
 
     def get_fieldsets(self, request: HttpRequest, obj: Queue | None = None) -> Any:
-        described = DECLARED if obj is not None and obj.code_owned else gettext_lazy("Empty: no limit.")
+        described = (
+            DECLARED
+            if obj is not None and obj.code_owned
+            else gettext_lazy("Leave a field empty for no limit.")
+        )
         named = [] if obj else [(None, {"fields": ["name"]})]
         return [
             *named,
-            (_("Limits"), {"fields": _form_rows(QUEUE_LIMITS), "description": described}),
-            (_("Limits of each partition key"), {"fields": _form_rows(PARTITION_LIMITS)}),
+            (_("Limits"), {"fields": _group_fields(QUEUE_LIMITS), "description": described}),
+            (_("Limits per partition key"), {"fields": _group_fields(PARTITION_LIMITS)}),
             (_("Options"), {"fields": OPTIONS}),
         ]
 
@@ -129,78 +146,119 @@ class QueueAdmin(DurableAdmin):
         """Explain, above the form, why the queue's first run does not start."""
         queue = kwargs.get("obj")
         if queue is not None and may(request, "view_workflowstatus"):
+            self.complete_rows(request, [queue])
             links = Links(self.admin_site.name)
             reasons = ReasonsOnPage(links, may_pause=False)  # The page has its own unpause button.
             context["durable"] = {
                 "state": self.state(queue),
+                "numbers": [
+                    (_("Queued"), self.queued(queue)),
+                    (_("Running"), self.running(queue)),
+                    (_("Workers"), self.workers(queue)),
+                ],
                 "reasons": reasons.shown(why_queue_waits(queue.pk, self.using)),
                 "left": count_stranded_runs(queue.pk, self.using).most_common(MOST_VERSIONS),
-                "switch": self._switch_of(queue, links) if self.has_pause_permission(request) else None,
+                "switch": self._describe_switch(queue, links) if self.has_pause_permission(request) else None,
                 "runs": links.runs(queue=queue.pk),
                 "workers": links.to("executor", serves=queue.pk),
             }
         return super().render_change_form(request, context, *args, **kwargs)
 
-    def _switch_of(self, queue: Queue, links: Links) -> tuple[str, str]:
+    def _describe_switch(self, queue: Queue, links: Links) -> tuple[str, str]:
         """Return the label and the URL of the pause or unpause button."""
-        name, word = ("pause", _("Pause")) if queue.paused_at is None else ("unpause", _("Unpause"))
+        name, word = ("pause", _("Pause")) if queue.paused_at is None else ("unpause", _("Resume"))
         return word, links.to("queue", queue.pk, page=name)
 
     def save_model(self, request: HttpRequest, obj: Queue, form: Any, change: bool) -> None:
         """Save only the edited fields, so that a concurrent pause is not overwritten."""
         obj.save(using=self.using, update_fields=[*form.changed_data, "updated_at"] if change else None)
 
+    def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
+        """Set `load` and `worker_count` on each queue."""
+        loads = queues_at_work(self.using, MOST_COUNTED + 1, names=[queue.name for queue in rows])
+        by_name, workers = {load.name: load for load in loads}, AbleWorkers(self.using)
+        for queue in rows:
+            deleted = QueueAtWork(queue.name, None, False, 0, 0, 0, None, None, None)
+            queue.load, queue.worker_count = (
+                by_name.get(queue.name, deleted),
+                len(workers.serving(queue.name)),
+            )
+
     @admin.display(description=gettext_lazy("state"))
-    def state(self, queue: Queue) -> SafeString:
-        return chip(_("Open"), "good") if queue.paused_at is None else chip(_("Paused"), "busy")
+    def state(self, queue: Any) -> SafeString:
+        if queue.paused_at is not None:
+            return chip(_("Paused"), "warn")
+        if not queue.worker_count:
+            return chip(_("No worker"), "bad" if queue.load.waiting else "quiet")
+        return chip(_("Active"), "good")
+
+    @admin.display(description=gettext_lazy("queued"))
+    def queued(self, queue: Any) -> SafeString:
+        waited = queue.load.waited
+        oldest = "" if waited is None else _("oldest %(time)s") % {"time": length(waited)}
+        return self._render_count(queue, queue.load.waiting, Status.ENQUEUED, oldest)
+
+    @admin.display(description=gettext_lazy("running"))
+    def running(self, queue: Any) -> SafeString:
+        words = {"held": queue.load.in_flight, "limit": queue.concurrency}
+        use = "" if queue.concurrency is None else _("%(held)s/%(limit)s concurrency") % words
+        return self._render_count(queue, queue.load.running, Status.PENDING, use)
+
+    def _render_count(self, queue: Queue, count: int, status: Status, below: str) -> SafeString:
+        address = Links(self.admin_site.name).runs(status=status, queue=queue.name)
+        link = LinkedCount(Tally.capped(count, MOST_COUNTED), address).link
+        return format_html('{} <span class="durable-below">{}</span>', link, below)
+
+    @admin.display(description=gettext_lazy("workers"))
+    def workers(self, queue: Any) -> SafeString:
+        address = Links(self.admin_site.name).to("executor", serves=queue.name)
+        return LinkedCount(Tally(queue.worker_count), address).link
 
     @admin.display(description=gettext_lazy("limits"))
     def limits(self, queue: Queue) -> str:
-        return _summary(queue, QUEUE_LIMITS)
-
-    @admin.display(description=gettext_lazy("limits of each partition"))
-    def partition_limits(self, queue: Queue) -> str:
-        return _summary(queue, PARTITION_LIMITS)
+        own, per_partition = _describe_limits(queue, QUEUE_LIMITS), _describe_limits(queue, PARTITION_LIMITS)
+        per_partition = per_partition and _("Per partition: %(limits)s") % {"limits": per_partition}
+        return "; ".join(filter(None, [own, per_partition])) or NOTHING
 
     @admin.display(description=gettext_lazy("order"))
     def order(self, queue: Queue) -> str:
-        return _("in turns") if queue.fair else _("in order")
+        return _("Fair") if queue.fair else "FIFO"
 
-    @admin.display(description=gettext_lazy("owner"))
+    @admin.display(description=gettext_lazy("defined in"))
     def owner(self, queue: Queue) -> str:
-        return _("settings") if queue.code_owned else _("admin")
+        return _("settings") if queue.code_owned else _("database")
 
 
-def _reasons_to_keep(queue: Queue) -> list[str]:
+def _list_reasons_to_keep(queue: Queue) -> list[str]:
     if queue.code_owned:
         return [f"Queue {queue.name}: it is declared in DURABLE['QUEUES']"]
     if queue.name == DEFAULT_QUEUE:
-        return [f"Queue {queue.name}: runs go there unless they name another"]
+        return [f"Queue {queue.name}: it is the default queue"]
     if WorkflowStatus.objects.using(queue._state.db).active().filter(queue=queue.name).exists():
-        return [f"Queue {queue.name}: it has runs that have not ended"]
+        return [f"Queue {queue.name}: it has unfinished runs"]
     return []
 
 
-def _form_rows(limits: list[str]) -> list[str | tuple[str, str]]:
+def _group_fields(limits: list[str]) -> list[str | tuple[str, str]]:
     return [(name, PERIODS[name]) if name in PERIODS else name for name in limits]
 
 
-def _summary(queue: Queue, limits: list[str]) -> str:
-    words = [_in_words(queue, name) for name in limits if getattr(queue, name) is not None]
-    return ", ".join(words) or _("none")
+def _describe_limits(queue: Queue, limits: list[str]) -> str:
+    words = [_describe_limit(queue, name) for name in limits if getattr(queue, name) is not None]
+    return ", ".join(words)
 
 
-def _in_words(queue: Queue, limit: str) -> str:
+def _describe_limit(queue: Queue, limit: str) -> str:
     """Describe one limit. A limit that has no short form is shown with its name."""
     count = getattr(queue, limit)
     if limit in PERIODS:
-        return _("%(count)s in %(time)s") % {"count": count, "time": in_words(getattr(queue, PERIODS[limit]))}
+        return format_rate(count, getattr(queue, PERIODS[limit]))
     return str(SHORT_FORMS.get(limit.removeprefix("partition_"), f"{limit}: %(count)s")) % {"count": count}
 
 
 @admin.register(Limit)
 class LimitAdmin(DurableAdmin):
-    list_display = ["key", "running", "starts"]
+    list_display = ["key", "running", "starts", "queued"]
     search_fields = ["key"]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
@@ -209,18 +267,32 @@ class LimitAdmin(DurableAdmin):
     def get_readonly_fields(self, request: HttpRequest, obj: Limit | None = None) -> Any:
         return () if obj is None else ("key",)
 
-    @admin.display(description=gettext_lazy("running"), ordering="running")
-    def running(self, limit: Any) -> SafeString | str:
-        return _use(limit.running, limit.max_running)
+    def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
+        """Set `backlog` on each limit."""
+        counts = dict(statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using))
+        for limit in rows:
+            limit.backlog = Tally(counts.get(limit.key, 0), sum(counts.values()) >= MOST_QUEUED)
 
-    @admin.display(description=gettext_lazy("starts"), ordering="starts")
+    def _link_to_runs(self, limit: Limit, status: str) -> str:
+        return Links(self.admin_site.name).runs(status=status, q=f"limit:{limit.key}")
+
+    @admin.display(description=gettext_lazy("running"), ordering="running")
+    def running(self, limit: Any) -> SafeString:
+        used = limit.running if limit.max_running is None else _render_use(limit.running, limit.max_running)
+        return format_html('<a href="{}">{}</a>', self._link_to_runs(limit, "in_flight"), used)
+
+    @admin.display(description=gettext_lazy("rate"), ordering="starts")
     def starts(self, limit: Any) -> SafeString | str:
         rate = limit.as_limits.rate
-        return NOTHING if rate is None else _use(limit.starts, rate.limit, f" in {in_words(rate.period)}")
+        if rate is None:
+            return NOTHING
+        return _render_use(limit.starts, rate.limit, format_rate(rate.limit, rate.period))
+
+    @admin.display(description=gettext_lazy("queued"))
+    def queued(self, limit: Any) -> SafeString:
+        return LinkedCount(limit.backlog, self._link_to_runs(limit, Status.ENQUEUED)).link
 
 
-def _use(now: int, most: int | None, within: str = "") -> SafeString | str:
-    if most is None:
-        return str(now)
-    words = f"{now} of {most}{within}"
-    return chip(words, "busy") if now >= most else words
+def _render_use(used: int, most: int, label: str = "") -> SafeString | str:
+    words = _("%(used)s of %(most)s") % {"used": used, "most": label or most}
+    return chip(words, "warn") if used >= most else words

@@ -4,27 +4,35 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
 from django import forms
 from django.contrib import admin, messages
+from django.contrib.admin.utils import unquote
 from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.db.models import QuerySet
-from django.http import HttpRequest
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import path
+from django.utils.formats import date_format
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from django.utils.timezone import get_default_timezone_name
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
+from django.views.decorators.http import require_POST
 
 from django_durable import schedules
-from django_durable.admin.base import DurableAdmin, log, may
-from django_durable.admin.display import Links, chip, exact, moment
+from django_durable.admin.base import DurableAdmin, log, may, require
+from django_durable.admin.display import NOTHING, Links, ago, chip, moment, run_chip
 from django_durable.admin.runs.payloads import check_edited
 from django_durable.database import routing
+from django_durable.database.statements import ClockTimestamp
+from django_durable.diagnostics.stats import select_last_outcome
 from django_durable.exceptions import DurableError
+from django_durable.models import WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
 from django_durable.schedules.firing import schedulable_names
@@ -36,8 +44,8 @@ else:
     Form = forms.ModelForm
 
 EDITED = ["workflow", "arguments", ("cron", "interval"), "zone", "catch_up", "jitter"]
-FOUND = ["state", "when", "coming", "last_fired_at", "runs"]
-DECLARED = gettext_lazy("The code declares this schedule with @schedule: change it there.")
+FOUND = ["state", "when", "coming", "last_run"]
+DECLARED = gettext_lazy("This schedule is declared in the code with @schedule. Change it there.")
 
 
 class ScheduleForm(Form):
@@ -47,17 +55,17 @@ class ScheduleForm(Form):
         label=gettext_lazy("Workflow"),
         help_text=gettext_lazy("Only workflows and tasks with schedulable=True are listed."),
     )
-    arguments = forms.JSONField(
-        label=gettext_lazy("Arguments by name, as JSON"), initial=dict, required=False
-    )
+    arguments = forms.JSONField(label=gettext_lazy("Keyword arguments (JSON)"), initial=dict, required=False)
 
     class Meta:
         model = Schedule
         fields = ["name", "workflow", "cron", "interval", "zone", "catch_up", "jitter"]
         help_texts = {
-            "cron": gettext_lazy("For example, 0 3 * * * is every night at three. Or give an interval."),
-            "interval": gettext_lazy("As 90s, 15m or 1h30m."),
-            "jitter": gettext_lazy("Delays each run by a random time up to this length."),
+            "cron": gettext_lazy(
+                "For example, 0 3 * * * means every day at 03:00. Leave it empty to use an interval."
+            ),
+            "interval": gettext_lazy("For example, 90s, 15m or 1h30m."),
+            "jitter": gettext_lazy("Delays each run by a random time of up to this duration."),
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -127,18 +135,65 @@ def _action(description: Any, done: str, act: Callable[[str], Any]) -> Any:
 
 
 pause = _action(gettext_lazy("Pause selected schedules"), gettext_noop("paused"), schedules.pause)
-resume = _action(gettext_lazy("Unpause selected schedules"), gettext_noop("unpaused"), schedules.resume)
-run_now = _action(
-    gettext_lazy("Start selected schedules now"), gettext_noop("started now"), schedules.run_now
-)
+resume = _action(gettext_lazy("Resume selected schedules"), gettext_noop("resumed"), schedules.resume)
+run_now = _action(gettext_lazy("Run selected schedules now"), gettext_noop("started"), schedules.run_now)
 
 
 @admin.register(Schedule)
 class ScheduleAdmin(DurableAdmin):
     form = ScheduleForm
-    list_display = ["name", "state", "when", "next_run", "workflow", "runs"]
-    search_fields = ["name", "workflow"]
+    list_display = ["name", "state", "when", "last_run", "next_run", "workflow", "runs"]
+    search_fields = ["name", "workflow", "cron", "zone"]
     actions = [pause, resume, run_now]
+
+    def get_urls(self) -> list[Any]:
+        """Add the URLs that the buttons on a schedule's page post to."""
+        view = self.admin_site.admin_view(require_POST(self._apply_action))
+        own = [
+            path(
+                f"<path:key>/{action.__name__}/",
+                view,
+                {"action": action},
+                f"durable_schedule_{action.__name__}",
+            )
+            for action in (pause, resume, run_now)
+        ]
+        return own + super().get_urls()
+
+    def _apply_action(self, request: HttpRequest, key: str, action: Any) -> HttpResponse:
+        require(request, "change_schedule")
+        row = self.get_object(request, unquote(key))
+        if row is None:
+            raise Http404
+        action(self, request, [row])
+        return redirect(Links(self.admin_site.name).to("schedule", row.pk))
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
+        rows: QuerySet[Any] = super().get_queryset(request).annotate(latest_id=select_last_outcome("pk"))
+        return rows
+
+    def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
+        """Set `latest` on each schedule to its newest finished run, or None."""
+        runs = WorkflowStatus.objects.using(self.using).only("status", "completed_at", "deadline")
+        found = runs.annotate(clock=ClockTimestamp()).in_bulk(
+            [row.latest_id for row in rows if row.latest_id]
+        )
+        for row in rows:
+            row.latest = found.get(row.latest_id)
+
+    def render_change_form(
+        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
+    ) -> HttpResponse:
+        row, links = kwargs.get("obj"), Links(self.admin_site.name)
+        if row is not None:
+            self.complete_rows(request, [row])
+            switch = ("pause", _("Pause")) if row.paused_at is None else ("resume", _("Resume"))
+            buttons = [switch, ("run_now", _("Run now"))] if self.has_change_any_permission(request) else []
+            context["durable"] = {
+                "buttons": [(label, links.to("schedule", row.pk, page=name)) for name, label in buttons],
+                "runs": links.runs(schedule=row.name),
+            }
+        return super().render_change_form(request, context, *args, **kwargs)
 
     def has_change_any_permission(self, request: HttpRequest) -> bool:
         """Return whether the user may pause and start schedules, including those declared in code."""
@@ -172,25 +227,42 @@ class ScheduleAdmin(DurableAdmin):
         if row.problem:
             return format_html("{} {}", chip(_("Cannot run"), "bad"), row.problem)
         if not is_in_code(row):
-            return chip(_("Not in the code"), "bad")
-        return chip(_("On"), "good") if row.paused_at is None else chip(_("Paused"), "busy")
+            return chip(_("Not in code"), "bad")
+        return chip(_("Active"), "good") if row.paused_at is None else chip(_("Paused"), "warn")
+
+    @admin.display(description=gettext_lazy("last outcome"))
+    def last_run(self, row: Any) -> SafeString | str:
+        run = row.latest
+        if run is None:
+            return NOTHING
+        address, time = Links(self.admin_site.name).run(run.pk), ago(run.completed_at, run.clock)
+        return format_html(
+            '<a href="{}">{}</a><span class="durable-below">{}</span>', address, run_chip(run), time
+        )
 
     @admin.display(description=gettext_lazy("when"))
     def when(self, row: Schedule) -> str:
         return row.in_words
 
-    @admin.display(description=gettext_lazy("next"), ordering="next_at")
+    @admin.display(description=gettext_lazy("next run"), ordering="next_at")
     def next_run(self, row: Schedule) -> SafeString | str:
         return moment(None if row.paused_at else row.next_at)
 
-    @admin.display(description=gettext_lazy("next times"))
+    @admin.display(description=gettext_lazy("upcoming runs"))
     def coming(self, row: Schedule) -> SafeString | str:
         try:
-            return format_html_join("", "{}<br>", ((exact(time),) for time in schedules.next_times(row.name)))
+            return format_html_join(
+                "", "{}<br>", ((_render_in_its_zone(time),) for time in schedules.next_times(row.name))
+            )
         except DurableError as fault:
             return str(fault)
 
     @admin.display(description=gettext_lazy("runs"))
     def runs(self, row: Schedule) -> SafeString:
         address = Links(self.admin_site.name).runs(schedule=row.name)
-        return format_html('<a href="{}">{}</a>', address, _("its runs"))
+        return format_html('<a href="{}">{}</a>', address, _("View runs"))
+
+
+def _render_in_its_zone(time: datetime) -> SafeString | str:
+    """Render a time in its own zone, which is that of the schedule, with the local time as its tooltip."""
+    return moment(time, f"{date_format(time.date())}, {time:%H:%M:%S %Z}")

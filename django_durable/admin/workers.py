@@ -5,23 +5,26 @@ from __future__ import annotations
 from typing import Any
 
 from django.contrib import admin
-from django.db.models import OuterRef, Q, QuerySet
-from django.http import HttpRequest
+from django.db.models import OuterRef, Q, QuerySet, TextField, Value
+from django.db.models.functions import Cast, Concat
+from django.http import HttpRequest, HttpResponse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin
-from django_durable.admin.display import Links, chip, length, moment
+from django_durable.admin.display import Links, ago, chip, length, moment
 from django_durable.admin.runs.changelist import MOST_CHOICES
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
-from django_durable.models import Executor, Queue, WorkflowStatus
+from django_durable.diagnostics.waiting import has_missed_heartbeats
+from django_durable.models import Executor, LostWorker, Queue, WorkflowStatus
 from django_durable.models.base import counted
 
 COLUMNS = ("process", "state", "running", "serves", "app_version", "up_for", "heartbeat")
+MOST_LOST = 50
 READ_ONLY = _(
     "A worker reports these values itself. To change them, restart run_queues with other options. "
     "To hold back work, pause a queue."
@@ -53,6 +56,8 @@ class ExecutorAdmin(ReadOnlyAdmin):
     list_display = COLUMNS
     fieldsets = [(None, {"fields": ["id", *COLUMNS], "description": READ_ONLY})]
     ordering = ["-started_at", "id"]
+    search_fields = ["process_name", "app_version", "queues"]
+    change_list_template = "admin/durable/executor/change_list.html"
     list_filter = [ServesFilter]
     show_facets = admin.ShowFacets.NEVER
 
@@ -62,10 +67,30 @@ class ExecutorAdmin(ReadOnlyAdmin):
         executors: QuerySet[Any] = super().get_queryset(request).annotate(**facts)
         return executors
 
+    def get_search_results(
+        self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
+    ) -> tuple[QuerySet[Any], bool]:
+        """Search in the process name as the list shows it, and in the queues."""
+        process = Concat("hostname", Value(":"), Cast("pid", TextField()), output_field=TextField())
+        return super().get_search_results(request, queryset.annotate(process_name=process), search_term)
+
+    def changelist_view(
+        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        lost = LostWorker.objects.using(self.using).recent().annotate(clock=ClockTimestamp())[:MOST_LOST]
+        rows = [(worker, ago(worker.heartbeat_at, worker.clock)) for worker in lost]
+        return super().changelist_view(request, {"lost_workers": rows, **(extra_context or {})})
+
     @admin.display(description=_("running"))
     def running(self, executor: Any) -> SafeString:
+        """Show the number of runs beside the capacity, which workers of earlier releases do not report."""
         address = Links(self.admin_site.name).runs(executor=executor.pk, status=Status.PENDING)
-        return format_html('<a href="{}">{}</a>', address, executor.runs_now)
+        link = format_html('<a href="{}">{}</a>', address, executor.runs_now)
+        if executor.slots is None:
+            return link
+        slots = gettext("of %(slots)s slots") % {"slots": executor.slots}
+        more = gettext("and %(slots)s async slots") % {"slots": f"{executor.async_slots:,}"}
+        return format_html('{} {}<span class="durable-below">{}</span>', link, slots, more)
 
     @admin.display(description=_("process"))
     def process(self, executor: Executor) -> str:
@@ -73,27 +98,26 @@ class ExecutorAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("state"))
     def state(self, executor: Any) -> SafeString:
-        return (
-            chip(gettext("Alive"), "good")
-            if executor.lease_expires_at > executor.clock
-            else chip(gettext("Lost"), "bad")
-        )
+        if executor.lease_expires_at <= executor.clock:
+            return chip(gettext("Lost"), "bad")
+        if has_missed_heartbeats(executor, executor.clock):
+            return chip(gettext("No heartbeat"), "warn")
+        return chip(gettext("Alive"), "good")
 
     @admin.display(description=_("queues"))
     def serves(self, executor: Executor) -> str:
         if not executor.is_worker:
             return "start()"
         if executor.excluded_queues and not executor.queues:
-            return gettext("all but %(queues)s") % {"queues": ", ".join(map(str, executor.excluded_queues))}
+            return gettext("all except %(queues)s") % {
+                "queues": ", ".join(map(str, executor.excluded_queues))
+            }
         return ", ".join(map(str, filter(executor.serves, executor.queues))) or gettext("all")
 
-    @admin.display(description=_("up for"))
+    @admin.display(description=_("uptime"))
     def up_for(self, executor: Any) -> SafeString | str:
         return moment(executor.started_at, length(executor.clock - executor.started_at))
 
     @admin.display(description=_("last heartbeat"))
     def heartbeat(self, executor: Any) -> SafeString | str:
-        return moment(
-            executor.heartbeat_at,
-            gettext("%(time)s ago") % {"time": length(executor.clock - executor.heartbeat_at)},
-        )
+        return ago(executor.heartbeat_at, executor.clock)

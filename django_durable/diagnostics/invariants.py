@@ -14,7 +14,7 @@ MOST_NAMED = 20
 # it runs only periodically.
 LEASES_TO_RECOVER = 3
 INVARIANTS = {
-    "lost_wake_up": "runs wait for something that has already happened or will never wake them",
+    "lost_wake_up": "runs are waiting for something that has already happened or will never wake them",
     "lost_worker": "runs have not been recovered from a lost worker; a transaction may be locking their rows",
     "hole": "runs have recorded a step although the record of an earlier step is missing",
     "lost_message": "runs have received a message without recording it",

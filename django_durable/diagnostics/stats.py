@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from datetime import timedelta
 from typing import NamedTuple
 
-from django.db.models import Exists, F, OuterRef, Q
+from django.db.models import Exists, F, OuterRef, Q, Subquery
 from django.db.models.lookups import In
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
@@ -52,7 +53,8 @@ def has_status(status: str) -> Q:
     return Q(status=status) & INDEX_HINTS.get(Status(status), Q())
 
 
-class Tally(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class Tally:
     """A count that is only a lower bound if `is_partial` is set."""
 
     number: int
@@ -124,6 +126,12 @@ def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureS
     )
 
 
+def select_last_outcome(column: str) -> Subquery:
+    """Build a subquery for a schedule, which selects a column of its newest finished run."""
+    finished = WorkflowStatus.objects.filter(schedule_name=OuterRef("pk"), completed_at__isnull=False)
+    return Subquery(finished.order_by("-created_at", "-id").values(column)[:1])
+
+
 def explain_queues(queues: Sequence[QueueAtWork], using: str) -> dict[str, tuple[Reason, ...]]:
     """Return why the first run of each queue is waiting, by queue name. Idle queues are left out."""
     firsts = [(queue.name, queue.first) for queue in queues if queue.first][:MOST_EXPLAINED]
@@ -188,8 +196,12 @@ def _find_missing_workers(
     lost = [worker for worker in workers.registered.values() if worker not in workers.with_lease]
     runs = WorkflowStatus.objects.using(workers.using).filter(status=Status.PENDING, executor__in=lost)
     if count := runs.count():
-        text = ngettext("%(count)s worker was lost.", "%(count)s workers were lost.", len(lost))
-        todo = _("a live worker recovers the runs that were interrupted.")
+        text = ngettext(
+            "%(count)s worker has stopped responding.",
+            "%(count)s workers have stopped responding.",
+            len(lost),
+        )
+        todo = _("keep another worker running, so that it can recover the runs.")
         yield Problem(Cause.WORKER_SILENT, text % {"count": len(lost)}, todo, Tally(count), Status.PENDING)
 
 

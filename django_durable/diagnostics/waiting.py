@@ -105,15 +105,17 @@ def why_suspended(run: Any, using: str) -> Reason:
     return _explain_runs(kind, rest, run, using)
 
 
+def has_missed_heartbeats(worker: Any, now: datetime) -> bool:
+    silence: timedelta = now - worker.heartbeat_at
+    return silence.total_seconds() > MISSED_HEARTBEATS * settings().heartbeat_interval
+
+
 def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
     """Return a reason if the run's worker is gone or has missed its heartbeats, else None."""
     worker = workers.registered.get(run.executor_id)
-    longest_silence = MISSED_HEARTBEATS * settings().heartbeat_interval
     if worker is None:
         text, since, until = _("Its worker no longer exists."), None, None
-    elif (
-        run.clock - worker.heartbeat_at
-    ).total_seconds() <= longest_silence and worker in workers.with_lease:
+    elif worker in workers.with_lease and not has_missed_heartbeats(worker, run.clock):
         return None
     else:
         silence = in_words(timedelta(seconds=int((run.clock - worker.heartbeat_at).total_seconds())))

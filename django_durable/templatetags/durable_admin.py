@@ -1,15 +1,27 @@
-"""A template tag that provides the data for the app's admin index page. Django's view has no hook for it."""
+"""Template tags for the admin pages: the data of the overview, for which Django has no hook, and the tabs."""
 
 from __future__ import annotations
 
 from typing import Any
+from urllib.parse import urlencode
 
 from django import template
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
 
-from django_durable.admin.base import requested_database, switch
-from django_durable.admin.display import DATABASE
+from django_durable.admin.base import may, requested_database, switch
+from django_durable.admin.display import DATABASE, Links, with_query
 from django_durable.admin.overview import overview
 from django_durable.database import routing
+
+REFRESH = (0, 5, 15, 60)  # seconds to choose from
+PAGES = {
+    "workflowstatus": _("Runs"),
+    "queue": _("Queues"),
+    "limit": _("Limits"),
+    "schedule": _("Schedules"),
+    "executor": _("Workers"),
+}
 
 register = template.Library()
 
@@ -19,11 +31,30 @@ def durable_overview(context: dict[str, Any]) -> dict[str, Any]:
     """Return the parts of the overview page that the user has permission to view."""
     request = context["request"]
     if not routing.has_several():
-        return overview(request) | {"database": None}
+        return overview(request) | {"database": None, "refresh": _get_refresh(request)}
     alias = requested_database(request)
     with routing.DatabaseScope(alias, pinned=True):
         shown = overview(request) | {"database": alias, "databases": switch(request.path)}
-    if DATABASE not in request.GET:
-        # The URL names no database, so a refresh could load the buttons of one that another tab chose.
-        shown["refresh"] = 0
-    return shown
+    # If the URL names no database, a refresh could load the buttons of one that another tab chose.
+    return shown | {"refresh": _get_refresh(request) if DATABASE in request.GET else 0}
+
+
+@register.inclusion_tag("admin/durable/tabs.html", takes_context=True)
+def durable_tabs(context: dict[str, Any], current: str, database: str | None = None) -> dict[str, Any]:
+    """Render links to the pages that the user may view, and the choice of how often to refresh."""
+    request = context["request"]
+    site = getattr(request, "current_app", None) or "admin"
+    refresh = _get_refresh(request)
+    kept = {name: value for name, value in {DATABASE: database, "refresh": refresh}.items() if value}
+    listed = {model["object_name"].lower() for app in context["available_apps"] for model in app["models"]}
+    front = reverse("admin:app_list", args=["durable"], current_app=site)
+    tabs = [(_("Overview"), with_query(front, urlencode(kept)) if kept else front, not current)]
+    for model, label in PAGES.items():
+        if model in listed and (may(request, f"view_{model}") or may(request, f"change_{model}")):
+            tabs.append((label, Links(site).to(model, **kept), model == current))
+    return {"request": request, "tabs": tabs, "database": database, "refresh": refresh, "choices": REFRESH}
+
+
+def _get_refresh(request: Any) -> int:
+    wanted = request.GET.get("refresh", "")
+    return int(wanted) if wanted in map(str, REFRESH) else 0

@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+import json
 import re
 from datetime import timedelta
+from html import unescape
 
 import pytest
 from django.contrib.auth.models import Permission, User
 from django.db.models import F
 from django.db.models.functions import Now
 
-from django_durable import Status
+from django_durable import Status, enqueue_by_name, recv, sleep, step, workflow
+from django_durable.admin import overview
+from django_durable.exceptions import StepRetriesExhausted
+from django_durable.testing import drain, shift
 from tests.admin.runs import altered, run_in
 from tests.factories import ExecutorFactory, QueueFactory
 
@@ -27,6 +32,10 @@ def shown(client, address=FRONT):
 
 def row(client, queue):
     return next(each for each in shown(client)["queues"] if each.name == queue)
+
+
+def count_listed(client, address):
+    return client.get(address).context["cl"].result_count
 
 
 def failed(error, ago=timedelta(), **options):
@@ -67,15 +76,18 @@ def test_the_longest_wait_is_found_behind_runs_of_a_higher_priority(admin_client
 
 
 def test_the_page_lists_problems_that_need_a_person_and_can_unpause_a_queue(admin_client):
+    enqueue_by_name("gone.away")
+    drain()
     QueueFactory(name="mail", paused_at=Now())
     run_in(Status.ENQUEUED, queue="mail")
     run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
     page = shown(admin_client)
-    assert {reason.cause for _queue, reason in page["needs_you"]} == {"paused", "no_worker"}
-    assert page["parked"].number == 1
-    (queue,) = (queue for queue, reason in page["needs_you"] if reason.cause == "paused")
-    assert admin_client.post(queue.unpause_url, {"back": FRONT}).headers["Location"] == FRONT
-    assert {reason.cause for _queue, reason in shown(admin_client)["needs_you"]} == {"no_worker"}
+    rows = {row.problem.cause: row for row in page["problems"]}
+    assert {cause: count_listed(admin_client, row.runs.url) for cause, row in rows.items()} == dict.fromkeys(
+        ["paused", "no_worker", "parked", "no_code"], 1
+    )
+    assert admin_client.post(rows["paused"].resume_url, {"back": FRONT}).headers["Location"] == FRONT
+    assert "paused" not in {row.problem.cause for row in shown(admin_client)["problems"]}
 
 
 def test_failures_of_the_last_hour_are_grouped_by_workflow_and_type_of_error(admin_client):
@@ -96,17 +108,17 @@ def test_what_holds_up_several_queues_is_reported_once(admin_client):
     for name, hours in (("mail", 2), ("billing", 5)):
         QueueFactory(name=name)
         altered(run_in(Status.ENQUEUED, queue=name), updated_at=Now() - timedelta(hours=hours))
-    ((line, reason),) = shown(admin_client)["needs_you"]
-    assert (reason.text, line.waiting.number, line.oldest) == ("No worker is alive.", 2, "5 h")
-    assert admin_client.get(line.waiting.url).context["cl"].result_count == 2
+    (line,) = shown(admin_client)["problems"]
+    assert (line.problem.text, line.runs.number, line.oldest) == ("No worker is alive.", 2, "5 h")
+    assert admin_client.get(line.runs.url).context["cl"].result_count == 2
 
 
 def test_a_queue_that_nobody_has_made_is_reported_with_the_runs_that_wait_there(admin_client):
     QueueFactory(name="mail")
     for queue in ("mail", "mial", "mial"):
         run_in(Status.ENQUEUED, queue=queue)
-    (missing, reason), *_others = shown(admin_client)["needs_you"]
-    assert (reason.cause, missing.waiting.number) == ("no_queue", 2)
+    (missing,) = (row for row in shown(admin_client)["problems"] if row.problem.cause == "no_queue")
+    assert missing.runs.number == 2
     assert "Queue &#x27;mial&#x27; does not exist." in admin_client.get(FRONT).content.decode()
 
 
@@ -119,10 +131,76 @@ def test_the_time_of_the_failures_can_be_chosen(admin_client, span, count):
     assert admin_client.get(group.count.url).context["cl"].result_count == count
 
 
-def test_a_chart_has_an_aria_label_with_its_numbers(admin_client, mail):
-    chart = row(admin_client, "mail").chart
-    assert re.search(r'aria-label="[^"]*2 ended, 1 [^"]*failed', chart)
-    assert "style=" not in chart
+@pytest.mark.parametrize("span", ["hour", "day", "week"])
+def test_each_bar_of_the_charts_leads_to_the_runs_that_it_counts(admin_client, mail, span):
+    failed(ValueError("no"), ago=timedelta(minutes=40))
+    for chart, total in zip(shown(admin_client, f"{FRONT}?failures={span}")["charts"], (3, 2), strict=True):
+        bars = re.findall(r'href="([^"]*)".*?: (\d+)</title>', chart.bars)
+        assert chart.total.number == sum(int(count) for _address, count in bars) == total
+        assert all(count_listed(admin_client, unescape(address)) == int(count) for address, count in bars)
+
+
+def test_counts_that_were_cut_short_say_so(admin_client, mail, monkeypatch):
+    monkeypatch.setattr(overview, "MOST_CHARTED", 2)
+    monkeypatch.setattr(overview, "MOST_COUNTED", 2)
+    page = shown(admin_client)
+    assert [(str(chart.total), chart.uncounted > 0) for chart in page["charts"]] == [
+        ("2+", True),
+        ("1", False),
+    ]
+    assert {tab.label: str(tab.runs) for tab in page["tabs"]}["Queued"] == "2+"
+
+
+def test_each_status_and_label_has_a_count_that_leads_to_its_runs(admin_client):
+    errors = [ConnectionError()] * 2
+
+    @step(max_attempts=3, interval=1800)
+    def call():
+        if errors:
+            raise errors.pop()
+
+    ship = workflow(name="shop.ship")(lambda: (call(), sleep(86_400)))
+    workflow(name="shop.ask")(lambda: recv("answer")).using(timeout=60).enqueue()
+    errors.pop(), ship.enqueue(), drain(), shift(3600), drain()  # It recovered, and is only sleeping now.
+    errors.append(ConnectionError()), ship.enqueue()
+    workflow(name="shop.divide", max_attempts=2, backoff=lambda *_: 1800)(lambda: 1 / 0).enqueue()
+    drain()
+    for status in Status:
+        run_in(status)
+    tabs = shown(admin_client)["tabs"]
+    counts = {tab.label: tab.runs.number for tab in tabs}
+    assert counts == dict.fromkeys(counts, 1) | {"Waiting": 3, "Delayed": 2, "Retrying": 2, "Cancelled": 2}
+    assert {tab.label: count_listed(admin_client, tab.url) for tab in tabs} == counts
+    html = admin_client.get("/admin/durable/workflowstatus/").text
+    assert (html.count('warn">Retrying<'), html.count('warn">Timed out<')) == (2, 1)
+
+
+def test_failures_are_grouped_by_the_last_error_of_a_step_whichever_release_stored_them(admin_client):
+    runs = [
+        failed(StepRetriesExhausted("call", [KeyError(), ConnectionError("no answer")])) for _ in range(3)
+    ]
+    record = json.loads(runs[0].error)
+    del record["root"]
+    as_of_0_1 = {
+        "called": False,
+        "args": "[]",
+        "type": record["type"],
+        "message": record["message"],
+        "cause": None,
+    }
+    for run, old in zip(runs, (record, as_of_0_1), strict=False):
+        altered(run, error=json.dumps(old, separators=(",", ":")))
+    failed(StepRetriesExhausted("call", [StepRetriesExhausted("inner", [TimeoutError()])]))
+    most, other = shown(admin_client)["failures"]
+    assert (most.error, most.message, most.count.number) == ("ConnectionError", "no answer", 3)
+    assert other.error == "TimeoutError"
+    listed = admin_client.get(most.count.url).context["cl"].result_list
+    assert ["ConnectionError" in run.summary and "no answer" in run.summary for run in listed] == [True] * 3
+
+
+def test_the_menu_of_the_admin_leads_to_the_overview(admin_client):
+    (address,) = re.findall(r'href="([^"]*)">Overview<', admin_client.get("/admin/").text)
+    assert admin_client.get(address).headers["Location"] == FRONT
 
 
 @pytest.mark.parametrize(("asked", "given"), [("15", 15), ("1", 0), ("", 0), ("x", 0), ("-5", 0)])
@@ -138,4 +216,4 @@ def test_each_part_asks_for_the_permission_to_view_what_it_shows(client, mail, p
     user = User.objects.create_user("staff", is_staff=True)
     user.user_permissions.add(Permission.objects.get(codename=permission))
     client.force_login(user)
-    assert {"failures", "queues", "needs_you", "parked"} & set(shown(client)) - {"parked"} == parts
+    assert set(re.findall(r'id="durable-(failures|queues)"', client.get(FRONT).text)) == parts

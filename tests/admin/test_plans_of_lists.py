@@ -8,8 +8,9 @@ import pytest
 from django.db import connection
 from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
+from django.utils import timezone
 
-from django_durable import Status
+from django_durable import Status, sql
 from django_durable.admin.runs import filters as filters_module
 from tests.factories import WorkflowFactory
 
@@ -69,7 +70,22 @@ def test_the_list_needs_one_query_if_all_runs_fit_on_one_page(
         shows = admin_client.get(LIST, params).context["cl"]
         assert (len(shows.result_list), shows.result_count) == (shown, counted)
     sent = [query["sql"] for query in asked if 'FROM "durable_workflow_status"' in query["sql"]]
-    assert len(sent) == statements
+    assert len([text for text in sent if '"id" IN (' not in text]) == statements
+
+
+def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
+    WorkflowFactory(status=Status.DELAYED, attempt=1)
+    with connection.cursor() as cursor:
+        cursor.execute(MANY_SUCCEEDED)
+        cursor.execute("ANALYZE durable_workflow_status")
+        plans = list(plans_of_page(admin_client, "retrying"))
+        params = {"most": 100, "start": timezone.now() - timedelta(days=1), "seconds": 60}
+        for name in ("select_status_counts", "select_throughput", "select_queued_by_limit_key"):
+            cursor.execute(f"EXPLAIN {sql.load(name)}", params)
+            plans.append("\n".join(line for (line,) in cursor.fetchall()))
+    for plan in plans:
+        assert "Seq Scan on durable_workflow_status" not in plan, plan
+        assert "durable_newest" not in plan, plan
 
 
 def test_a_run_that_has_not_failed_is_not_in_the_index_of_those_that_have():

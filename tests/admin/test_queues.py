@@ -59,6 +59,23 @@ def act(client, action, *queues):
     return [str(message) for message in response.context["messages"]]
 
 
+def list_linked_counts(client, html, column):
+    """Each number in a column, with the number of runs that its link finds."""
+    links = re.findall(rf'class="field-{column}"><a href="([^"]*)"[^>]*>(\d+)<', html)
+    return [(shown, client.get(unescape(address)).context["cl"].result_count) for address, shown in links]
+
+
+def test_the_list_of_queues_shows_their_load_and_a_missing_worker(admin_client):
+    QueueFactory(name="mail")
+    ExecutorFactory(queues=["default"])
+    for status in (Status.ENQUEUED, Status.ENQUEUED, Status.PENDING):
+        run_in(status, queue="mail")
+    html = admin_client.get(QUEUES).text
+    assert list_linked_counts(admin_client, html, "queued") == [("0", 0), ("2", 2)]
+    assert list_linked_counts(admin_client, html, "running") == [("0", 0), ("1", 1)]
+    assert html.index(">Active<") < html.index(">No worker<")
+
+
 class TestLimitsOfAQueue:
     def test_the_form_saves_the_limits(self, admin_client):
         queue = QueueFactory.create()
@@ -158,7 +175,7 @@ class TestLimitsOfAQueue:
 
     def test_the_list_says_the_limits_in_words(self, admin_client):
         QueueFactory(concurrency=5, worker_concurrency=2, rate_limit=10, rate_period=timedelta(minutes=1))
-        assert "5 at once, 2 a worker, 10 in 1 min" in admin_client.get(QUEUES).content.decode()
+        assert "Concurrency 5, 2 per worker, 10 per minute" in admin_client.get(QUEUES).content.decode()
 
 
 class TestPausing:
@@ -167,7 +184,7 @@ class TestPausing:
         assert act(admin_client, "pause", queue, other) == ["2 queues paused."]
         assert act(admin_client, "pause", queue) == ["0 queues paused."]
         assert "Paused</span>" in admin_client.get(QUEUES).content.decode()
-        assert act(admin_client, "unpause", queue) == ["1 queue unpaused."]
+        assert act(admin_client, "unpause", queue) == ["1 queue resumed."]
         assert list(Queue.objects.filter(paused_at__isnull=False)) == [other]
         assert LogEntry.objects.count() == 3
 
@@ -211,7 +228,7 @@ class TestLimits:
         assert admin_client.post(url, form).status_code == 302
         limit = Limit.objects.get()
         assert (limit.key, limit.max_running, limit.max_starts) == ("stripe", None, 3)
-        assert "0 of 3 in 1 min" in admin_client.get(LIMITS).content.decode()
+        assert "0 of 3 per minute" in admin_client.get(LIMITS).content.decode()
         admin_client.post(reverse("admin:durable_limit_delete", args=["stripe"]), {"post": "yes"})
         assert not Limit.objects.exists()
 
@@ -221,11 +238,13 @@ class TestLimits:
         for key in ("full", "full", "rate"):
             run_in(Status.PENDING, limit_key=key)
         run_in(Status.SUCCESS, limit_key="rate")
+        run_in(Status.ENQUEUED, limit_key="full")
         for age in (1, 30, 90):
             RateStart.objects.create(bucket=limit_bucket("rate"), started_at=Now() - timedelta(seconds=age))
         html = admin_client.get(LIMITS).content.decode()
-        assert '<td class="field-running"><span class="durable-chip durable-busy">2 of 2</span></td>' in html
-        assert '<td class="field-running">1</td><td class="field-starts">2 of 3 in 1 min</td>' in html
+        assert 'durable-warn">2 of 2<' in html
+        assert ">2 of 3 per minute<" in html
+        assert list_linked_counts(admin_client, html, "queued") == [("1", 1), ("0", 0)]
 
     @pytest.mark.parametrize(
         "fields",
@@ -307,7 +326,7 @@ class TestWhatTheHeadWaitsFor:
 class TestRunsLeftWithoutAWorker:
     def told(self, client, queue):
         """How many wait, of which versions."""
-        return re.findall(r"(\d+) runs? of version (\S+) keep", client.get(page(queue)).content.decode())
+        return re.findall(r"(\d+) runs? of version (\S+) count", client.get(page(queue)).content.decode())
 
     def waiting(self, queue, version):
         run_in(Status.WAITING, queue=queue.name, app_version=version)

@@ -70,7 +70,7 @@ class TestTheList:
     def test_the_list_loads_no_payloads(self, admin_client, django_assert_max_num_queries):
         for _ in range(30):
             run_in(Status.ERROR, "x")
-        with django_assert_max_num_queries(8):  # session, user, queues, count, page and what the frame asks
+        with django_assert_max_num_queries(9):  # the same number for any number of rows
             response = admin_client.get(LIST)
         row = response.context["cl"].result_list[0]
         assert row.get_deferred_fields() >= {"input", "output", "error", "headers", "attributes"}
@@ -108,7 +108,7 @@ class TestTheList:
         for _ in range(5):
             QueueFactory()
         filters = {spec.title: spec for spec in admin_client.get(LIST).context["cl"].filter_specs}
-        assert set(filters) == {"status", "creation", "end", "queue", "workflow"}
+        assert set(filters) == {"time created", "time finished", "queue", "workflow"}
         assert len(filters["queue"].lookup_choices) == 2
         assert len(filters["workflow"].lookup_choices) == 2
 

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 from django.contrib.auth.models import Permission, User
 
-from django_durable import Status, schedules, workflow
+from django_durable import Status, control, schedules, workflow
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.payloads import serializer
 
@@ -39,7 +39,7 @@ def test_a_schedule_can_be_added_and_its_page_shows_when_it_runs(admin_client):
     row = Schedule.objects.get()
     assert (row.workflow, row.cron, row.zone) == ("reports.night", "0 3 * * *", "Asia/Tokyo")
     page = admin_client.get(f"{LIST}nightly/change/").content.decode()
-    assert "18:00:00.000" in page  # in the zone of the reader
+    assert "03:00:00 JST" in page
     assert "&quot;shop&quot;: 7" in page
 
 
@@ -95,11 +95,21 @@ def test_the_actions_pause_resume_and_run_a_schedule(admin_client):
     assert [row.pk for row in listed.context["cl"].result_list] == [run.pk]
 
 
+def test_the_buttons_on_its_page_pause_and_run_a_schedule_and_the_list_shows_the_outcome(admin_client):
+    admin_client.post(f"{LIST}add/", FORM)
+    for _label, address in admin_client.get(f"{LIST}nightly/change/").context["durable"]["buttons"]:
+        assert admin_client.get(address).status_code == 405
+        assert admin_client.post(address).status_code == 302
+    assert Schedule.objects.get().paused_at is not None
+    control.cancel(WorkflowStatus.objects.get().pk)
+    assert ">Cancelled</span>" in admin_client.get(LIST).text
+
+
 def test_a_schedule_declared_in_code_is_read_only(admin_client):
     schedules.set("nightly", "reports.night", cron="0 3 * * *", kwargs={"shop": 1})
     Schedule.objects.update(code_owned=True)
     assert admin_client.post(f"{LIST}nightly/change/", FORM).status_code == 403
-    assert "declares this schedule" in admin_client.get(f"{LIST}nightly/change/").content.decode()
+    assert "declared in the code" in admin_client.get(f"{LIST}nightly/change/").content.decode()
 
 
 def test_an_edit_keeps_the_positional_arguments_that_the_form_does_not_show(admin_client):
@@ -121,5 +131,6 @@ def test_a_user_without_the_payload_permission_neither_sees_nor_erases_the_argum
     response = client.get(f"{LIST}nightly/change/")
     assert response.status_code == 200
     assert "secret" not in response.content.decode()
+    assert (client.post(f"{LIST}nightly/pause/").status_code == 403) == ("change_schedule" not in rights)
     client.post(f"{LIST}nightly/change/", {name: FORM[name] for name in FORM if name != "arguments"})
     assert "secret" in Schedule.objects.get().input

@@ -1,11 +1,14 @@
-"""The search of the list finds a run by an id or its beginning, by its keys and by its attributes."""
+"""The search of the list finds a run by whatever the list shows, by its keys, and by its time."""
 
 from __future__ import annotations
 
-import pytest
+from datetime import UTC, datetime
 
-from django_durable import Status
-from tests.admin.runs import run_in
+import pytest
+from django.contrib.auth.models import Permission, User
+
+from django_durable import Status, workflow
+from tests.admin.runs import altered, run_in
 from tests.factories import QueueFactory
 
 pytestmark = pytest.mark.django_db
@@ -52,3 +55,65 @@ def _runs():
 def test_the_search_finds_runs_by_id_prefix_key_or_attribute(admin_client, term, found):
     runs = admin_client.get(LIST, {"q": term}).context["cl"].result_list
     assert sorted(run.pk for run in runs) == found
+
+
+def find(client, **filters):
+    return sorted(run.pk for run in client.get(LIST, filters).context["cl"].result_list)
+
+
+UUID = "0199aabb-6ff5-7566-a24f-26cc39516950"
+
+
+@pytest.fixture
+def _shown_runs():
+    QueueFactory(name="mail")
+    pay = workflow(name="shop.pay")(lambda currency, order, note="": None)
+    pay.using(id=UUID).enqueue("EUR, net", 77)
+    pay.using(id="by-name", queue="mail").enqueue("77", order=770, note="Zürich")
+    run_in(Status.ERROR, id="failed", raised=ConnectionError("no answer"), attributes={"shop": 4711})
+
+
+@pytest.mark.usefixtures("_shown_runs")
+def test_whatever_the_list_shows_can_be_searched_for(admin_client):
+    expected = {
+        UUID.upper(): [UUID],
+        "…39516950": [UUID],
+        "shop.pay": [UUID, "by-name"],
+        "mail": ["by-name"],
+        "ConnectionError": ["failed"],
+        "no answer": ["failed"],
+        "4711": ["failed"],
+        "Zürich": ["by-name"],
+        "order=77": [UUID],
+        "order = 770": ["by-name"],
+        'currency="EUR, net"': [UUID],
+    }
+    assert {term: find(admin_client, q=term) for term in expected} == expected
+    assert "order=77<" in admin_client.get(LIST).text
+    assert "workflow &#x27;shop.pay&#x27;" in admin_client.get(LIST, {"q": "shop.pay"}).text
+
+
+@pytest.mark.usefixtures("_shown_runs")
+def test_a_search_reveals_no_payload_to_a_user_who_may_not_see_it(client):
+    user = User.objects.create_user("staff", is_staff=True)
+    user.user_permissions.set(
+        Permission.objects.filter(codename__in=["view_workflowstatus", "retry_workflow"])
+    )
+    client.force_login(user)
+    for term in ("Zürich", "text:Zürich", "order=77", "argument:order=77", "no answer"):
+        assert find(client, q=term) == [], term
+    assert client.get(f"{LIST}ask/retry/", {"q": "text:no answer"}).context["fit"] == 0
+    assert find(client, q="39516950") == [UUID]
+
+
+def test_a_time_range_is_read_in_the_current_zone_and_applies_to_bulk_commands(admin_client, settings):
+    settings.TIME_ZONE = "Asia/Tokyo"
+    for minute in (4, 5, 39, 40):
+        altered(
+            run_in(Status.ERROR, id=f"{minute:02}"), completed_at=datetime(2026, 7, 1, 5, minute, tzinfo=UTC)
+        )
+    outage = {"ended_after": "2026-07-01T14:05", "ended_before": "2026-07-01T14:40"}
+    assert find(admin_client, **outage) == ["05", "39"]
+    assert find(admin_client, ended_after="soon") == find(admin_client, ended_after="0001-01-01T00:00") == []
+    admin_client.post(admin_client.get(f"{LIST}ask/retry/", outage).context["address"])
+    assert find(admin_client, status="ENQUEUED") == ["05", "39"]

@@ -2,18 +2,30 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 from django.core.management import call_command
+from django.db.models.functions import Now
 
 from tests.factories import ExecutorFactory
 
 
 def test_the_admin_and_the_command_name_the_queues_that_a_worker_leaves_out(admin_client, capsys):
     ExecutorFactory.create(excluded_queues=["mail"])
-    assert "all but mail" in admin_client.get("/admin/durable/executor/").text
+    assert "all except mail" in admin_client.get("/admin/durable/executor/").text
     call_command("durable_status")
-    assert "all but mail" in capsys.readouterr().out
+    assert "all except mail" in capsys.readouterr().out
 
 
 def test_the_page_of_a_worker_says_how_to_change_it(admin_client):
     worker = ExecutorFactory.create()
     assert "restart run_queues" in admin_client.get(f"/admin/durable/executor/{worker.pk}/change/").text
+
+
+def test_the_list_shows_capacity_and_missed_heartbeats_and_finds_a_worker_by_its_name(admin_client):
+    worker = ExecutorFactory.create(slots=12, async_slots=1000, heartbeat_at=Now() - timedelta(minutes=1))
+    ExecutorFactory.create(hostname="other")
+    response = admin_client.get("/admin/durable/executor/", {"q": str(worker), "refresh": 5})
+    assert response.context["cl"].result_list == [worker]
+    assert "of 12 slots" in response.text
+    assert "No heartbeat" in response.text

@@ -172,7 +172,7 @@ class ConfirmPage:
         self.using = routing.current()
         self.links = Links(admin.admin_site.name)
         at = instant(request.GET.get("at", "")) or _now(self.using)
-        self.chosen = ChosenRuns.of(request.GET, at, self.using)
+        self.chosen = ChosenRuns.from_request(request, at, self.using)
         self.form = FromStep(request.POST or None) if name == "fork" else None
 
     def answer(self) -> HttpResponse:

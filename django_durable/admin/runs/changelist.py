@@ -4,52 +4,72 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterable, Sequence
-from datetime import datetime
+from datetime import UTC, datetime
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from django.contrib import admin
 from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
-from django.db.models import F, Func, QuerySet, TextField
+from django.db.models import QuerySet
 from django.db.models.functions import Left
 from django.http import HttpRequest, HttpResponse
 from django.utils.functional import cached_property
-from django.utils.html import format_html, format_html_join
+from django.utils.html import format_html
 from django.utils.safestring import SafeString
-from django.utils.timezone import now
-from django.utils.translation import gettext
+from django.utils.text import Truncator
+from django.utils.timezone import localtime
+from django.utils.translation import gettext, ngettext
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin, may
 from django_durable.admin.display import (
-    WORDS,
+    TONES,
     Links,
     RowLinks,
+    ago,
     explain,
     length,
     moment,
     run_chip,
-    short,
     with_query,
 )
 from django_durable.admin.runs.actions import COMMANDS, RunCommand
-from django_durable.admin.runs.filters import APPROVAL, BY_END, FILTERS, IN_FLIGHT, SPANS, ChosenRuns, instant
-from django_durable.admin.runs.steps import first_starts
-from django_durable.core.states import Status
+from django_durable.admin.runs.filters import (
+    EVENT,
+    FILTERS,
+    RANGE_FILTERS,
+    SPANS,
+    STATUS_NAMES,
+    STATUSES_OF_LABELS,
+    ChosenRuns,
+    instant,
+    is_sorted_by_end,
+    list_parameters,
+    list_recent_errors,
+    may_search_payloads,
+)
+from django_durable.core.states import PARKED, Status
 from django_durable.database import routing
+from django_durable.diagnostics.reasons import Cause, describe_cancellation, format_error_type
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_statuses
 from django_durable.exceptions.messages import legible
-from django_durable.models import Queue, WorkflowStatus
-from django_durable.models.fields import ErrorType
-from django_durable.payloads.redaction import redacts
+from django_durable.models import Queue, StepOutput, WorkflowStatus
+from django_durable.models.fields import ErrorCause
+from django_durable.payloads.errors import root_cause
+from django_durable.payloads.redaction import redacted, redacted_failure
 from django_durable.registry import workflows
 
-READ = 4000  # characters read from a recorded error
-MESSAGE_CHARACTERS = 120  # characters shown of its message
+LONGEST_ERROR = 200_000  # A longer record is listed without its message.
+LONGEST_INPUT = 4000  # Longer arguments are not listed.
+SHOWN_CHARACTERS = 120  # of a message, or of the arguments
 # Each row has a button for the first of these commands that the run's status allows.
 OFFERED = ("retry", "resume", "start_now", "cancel")
-
+TABS = (
+    *(Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED, RETRYING),
+    *(Status.SUCCESS, Status.ERROR, TIMED_OUT, Status.CANCELLED, PARKED),
+)
 
 if TYPE_CHECKING:
     Pages = Paginator[Any]
@@ -72,128 +92,165 @@ class BoundedPaginator(Pages):
         return list(rows[: self.per_page + 1])
 
     @cached_property
-    def counted(self) -> int:
+    def tally(self) -> Tally:
         if len(self.first) <= self.per_page:
-            return len(self.first)
+            return Tally.capped(len(self.first), MOST_ROWS)
         rows: Any = self.object_list
-        return int(rows.order_by().values("pk")[: MOST_ROWS + 1].count())
+        return Tally.capped(rows.order_by().values("pk")[: MOST_ROWS + 1].count(), MOST_ROWS)
 
     @cached_property
     def count(self) -> int:
-        return min(self.counted, MOST_ROWS)
+        return self.tally.number
 
-    @property
-    def is_capped(self) -> bool:
-        return self.counted > MOST_ROWS
+
+class StatusTab(NamedTuple):
+    """A link to the runs of a status or a label. `runs` is None if they were not counted."""
+
+    label: str
+    tone: str
+    runs: Tally | None
+    url: str
+    is_current: bool = False
 
 
 class BoundedList(RowLinks):
     """A change list that reuses the paginator's rows, because finding a rare value can take a full scan."""
 
-    def get_ordering(self, request: HttpRequest, queryset: QuerySet[Any]) -> list[Any]:
-        """Sort unsuccessful runs by their end time by default."""
-        if self.params.get(ORDER_VAR) is None and request.GET.get("status") in BY_END:
-            return ["-completed_at", "-pk"]
-        return super().get_ordering(request, queryset)
-
-    def get_filters_params(self, params: Any = None) -> Any:
-        """Leave out `since`, which is set by a link above the list and is not a sidebar filter."""
-        found = super().get_filters_params(params)
-        found.pop("since", None)
-        return found
+    # These filters have their controls above the list, and not in the sidebar.
+    own_parameters = (*RowLinks.own_parameters, "status", "since", *RANGE_FILTERS)
 
     def get_queryset(self, request: HttpRequest, *args: Any, **kwargs: Any) -> QuerySet[Any]:
         """Filter through ChosenRuns, so that the list and bulk commands select the same runs."""
         if any("__" in name and "\0" in value for name, value in request.GET.items()):
             raise IncorrectLookupParameters  # PostgreSQL rejects NUL, so treat this as an invalid lookup.
         rows: QuerySet[Any] = super().get_queryset(request, *args, **kwargs)
-        chosen = ChosenRuns.of(request.GET, now(), rows.db)
-        self.since = instant(chosen.filters.get("since", ""))
-        self.shown_search = chosen.filters.get("q", "")
-        return chosen.of_these(rows)
+        self.chosen = ChosenRuns.from_request(request, datetime.now(UTC), rows.db)
+        self.since = instant(self.chosen.filters.get("since", ""))
+        self.shown_search = self.chosen.filters.get("q", "")
+        return self.chosen.of_these(rows)
+
+    def load_page(self) -> list[Any]:
+        paginator: Any = self.paginator
+        is_first = self.page_num == 1 and not (self.show_all and self.can_show_all)
+        return paginator.first[: self.list_per_page] if is_first else super().load_page()  # type: ignore[no-any-return]
 
     @property
-    def scanned_back_to(self) -> datetime | None:
-        """The earliest creation time that was searched for ended runs, or None if no run is older."""
+    def description(self) -> str:
+        """The filters in words, which show how the search term was understood."""
+        filters = {name: value for name, value in self.chosen.filters.items() if name != "since"}
+        return ChosenRuns(filters, self.chosen.at).in_words(self.queryset.db)
+
+    @property
+    def tabs(self) -> list[StatusTab]:
+        """A tab for each status. They have numbers only without other filters, which are slow to count."""
+        current = self.chosen.filters.get("status")
+        is_filtered = self.chosen.filters.keys() - {"status"}
+        counts = {} if is_filtered else count_statuses(self.queryset.db, MOST_ROWS)
+        statuses = [*TABS, current] if current in STATUS_NAMES and current not in TABS else TABS
+        tabs = [StatusTab(gettext("All"), "", None, self._link_to_status(None), current is None)]
+        for status in statuses:
+            name, url = STATUS_NAMES[status], self._link_to_status(status)
+            tabs.append(StatusTab(name, TONES.get(status, ""), counts.get(status), url, status == current))
+        return tabs
+
+    def _link_to_status(self, status: str | None) -> str:
+        dropped = [ORDER_VAR, "since", *(["error"] if status != Status.ERROR else [])]
+        return str(self.get_query_string({"status": status, **dict.fromkeys(dropped)}))
+
+    @property
+    def time_range(self) -> dict[str, str]:
+        """The values of the time range fields that are set, in the current time zone."""
+        moments = {name: instant(self.chosen.filters.get(name, "")) for name in RANGE_FILTERS}
+        return {
+            name: localtime(moment)
+            .replace(tzinfo=None)
+            .isoformat(timespec="seconds" if moment.second else "minutes")
+            for name, moment in moments.items()
+            if moment
+        }
+
+    @property
+    def hidden_fields(self) -> list[tuple[str, str]]:
+        """The parameters that the search form has to keep."""
+        shown = {"q", "since", *RANGE_FILTERS}
+        return [(name, value) for name, value in self.params.items() if name not in shown]
+
+    @property
+    def page_numbers(self) -> Iterable[int | str]:
+        return self.paginator.get_elided_page_range(self.page_num)
+
+    @property
+    def scanned_back_to(self) -> SafeString | str:
+        """The earliest creation time that was searched for ended runs, or "" if no run is older."""
         runs = WorkflowStatus.objects.using(self.queryset.db)
-        return self.since if self.since and runs.filter(created_at__lt=self.since).exists() else None
+        return moment(self.since) if self.since and runs.filter(created_at__lt=self.since).exists() else ""
 
     @property
     def further_back(self) -> str:
         """The query string of this list with a longer time range for ended runs."""
-        at = now()
-        since = at - FURTHER * (at - (self.since or at))
+        at = self.chosen.at
+        since = at - min(FURTHER * (at - (self.since or at)), at - datetime.fromtimestamp(0, UTC))
         return str(self.get_query_string({"since": since.isoformat()}))
-
-    def get_results(self, request: HttpRequest) -> None:
-        super().get_results(request)
-        paginator: Any = self.paginator
-        if self.page_num == 1 and not (self.show_all and self.can_show_all):
-            self.result_list = paginator.first[: self.list_per_page]
-        self.result_list = list(self.result_list)
-        admin: Any = self.model_admin
-        admin.complete_rows(request, self.result_list)
 
 
 class RunFilter(admin.SimpleListFilter):
     """Offers the choices of a filter. BoundedList applies the filter, and accepts other values too."""
 
-    offered: Callable[[], Iterable[tuple[str, Any]]] | None = None
+    offered: Callable[[HttpRequest], Iterable[tuple[str, Any]]] | None = None
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, Any]]:
-        """Return the choices, or only the current value if there would be too many to offer."""
+        """Return the choices that are offered, and the current value if it is not among them."""
+        choices = [] if self.offered is None else list(islice(self.offered(request), MOST_CHOICES))
         value = self.value()
-        set_to = [] if value is None else [(value, value)]
-        return set_to if self.offered is None else list(islice(self.offered(), MOST_CHOICES))
+        return choices if value is None or value in dict(choices) else [*choices, (value, value)]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
         return queryset
 
-    def has_output(self) -> bool:
-        return bool(self.lookup_choices) or self.value() is not None
 
-
-def _statuses() -> Iterable[tuple[str, Any]]:
-    return [
-        *WORDS.items(),
-        (APPROVAL, _("Waits for approval")),
-        (IN_FLIGHT, _("Keeps a place in the limits")),
-    ]
-
-
-def _spans() -> Iterable[tuple[str, Any]]:
+def _list_spans(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     return ((span, words) for span, (_length, words) in SPANS.items())
 
 
-def _queues() -> Iterable[tuple[str, Any]]:
+def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     names = Queue.objects.using(routing.current()).values_list("name", flat=True)
     return ((name, name) for name in names[:MOST_CHOICES])
 
 
-def _filter(name: str, title: Any, offered: Any = None) -> type[RunFilter]:
-    of_one = {"parameter_name": name, "title": title, "offered": offered and staticmethod(offered)}
-    return type(f"{name.capitalize()}Filter", (RunFilter,), of_one)
+def _list_errors(request: HttpRequest) -> Iterable[tuple[str, Any]]:
+    is_failed = request.GET.get("status") == Status.ERROR
+    return ((name, name) for name in (list_recent_errors(routing.current()) if is_failed else ()))
+
+
+def _build_filter(name: str, title: Any, offered: Any = None) -> type[RunFilter]:
+    attributes = {"parameter_name": name, "title": title, "offered": offered and staticmethod(offered)}
+    return type(f"{name.capitalize()}Filter", (RunFilter,), attributes)
 
 
 RUN_FILTERS: list[Any] = [
-    _filter("status", _("status"), _statuses),
-    _filter("created", _("creation"), _spans),
-    _filter("ended", _("end"), _spans),
-    _filter("queue", _("queue"), _queues),
-    _filter("name", _("workflow"), lambda: sorted((each.name, each.name) for each in workflows)),
-    _filter("version", _("version")),
-    _filter("error", _("error")),
-    _filter("schedule", _("schedule")),
-    _filter("parent", _("parent")),
-    _filter("executor", _("worker")),
+    _build_filter("error", _("error"), _list_errors),
+    _build_filter("ended", _("time finished"), _list_spans),
+    _build_filter("created", _("time created"), _list_spans),
+    _build_filter("queue", _("queue"), _list_queues),
+    _build_filter(
+        "name", _("workflow"), lambda request: sorted((each.name, each.name) for each in workflows)
+    ),
+    _build_filter("version", _("version")),
+    _build_filter("schedule", _("schedule")),
+    _build_filter("parent", _("parent")),
+    _build_filter("executor", _("worker")),
 ]
 
 
-class ErrorMessage(Func):
-    """Extracts the first message from a recorded error, still escaped as JSON."""
+def format_message(error: str | None, workflow: str) -> str:
+    """Return the start of the redacted message of a failure's cause, or "" if the record is unreadable."""
+    failure = root_cause(error or "")
+    message = "" if failure.type == "unknown" else redacted_failure(failure, workflow).message
+    return _shorten(message)
 
-    template = r"""substring(%(expressions)s FROM '"message": ?"((?:[^"\\]|\\.)*)')"""
-    output_field = TextField()
+
+def _shorten(text: str) -> str:
+    return legible(Truncator(text[: 2 * SHOWN_CHARACTERS]).chars(SHOWN_CHARACTERS))
 
 
 class ListRows:
@@ -201,84 +258,120 @@ class ListRows:
 
     def __init__(self, request: HttpRequest, links: Links, using: str) -> None:
         self.request, self.links, self.using = request, links, using
-        self.commands = [COMMANDS[name] for name in OFFERED if may(request, COMMANDS[name].permission)]
+        self.commands = {name: each for name, each in COMMANDS.items() if may(request, each.permission)}
+        self.shows_payloads = may(request, "view_payload")
+        self.declarations = {each.name: each for each in workflows}
 
     def complete(self, runs: Sequence[Any]) -> None:
-        """Set `reasons`, `first_start`, `error_summary` and `button` on each run."""
+        """Set `reasons`, `first_start`, `summary`, `arguments` and `button` on each run."""
         explain(runs, self.using)
-        starts = first_starts(runs, self.using)
-        errors = self._errors([run.pk for run in runs if run.status == Status.ERROR])
+        started = [run.pk for run in runs if run.started_at is not None]
+        first_steps = StepOutput.objects.using(self.using).filter(workflow_id__in=started, step=1)
+        starts = dict(first_steps.values_list("workflow_id", "started_at"))
+        rows = WorkflowStatus.objects.using(self.using).filter(pk__in=[run.pk for run in runs])
+        columns = (Left("input", LONGEST_INPUT), Left("error", LONGEST_ERROR), ErrorCause("error"))
+        payloads = {pk: values for pk, *values in rows.values_list("pk", "attributes", *columns)}
         for run in runs:
-            run.first_start = starts.get(run.pk)
-            run.error_summary = errors.get(run.pk, "")
-            run.button = self._button(run)
+            attributes, arguments, error, cause = payloads.get(run.pk, ({}, "", None, None))
+            run.first_start = run.started_at and min(starts.get(run.pk, run.started_at), run.started_at)
+            run.summary = self._summarize(run, error if self.shows_payloads else None, cause)
+            run.arguments = self._format_arguments(run.name, arguments, attributes)
+            run.button = self._render_button(run)
 
-    def _errors(self, failed: Sequence[str]) -> dict[str, SafeString]:
-        if not failed:
-            return {}
-        rows = WorkflowStatus.objects.using(self.using).filter(pk__in=failed)
-        error = Left(F("error"), READ)
-        found = rows.annotate(kind=ErrorType(error), message=ErrorMessage(error)).values_list(
-            "pk", "kind", "message"
-        )
-        may_see = may(self.request, "view_payload") and not redacts()
-        return {pk: _error_summary(kind or "", message if may_see else None) for pk, kind, message in found}
+    def _summarize(self, run: Any, error: str | None, cause: str | None) -> SafeString | str:
+        """Render the first reason why the run is waiting, or why it did not succeed."""
+        if run.reasons:
+            reason = run.reasons[0]
+            has_next = reason.until and reason.cause in (Cause.RETRY, Cause.RATE_FULL)
+            text = f"{reason.text} {reason.ending}" if has_next else reason.text
+            return format_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text  # type: ignore[no-any-return]
+        match run.status:
+            case Status.ENQUEUED:
+                return gettext("Waiting for a free worker slot.")
+            case Status.ERROR:
+                message = format_message(error, run.name)
+                return format_html("<strong>{}</strong> {}", format_error_type(cause), message)
+            case Status.CANCELLED:
+                return _shorten(
+                    describe_cancellation(run, error if may_search_payloads(self.request) else None)
+                )
+            case Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED:
+                text = ngettext(
+                    "Its worker crashed %(count)s time.", "Its worker crashed %(count)s times.", run.claims
+                )
+                return text % {"count": run.claims}
+        return ""
 
-    def _button(self, run: Any) -> SafeString | str:
-        """Render a button that posts the list's form to the command's URL, which redirects back."""
-        command = next((command for command in self.commands if command.allows(run.status)), None)
+    def _format_arguments(self, workflow: str, stored: str, attributes: dict[str, Any]) -> str:
+        """Format the arguments and the attributes as `name=value`, which is what the search accepts."""
+        if not self.shows_payloads:
+            return ""
+        try:
+            call = redacted(json.loads(stored), workflow, "input")
+            args, named = list(call["args"]), dict(call["kwargs"])
+        except (KeyError, RecursionError, TypeError, ValueError):  # It is too long, or not stored as JSON.
+            args, named = [], {}
+        names = list_parameters(self.declarations[workflow]) if workflow in self.declarations else []
+        named = dict(zip(names, args, strict=False)) | named
+        pairs = [f"{name}={_format_value(value)}" for name, value in (named | attributes).items()]
+        return _shorten(", ".join([*map(_format_value, args[len(names) :]), *pairs]))
+
+    def _render_button(self, run: Any) -> SafeString | str:
+        """Render the most likely next action. A command's view redirects back to this list."""
+        if (run.wait_topic or "").startswith(f"message {EVENT} "):
+            return _render_link(self.links.run(run.pk), gettext("Review"), run)
+        is_retrying = any(reason.cause == Cause.RETRY and reason.until for reason in run.reasons)
+        names = ("retry_now", *OFFERED) if is_retrying else OFFERED
+        offered = (self.commands[name] for name in names if name in self.commands)
+        command = next((command for command in offered if command.allows(run.status)), None)
         if command is None:
             return ""
-        address = self.links.to(
-            "workflowstatus", run.pk, command.name, page="do", list=self.request.GET.urlencode()
+        query = self.request.GET.urlencode()
+        address = self.links.to("workflowstatus", run.pk, command.name, page="do", list=query)
+        button = (
+            '<button class="durable-button durable-small" formaction="{0}" aria-label="{1} {2}">{1}</button>'
         )
-        return format_html(
-            '<button class="durable-button durable-small" formaction="{}" aria-label="{} {}">{}</button>',
-            address,
-            command.label,
-            run.pk,
-            command.label,
-        )
+        return format_html(button, address, command.label, run.pk)
 
 
-def why(run: Any) -> SafeString | str:
-    """Render the first reason why the run waits, or its error."""
-    if not run.reasons:
-        return (
-            gettext("It starts when a worker has a free slot.")
-            if run.status == Status.ENQUEUED
-            else run.error_summary
-        )
-    return format_html_join(
-        "",
-        '<span class="durable-reason{}">{}</span>',
-        ((" durable-alarm" if reason.needs_you else "", reason.text) for reason in run.reasons[:1]),
-    )
+def _render_link(address: str, label: str, run: Any) -> SafeString:
+    link = '<a class="durable-button durable-small" href="{}" aria-label="{} {}">{}</a>'
+    return format_html(link, address, label.rstrip("…"), run.pk, label)
 
 
-def _error_summary(kind: str, message: str | None) -> SafeString:
-    name = kind.rpartition(":")[2]
-    if not message:
-        return format_html("<strong>{}</strong>", name)
-    try:
-        text = json.loads(f'"{message}"')
-    except ValueError:  # The message was truncated inside an escape sequence.
-        text = message
-    return format_html("<strong>{}</strong> {}", name, legible(text[:MESSAGE_CHARACTERS]))
+def _format_value(value: Any) -> str:
+    if isinstance(value, dict) and value.keys() == {"$", "v"}:  # a type that JSON lacks, such as a decimal
+        value = value["v"]
+    return json.dumps(value, ensure_ascii=False, default=str)
+
+
+def _applies_to_list(command: RunCommand, status: str) -> bool:
+    """Return whether a list with this status filter can contain runs that the command applies to."""
+    if command.name == "retry_now":
+        return status == RETRYING
+    return not status or any(map(command.allows, STATUSES_OF_LABELS.get(status, [status])))
 
 
 class RunListAdmin(ReadOnlyAdmin):
     """The part of RunAdmin that shows the list."""
 
-    list_display = ["run", "status_label", "why", "button", "age"]
+    list_display = ["run", "status_label", "summary", "created", "button"]
     list_filter = RUN_FILTERS
     ordering = ["-created_at", "-id"]
-    sortable_by = ["age"]
+    sortable_by = ["created", "finished"]
     search_fields = ["id"]
-    search_help_text = _("An id or its beginning, a key, or an attribute: order=4711")
     paginator = BoundedPaginator
     list_per_page = 25  # kept small, because explaining why each run waits is expensive
     show_facets = admin.ShowFacets.NEVER
+    change_list_template = "admin/durable/workflowstatus/change_list.html"
+
+    def get_list_display(self, request: HttpRequest) -> Any:
+        """Show the time by which the list is sorted."""
+        time = "finished" if is_sorted_by_end(request.GET.dict()) else "created"
+        return [time if column == "created" else column for column in self.list_display]
+
+    def get_ordering(self, request: HttpRequest) -> Any:
+        return ["-completed_at", "-id"] if is_sorted_by_end(request.GET.dict()) else self.ordering
 
     def lookup_allowed(self, lookup: str, value: str, request: HttpRequest | None = None) -> bool:
         """Allow only known filters, because lookups on a payload could reveal it character by character."""
@@ -296,14 +389,15 @@ class RunListAdmin(ReadOnlyAdmin):
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Add links to the commands that can be applied to all listed runs."""
+        """Add links to the commands that can be applied to all matching runs."""
         response = super().changelist_view(request, extra_context)
         context = getattr(response, "context_data", None) or {}
-        if "cl" in context:
+        if "cl" in context and context["cl"].chosen.filters:
             context["durable_commands"] = [
                 (command.label, self.question_url(request, command, context["cl"].shown_search))
                 for command in COMMANDS.values()
-                if may(request, command.permission) and command.fits_list(request.GET.get("status"))
+                if may(request, command.permission)
+                and _applies_to_list(command, request.GET.get("status", ""))
             ]
         return response
 
@@ -318,33 +412,39 @@ class RunListAdmin(ReadOnlyAdmin):
         address = Links(self.admin_site.name).to("workflowstatus", command.name, page="ask")
         return with_query(address, filters.urlencode())
 
-    def complete_rows(self, request: HttpRequest, runs: list[Any]) -> None:
-        ListRows(request, Links(self.admin_site.name), self.using).complete(runs)
+    def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
+        ListRows(request, Links(self.admin_site.name), self.using).complete(rows)
 
     @admin.display(description=_("run"))
     def run(self, run: WorkflowStatus) -> SafeString:
-        below = '{}<span class="durable-below">{}</span><code class="durable-below" title="{}">{}</code>'
-        return format_html(below, run.name, run.queue, run.id, short(run.id))
-
-    @admin.display(description=_("age"), ordering="created_at")
-    def age(self, run: Any) -> SafeString:
-        """Show how long ago the run was created, and how long it took from its first start."""
-        age = moment(run.created_at, length(run.clock - run.created_at))
-        if run.first_start is None:
-            return format_html("{}", age)
-        took = length((run.completed_at or run.clock) - run.first_start)
-        return format_html(
-            '{}<span class="durable-below">{}</span>', age, gettext("took %(time)s") % {"time": took}
-        )
-
-    @admin.display(description=_("why"), empty_value="")
-    def why(self, run: Any) -> SafeString | str:
-        return why(run)
-
-    @admin.display(description="", empty_value="")
-    def button(self, run: Any) -> SafeString | str:
-        return run.button  # type: ignore[no-any-return]
+        return format_html('{}<code class="durable-below">{}</code>', run.name, run.id)
 
     @admin.display(description=_("status"))
     def status_label(self, run: Any) -> SafeString:
-        return run_chip(run)
+        return format_html('{}<span class="durable-below">{}</span>', run_chip(run), run.queue)
+
+    @admin.display(description=_("details"))
+    def summary(self, run: Any) -> SafeString:
+        return format_html('{}<code class="durable-below">{}</code>', run.summary, run.arguments)
+
+    @admin.display(description=_("created"), ordering="created_at")
+    def created(self, run: Any) -> SafeString:
+        return _render_time(run, run.created_at)
+
+    @admin.display(description=_("finished"), ordering="completed_at")
+    def finished(self, run: Any) -> SafeString:
+        return _render_time(run, run.completed_at)
+
+    @admin.display(description=_("action"), empty_value="")
+    def button(self, run: Any) -> SafeString | str:
+        return run.button  # type: ignore[no-any-return]
+
+
+def _render_time(run: Any, time: datetime) -> SafeString:
+    """Render how long ago `time` was, and how long the run took or has been running."""
+    duration = ""
+    if run.first_start is not None and run.completed_at is not None:
+        duration = gettext("took %(time)s") % {"time": length(run.completed_at - run.first_start)}
+    elif run.status == Status.PENDING and run.started_at is not None:
+        duration = gettext("running for %(time)s") % {"time": length(run.clock - run.started_at)}
+    return format_html('{}<span class="durable-below">{}</span>', ago(time, run.clock), duration)

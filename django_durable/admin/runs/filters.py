@@ -4,53 +4,73 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, Value
-from django.db.models.lookups import Exact
+from django.db.models import Exists, OuterRef, Q, QuerySet, TextField, Value
+from django.db.models.functions import Cast, Left
+from django.db.models.lookups import Contains, Exact
+from django.http import HttpRequest
 from django.utils.dateparse import parse_datetime
-from django.utils.formats import date_format
-from django.utils.timezone import is_aware, localtime
+from django.utils.timezone import get_current_timezone, is_aware
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.admin.display import WORDS
-from django_durable.core.options import Options
+from django_durable.admin.base import may
+from django_durable.admin.display import LABELS, WORDS
+from django_durable.core.options import EARLIEST, LATEST, Options
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database import statements
+from django_durable.diagnostics.reasons import format_error_type, format_time
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, has_status, recent_failures
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
-from django_durable.models.fields import ErrorType
-from django_durable.payloads.redaction import redacted
+from django_durable.models.fields import ErrorCause, ErrorType
+from django_durable.payloads.redaction import redacted, redacts
+from django_durable.registry import get_signature, workflows
 
 # In all common collations, this character sorts after any that may follow a prefix in an id.
 LAST_LETTER = "\u9fa5"
 MOST_QUEUES = 1000  # queues in which a deduplication id is searched
-GUESSED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
-KINDS = (*GUESSED, "attribute")
+INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
+IN_PAYLOADS = ("argument", "text")  # These reveal payloads, so they need the permission to view them.
+SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
+KINDS = (*INDEXED, "attribute", *SCANNED)
+SEARCHED_CHARACTERS = 1000  # how much of the arguments and of the error a search reads
+UPPERCASE_UUID = re.compile(r"[0-9A-F][0-9A-F-]{7,35}")
+JSON_SCALAR = r"""("([^"\\]|\\.)*"|[^,"[{]+)"""
 
 EVENT = "approval"  # the key of the event that django_durable.agents.Approvals publishes
 KEYS = {"id", "tool", "arguments"}
 
 IN_FLIGHT = "in_flight"
 APPROVAL = "approval"
+STATUS_NAMES: dict[str, Any] = {
+    **{status.value: word for status, word in WORDS.items()},
+    **LABELS,
+    APPROVAL: gettext_lazy("Waiting for approval"),
+    IN_FLIGHT: gettext_lazy("Counts toward limits"),
+}
+# The statuses that the runs of each label can have.
+STATUSES_OF_LABELS = {
+    RETRYING: {Status.DELAYED, Status.PENDING, Status.WAITING},
+    TIMED_OUT: {Status.CANCELLED},
+    WITHOUT_CODE: {Status.DELAYED},
+    APPROVAL: {Status.WAITING},
+    IN_FLIGHT: {Status.PENDING, Status.WAITING},
+}
 SPANS = {
     "hour": (timedelta(hours=1), gettext_lazy("in the last hour")),
     "day": (timedelta(days=1), gettext_lazy("in the last day")),
     "week": (timedelta(days=7), gettext_lazy("in the last week")),
 }
-# The table's constraints guarantee these conditions for each status. Adding them to a query lets PostgreSQL
-# use a small partial index. The failure statuses have their own index.
-BESIDE_STATUS = {
-    Status.ENQUEUED: Q(line__isnull=False),
-    Status.PENDING: Q(executor__isnull=False),
-    Status.WAITING: Q(claim_seq__isnull=True) | Q(claim_seq__isnull=False),
-}
-BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED})  # statuses whose runs are sorted by end time
+BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED, TIMED_OUT})  # These have an index by end time.
+END_FILTERS = ("ended", "ended_after", "ended_before")
+RANGE_FILTERS = ("ended_after", "ended_before", "created_after", "created_before")
 # These conditions match those of the partial indexes, so that each index can be used to find a queue's runs.
 NOT_ENDED = (
     Q(line__isnull=False)
@@ -60,6 +80,8 @@ NOT_ENDED = (
 )
 # The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
 MOST_SCANNED = 50_000
+MOST_SEARCHED = 10_000  # the same for text and errors, which cost more per row
+MOST_FAILURES = 1_000  # the number of recent failures from which the known errors are taken
 
 
 class SearchResult(NamedTuple):
@@ -69,36 +91,59 @@ class SearchResult(NamedTuple):
     runs: Q
 
 
-def with_kind(term: str, using: str) -> str:
+def with_kind(term: str, using: str, *, payloads: bool = False) -> str:
     """Return the search term as `kind:text`, so that its meaning does not change when the runs do.
 
-    If the term does not name a kind, use the first kind that currently matches a run. `id:` stands for either
-    a whole id or a prefix.
+    If the term does not name a kind, use the first kind that currently matches. `id:` stands for either a
+    whole id or a prefix. Arguments and error messages are searched only if `payloads` is set.
     """
     term = term.strip()
     named, colon, rest = term.partition(":")
     if colon and named in KINDS:
-        return term
+        return term if payloads or named not in IN_PAYLOADS else f"contains:{rest}"
     if colon and named == "id":
         return _first_match(rest, ("exact",), using) or f"prefix:{rest}"
     if term.find("=") > 0:
-        return _first_match(term, ("exact",), using) or f"attribute:{term}"
-    return _first_match(term, GUESSED, using) or f"exact:{term}"
+        found = _first_match(term, ("exact", "attribute"), using)
+        return found or f"{'argument' if payloads else 'attribute'}:{term}"
+    term = term.removeprefix("…")  # Links to other runs show only the end of an id.
+    found = _first_match(term, INDEXED, using) or _guess_filter(term, using)
+    if not found and UPPERCASE_UUID.fullmatch(term):
+        found = _first_match(term.lower(), ("exact", "prefix"), using)
+    if not any(map(str.isalnum, term)):
+        return found or f"exact:{term}"
+    return found or f"{'text' if payloads else 'contains'}:{term}"
 
 
 def _first_match(text: str, kinds: tuple[str, ...], using: str) -> str | None:
     runs = WorkflowStatus.objects.using(using)
     terms = (f"{kind}:{text}" for kind in kinds)
-    return next((term for term in terms if runs.filter(found_by(term, using).runs).exists()), None)
+    return next((term for term in terms if runs.filter(parse_search(term, using).runs).exists()), None)
 
 
-def found_by(term: str, using: str) -> SearchResult:
+def _guess_filter(text: str, using: str) -> str | None:
+    """Recognize the name of a workflow, of a queue or of a recent error."""
+    if any(text == each.name for each in workflows):
+        return f"name:{text}"
+    if Queue.objects.using(using).filter(pk=text).exists():
+        return f"queue:{text}"
+    return f"error:{text}" if text.isidentifier() and text in list_recent_errors(using) else None
+
+
+def list_recent_errors(using: str) -> list[str]:
+    """Return the class names of the errors that made the newest runs fail."""
+    groups = recent_failures(using, MOST_FAILURES, SPANS["week"][0]).groups
+    return sorted({format_error_type(group.error) for group in groups} - {""})
+
+
+def parse_search(term: str, using: str) -> SearchResult:
     """Build the filter for a search term, and describe it."""
-    kind, text = map(str.strip, with_kind(term, using).split(":", 1))
+    kind, text = map(str.strip, with_kind(term, using, payloads=True).split(":", 1))
     words = {"term": text}
+    key, _equals, value = map(str.strip, text.partition("="))
     match kind:
         case "prefix" if text:  # An empty prefix would match every run.
-            return SearchResult(_("an id that begins with '%(term)s'") % words, _begins(text))
+            return SearchResult(_("id starts with '%(term)s'") % words, _begins(text))
         case "key":
             queues = list(Queue.objects.using(using).values_list("name", flat=True)[:MOST_QUEUES])
             runs = Q(queue__in=queues, deduplication_id=text)
@@ -107,10 +152,65 @@ def found_by(term: str, using: str) -> SearchResult:
             return SearchResult(_("partition key '%(term)s'") % words, Q(partition_key=text))
         case "limit":
             return SearchResult(_("limit key '%(term)s'") % words, Q(limit_key=text))
+        case "name" | "queue":
+            return SearchResult(FILTERS[kind].words(text, using), Q((kind, text)))
+        case "error":
+            return SearchResult(FILTERS[kind].words(text, using), _has_error(text))
         case "attribute":
-            path, _equals, value = text.partition("=")
-            return _attribute(path.strip(), value.strip())
+            return SearchResult(_("attribute %(term)s") % words, _has_attribute(key, value))
+        case "argument":
+            return SearchResult(_("argument %(term)s") % words, _has_argument(key, value))
+        case "contains" if text:
+            return SearchResult(_("id or workflow contains '%(term)s'") % words, _is_named_like(text))
+        case "text" if text:
+            described = _("id, workflow, arguments, attributes or error contain '%(term)s'")
+            return SearchResult(described % words, _is_named_like(text) | _has_text(text))
     return SearchResult(_("id '%(term)s'") % words, Q(pk=text))
+
+
+def _is_named_like(text: str) -> Q:
+    return Q(pk__contains=text) | Q(name__contains=text)
+
+
+def _has_text(text: str) -> Q:
+    stored = json.dumps(text, ensure_ascii=False)[1:-1]
+    columns = (
+        Left("input", SEARCHED_CHARACTERS),
+        Left("error", SEARCHED_CHARACTERS),
+        Cast("attributes", TextField()),
+    )
+    return Q(*(Contains(column, stored) for column in columns), _connector=Q.OR)
+
+
+def _has_error(name: str) -> Q:
+    """Match failures by the class name of their cause, or by the `module:Class` of the stored error."""
+    if ":" in name:
+        return Q(Exact(ErrorType("error"), Value(name)))
+    return Q(Exact(ErrorCause("error"), Value(format_error_type(name))), status=Status.ERROR)
+
+
+def _has_argument(name: str, value: str) -> Q:
+    """Match an argument with a scalar value, whether it was passed by name or by position."""
+    value = value.strip("'\"")
+    value = {"True": "true", "False": "false", "None": "null"}.get(value, value)
+    pattern = f"({re.escape(value)}|{re.escape(json.dumps(value, ensure_ascii=False))})[],}}]"
+    found = Q(input__regex=f'"{re.escape(name)}": ?{pattern}')
+    positions: dict[int, list[str]] = {}
+    for each in workflows:
+        if name in (names := list_parameters(each)):
+            positions.setdefault(names.index(name), []).append(each.name)
+    for position, workflow_names in positions.items():
+        start = rf'^\{{"args": ?\[({JSON_SCALAR}, ?){{{position}}}'
+        found |= Q(name__in=workflow_names, input__regex=start + pattern)
+    # Most runs are ruled out by the first condition, which is much cheaper than a regular expression.
+    stored = json.dumps(value, ensure_ascii=False)[1:-1]
+    return Q(Contains(Left("input", SEARCHED_CHARACTERS), stored)) & found
+
+
+def list_parameters(declaration: Any) -> list[str]:
+    """Return the names of a workflow's positional parameters."""
+    parameters = get_signature(declaration.function).parameters.values()
+    return [each.name for each in parameters if each.kind <= each.POSITIONAL_OR_KEYWORD]
 
 
 def _begins(term: str) -> Q:
@@ -118,7 +218,7 @@ def _begins(term: str) -> Q:
     return Q(pk__gte=term, pk__lt=term + LAST_LETTER, pk__startswith=term)
 
 
-def _attribute(path: str, value: str) -> SearchResult:
+def _has_attribute(path: str, value: str) -> Q:
     """Match an attribute.
 
     `order=4711` finds either the number or the string, and `customer.id=7` matches a nested key.
@@ -131,7 +231,7 @@ def _attribute(path: str, value: str) -> SearchResult:
         # No run can have a value that `using()` rejects, such as NaN.
         with contextlib.suppress(InvalidOption):
             wanted |= Q(attributes__contains=Options(attributes=_nested(path.split("."), each)).attributes)
-    return SearchResult(f"{path} = {value}", wanted & ~Q(attributes={}))
+    return wanted & ~Q(attributes={})
 
 
 def _nested(keys: list[str], value: Any) -> Any:
@@ -190,17 +290,20 @@ class ChosenRuns:
     at: datetime
 
     @classmethod
-    def of(cls, query: Mapping[str, str], at: datetime, using: str) -> ChosenRuns:
+    def from_request(cls, request: HttpRequest, at: datetime, using: str) -> ChosenRuns:
         """Read the filters from URL parameters, ignoring empty ones.
 
         If no index can serve the filters, a `since` filter is added so that only the newest ended runs are
-        scanned. A search term is prefixed with its kind, so that it cannot start to match different runs once
-        those that it found have ended.
+        scanned. A search term is prefixed with its kind and a time gets its zone, so that both mean the same
+        when a worker applies them later.
         """
-        filters = {name: query[name] for name in FILTERS if query.get(name)}
+        filters = {name: request.GET[name] for name in FILTERS if request.GET.get(name)}
         if "q" in filters and statements.is_storable(filters["q"]):
-            filters["q"] = with_kind(filters["q"], using)
-        since = _within_reach(filters, using)
+            filters["q"] = with_kind(filters["q"], using, payloads=may_search_payloads(request))
+        for name in filters.keys() & RANGE_FILTERS:
+            if moment := instant(filters[name], assume_local=True):
+                filters[name] = moment.isoformat()
+        since = _find_scan_limit(filters, at, using)
         return cls(filters | {"since": since.isoformat()} if since else filters, at)
 
     def rows(self, using: str) -> QuerySet[Any]:
@@ -220,20 +323,32 @@ class ChosenRuns:
         return ", ".join(FILTERS[name].words(value, using) for name, value in self.filters.items())
 
 
-def _within_reach(filters: Mapping[str, str], using: str) -> datetime | None:
-    """Return a lower bound for `created_at` if these filters would otherwise scan all ended runs."""
-    is_slow = filters.keys() & {"queue", "name", "error", "version"} and not filters.keys() & FOUND_BY_INDEX
-    status = filters.get("status")
-    if (
-        not is_slow
-        or status in ACTIVE | {IN_FLIGHT, APPROVAL}
-        or (status == Status.ERROR and "name" in filters)
-    ):
+def may_search_payloads(request: HttpRequest) -> bool:
+    """Return whether a search may read payloads. It would reveal the parts that a project redacts."""
+    return may(request, "view_payload") and not redacts()
+
+
+def is_sorted_by_end(filters: Mapping[str, str]) -> bool:
+    """Return whether a list with these filters has only finished runs, and can be sorted by their end."""
+    return filters.get("status") in BY_END or any(filters.get(name) for name in (*END_FILTERS, "error"))
+
+
+def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> datetime | None:
+    """Return a lower bound for `created_at` if these filters would otherwise scan too many ended runs."""
+    status, kind = filters.get("status"), filters.get("q", "").partition(":")[0]
+    slow = (filters.keys() | {kind, status}) & {*SCANNED, "version", TIMED_OUT}
+    is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute")
+    is_active = STATUSES_OF_LABELS.get(status or "", {status}) <= ACTIVE
+    if not slow or is_indexed or is_active or (status == Status.ERROR and "name" in filters):
         return None
-    rows = WorkflowStatus.objects.using(using).order_by("-created_at", "-pk")
-    rows = rows.filter(status=status) if status in BY_END else rows
+    indexed = {name: filters[name] for name in filters.keys() & {"created", *END_FILTERS, *RANGE_FILTERS}}
+    if status in BY_END or "error" in slow:
+        indexed["status"] = Status.CANCELLED if status == TIMED_OUT else status or Status.ERROR
+    rows = ChosenRuns(indexed, at).of_these(WorkflowStatus.objects.using(using))
+    rows = rows.order_by("-completed_at" if indexed.keys() & END_FILTERS else "-created_at")
+    most = MOST_SCANNED if slow <= {"queue", "name", "version"} else MOST_SEARCHED
     created: QuerySet[Any, datetime] = rows.values_list("created_at", flat=True)
-    return created[MOST_SCANNED : MOST_SCANNED + 1].first()
+    return created[most : most + 1].first()
 
 
 @dataclass(frozen=True, slots=True)
@@ -249,16 +364,11 @@ def _status(value: str, at: datetime, using: str) -> Q | None:
         return Q(claim_seq__isnull=False)
     if value == APPROVAL:
         return waits_for_approval()
-    known = value in WORDS
-    return Q(status=value) & BESIDE_STATUS.get(Status(value), Q()) if known else None
+    return has_status(value) if value in STATUS_NAMES else None
 
 
 def _status_in_words(value: str, using: str) -> str:
-    if value == IN_FLIGHT:
-        return _("runs or keeps a place")
-    if value == APPROVAL:
-        return _("waits for approval")
-    return _("status '%(status)s'") % {"status": WORDS[Status(value)] if value in WORDS else value}
+    return _("status '%(status)s'") % {"status": STATUS_NAMES.get(value, value)}
 
 
 def _within(column: str, words: Any) -> Filter:
@@ -269,24 +379,31 @@ def _within(column: str, words: Any) -> Filter:
     )
 
 
-def instant(text: str) -> datetime | None:
-    """Parse an aware datetime from a URL parameter. Return None if it is invalid or naive."""
+def instant(text: str, *, assume_local: bool = False) -> datetime | None:
+    """Parse a datetime from a URL. Return None if it is invalid, or naive without `assume_local`."""
     try:
         found = parse_datetime(text)
     except ValueError:
         return None
-    return found if found is not None and is_aware(found) else None
+    if found is not None and assume_local and not is_aware(found):
+        found = found.replace(tzinfo=get_current_timezone())
+    return found if found is not None and is_aware(found) and EARLIEST <= found <= LATEST else None
 
 
-def _since(value: str, at: datetime, using: str) -> Q | None:
-    moment = instant(value)
-    return None if moment is None else Q(created_at__gte=moment) | NOT_ENDED
+def _bound(lookup: str, words: Any, otherwise: Q | None = None) -> Filter:
+    """Build a filter for one end of a time range. Runs that match `otherwise` are exempt from it."""
 
+    def build_condition(value: str, at: datetime, using: str) -> Q | None:
+        moment = instant(value)
+        return None if moment is None else Q((lookup, moment)) | (otherwise or Q())
 
-def _since_in_words(value: str, using: str) -> str:
-    moment = instant(value)
-    shown = value if moment is None else date_format(localtime(moment), "DATETIME_FORMAT")
-    return _("created since %(time)s, or not ended") % {"time": shown}
+    def describe(value: str, using: str) -> str:
+        moment = instant(value)
+        if moment is None:
+            return _("invalid time '%(time)s'") % {"time": value}
+        return str(words) % {"time": format_time(moment)}
+
+    return Filter(build_condition, describe)
 
 
 def _executor(value: str, at: datetime, using: str) -> Q | None:
@@ -306,21 +423,25 @@ def _column(column: str, what: Any) -> Filter:
 FILTERS = {
     "status": Filter(_status, _status_in_words),
     "created": _within("created_at", gettext_lazy("created")),
-    "ended": _within("completed_at", gettext_lazy("ended")),
+    "created_after": _bound("created_at__gte", gettext_lazy("created since %(time)s")),
+    "created_before": _bound("created_at__lt", gettext_lazy("created before %(time)s")),
+    "ended": _within("completed_at", gettext_lazy("finished")),
+    "ended_after": _bound("completed_at__gte", gettext_lazy("finished since %(time)s")),
+    "ended_before": _bound("completed_at__lt", gettext_lazy("finished before %(time)s")),
     "queue": _column("queue", gettext_lazy("queue")),
     "name": _column("name", gettext_lazy("workflow")),
     "version": _column("app_version", gettext_lazy("version")),
     "error": Filter(
-        lambda value, at, using: Exact(ErrorType("error"), Value(value)),
+        lambda value, at, using: _has_error(value),
         lambda value, using: _("error '%(error)s'") % {"error": value},
     ),
     "schedule": _column("schedule_name", gettext_lazy("schedule")),
     "parent": _column("parent", gettext_lazy("started by")),
     "executor": Filter(_executor, lambda value, using: _("on worker '%(id)s'") % {"id": value}),
-    "since": Filter(_since, _since_in_words),
+    "since": _bound("created_at__gte", gettext_lazy("created since %(time)s or unfinished"), NOT_ENDED),
     "q": Filter(
-        lambda value, at, using: found_by(value, using).runs,
-        lambda value, using: found_by(value, using).words if statements.is_storable(value) else value,
+        lambda value, at, using: parse_search(value, using).runs,
+        lambda value, using: parse_search(value, using).words if statements.is_storable(value) else value,
     ),
 }
-FOUND_BY_INDEX = frozenset({"q", "schedule", "parent", "executor", "created", "ended", "since"})
+FOUND_BY_INDEX = frozenset({"schedule", "parent", "executor", "since"})
