@@ -1,4 +1,4 @@
-"""Parses and formats durations such as `90s`, `1h30m` and "1 h 30 min"."""
+"""Parses and formats durations such as `90s`, `1h30m` and "2 hours"."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ UNITS = {
     "min": timedelta(minutes=1),
     "h": timedelta(hours=1),
     "d": timedelta(days=1),
+    "w": timedelta(weeks=1),
 }
+SPELLED_OUT = {"sec": "s", "second": "s", "minute": "m", "hr": "h", "hour": "h", "day": "d", "week": "w"}
+SPELLED_OUT_UNIT = re.compile(rf"(?<![a-z])({'|'.join(SPELLED_OUT)}|min)s?(?![a-z])")
 LARGEST_FIRST = (("d", UNITS["d"]), ("h", UNITS["h"]), ("min", UNITS["min"]))
 MICROSECOND = timedelta(microseconds=1)
 NUMBER = r"(\d+)(?:\.(\d+))?"
@@ -51,7 +54,7 @@ def is_written_as_length(text: str) -> bool:
 
 
 def _said(text: str) -> str:
-    return text.strip().lower()
+    return SPELLED_OUT_UNIT.sub(lambda unit: SPELLED_OUT.get(unit[1], unit[1]), text.strip().lower())
 
 
 def _too_long(text: str) -> InvalidOption:

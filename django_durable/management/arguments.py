@@ -3,105 +3,202 @@
 from __future__ import annotations
 
 import json
+import re
 from argparse import ArgumentParser, ArgumentTypeError
 from collections.abc import Iterator
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, date, datetime, time, timedelta
 from typing import Any
 
 from django.core.management.base import CommandError
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
+from django.db.models.lookups import In
 from django.utils import timezone
-from django.utils.dateparse import parse_date, parse_datetime
+from django.utils.dateparse import parse_datetime, parse_time
 
 from django_durable.core.durations import LARGEST_FIRST, is_written_as_length, read
+from django_durable.core.options import Options
 from django_durable.core.states import LABELS, Status, sources
-from django_durable.database.statements import aware
+from django_durable.database.statements import aware, is_storable
+from django_durable.diagnostics.reasons import format_error_type
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, has_status
 from django_durable.exceptions import InvalidOption
-from django_durable.exceptions.messages import quoted
+from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models import WorkflowStatus
+from django_durable.models.fields import ErrorCause
+from django_durable.registry import workflows
 from django_durable.workflows.filters import Filters, fitting
 
 BATCH = 500  # runs in one transaction
-NAMES = {label.lower(): status for status, label in LABELS.items()} | {
-    status.lower(): status for status in Status
+STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.items()} | {
+    "retrying": RETRYING,
+    "timed-out": TIMED_OUT,
 }
-TEXTS = {
-    "name": "name of the workflow",
-    "queue": "queue",
-    "schedule": "schedule that started them",
+OTHER_STATUS_NAMES = {status.lower().replace("_", "-"): status for status in Status} | {
+    "canceled": Status.CANCELLED
+}
+TEXT_FILTERS = {
+    "name": "workflow name",
+    "queue": "queue name",
+    "schedule": "schedule that started the run",
     "limit_key": "limit key",
     "partition_key": "partition key",
-    "app_version": "the app version that they are bound to",
+    "app_version": "app version that the run is bound to",
 }
-TIMES = {"created_after": "--since", "created_before": "--until"}
+TIME_FILTERS = {
+    "created_after": (
+        "--since",
+        "enqueued at or after this time, such as 2h, 14:05, yesterday or 2027-03-01",
+    ),
+    "created_before": ("--until", "enqueued before this time"),
+    "completed_after": ("--finished-since", "finished at or after this time"),
+    "completed_before": ("--finished-until", "finished before this time"),
+}
+DAYS_AGO = {"today": 0, "yesterday": 1}
+MONTHS = re.compile(r"\s*[\d.]+\s*M\s*")
+DATE_LIKE = re.compile(r"\d{8,}")  # too long to be meant as a number of seconds
 
 
-def length(text: str) -> timedelta:
-    """Parse a duration argument such as 90m or 7d."""
+def parse_duration(text: str) -> timedelta:
+    """Parse a duration such as 90m, 7d or "2 hours"."""
     try:
         return read(text)
     except InvalidOption as error:
         raise ArgumentTypeError(str(error)) from None
 
 
-def instant(text: str) -> datetime:
-    """Parse a time argument.
+def parse_age(text: str) -> timedelta:
+    """Parse a duration that selects runs by their age. `1M` is rejected, because it could mean a month."""
+    if MONTHS.fullmatch(text):
+        raise ArgumentTypeError(f"{quoted(text)} is ambiguous; write 1m for a minute or 30d for a month")
+    return parse_duration(text)
 
-    It can be `now`, a duration before now, or a date or datetime in the project's time zone.
+
+def parse_instant(text: str) -> datetime:
+    """Parse a point in time, in the project's time zone unless it names another.
+
+    It can be `now`, a duration before now, a date, a datetime, `today` or `yesterday` with an optional time,
+    or a time of day, which means its latest occurrence.
     """
-    if text == "now":
-        return datetime.now(UTC)
-    if is_written_as_length(text):
-        return datetime.now(UTC) - length(text)
+    given = text.strip().removesuffix(" ago")
+    if is_written_as_length(given) and not DATE_LIKE.fullmatch(given):
+        return datetime.now(UTC) - parse_age(given)
     try:
-        found = parse_datetime(text)
-        if found is None and (day := parse_date(text)):
-            found = datetime(day.year, day.month, day.day)
+        found = _parse_calendar_time(given)
     except ValueError:
         found = None
     if found is None:
-        raise ArgumentTypeError(
-            f"{quoted(text)} is not a time; write 7d (ago), 2027-03-01 or 2027-03-01T09:30"
-        )
+        examples = "2h (ago), 14:05, yesterday, 2027-03-01 or 2027-03-01T09:30"
+        raise ArgumentTypeError(f"{quoted(text)} is not a time; write {examples}")
     return aware(found)
 
 
-def shown(moment: datetime | None) -> str | None:
+def _parse_calendar_time(text: str) -> datetime | None:
+    now = timezone.localtime(datetime.now(UTC))
+    word, _space, rest = text.lower().partition(" ")
+    if text.lower() == "now":
+        return now
+    if word in DAYS_AGO:
+        clock = _parse_clock(rest) if rest else time()
+        return clock and datetime.combine(now.date() - timedelta(days=DAYS_AGO[word]), clock)
+    if clock := _parse_clock(text):
+        return datetime.combine(now.date() - timedelta(days=clock > now.time()), clock)
+    if text.isdecimal():
+        return datetime.combine(date.fromisoformat(text), time()) if len(text) == len("20270301") else None
+    return parse_datetime(text) or parse_datetime(f"{text} 00:00")
+
+
+def _parse_clock(text: str) -> time | None:
+    return parse_time(text) if re.fullmatch(r"\d\d?:\d\d(:\d\d)?", text) else None
+
+
+def parse_statuses(text: str) -> list[str]:
+    """Parse one or more statuses or labels, separated by commas."""
+    known, found = STATUSES | OTHER_STATUS_NAMES, []
+    for name in text.split(","):
+        key = re.sub(r"[ _]", "-", name.strip().lower())
+        if key not in known:
+            raise ArgumentTypeError(f"unknown status {quoted(name)}; choose from {', '.join(STATUSES)}")
+        found.append(known[key])
+    return found
+
+
+def parse_value(text: str) -> Any:
+    """Parse JSON such as 7, true or [1, 2]. Return any other string unchanged."""
+    try:
+        return json.loads(text)
+    except ValueError:
+        return text
+
+
+def _parse_attribute(text: str) -> tuple[str, Any]:
+    key, equals, value = text.partition("=")
+    if not (key and equals):
+        raise ArgumentTypeError(f"expected KEY=VALUE, got {text!r}")
+    return key, parse_value(value)
+
+
+def format_instant(moment: datetime) -> str:
     """Format a datetime to the second, in the project's time zone."""
-    return None if moment is None else f"{timezone.localtime(aware(moment)):%Y-%m-%d %H:%M:%S}"
+    return f"{timezone.localtime(aware(moment)):%Y-%m-%d %H:%M:%S %Z}"
 
 
-def ago(since: timedelta | None) -> str | None:
+def format_age(age: timedelta | None) -> str | None:
     """Format a duration in its largest unit only, such as `3 h`, so that a column is easy to scan."""
-    if since is None:
+    if age is None:
         return None
     for name, unit in LARGEST_FIRST:
-        if since >= unit:
-            return f"{since // unit} {name}"
-    return f"{max(int(since.total_seconds()), 0)} s"
+        if age >= unit:
+            return f"{age // unit} {name}"
+    return f"{max(int(age.total_seconds()), 0)} s"
 
 
 def add_filters(parser: ArgumentParser) -> None:
-    add = parser.add_argument
-    words = ", ".join(label.lower() for label in LABELS.values())
-    add("--status", type=status_named, action="append", metavar="STATUS", help=f"{words}; repeatable")
-    for name, text in TEXTS.items():
-        add(f"--{name.replace('_', '-')}", action="append", metavar="TEXT", help=f"{text}; repeatable")
-    add("--attribute", type=_attribute, action="append", metavar="KEY=VALUE", help="an attribute; repeatable")
+    add = parser.add_argument_group("filters", "Repeat a filter to match any of its values.").add_argument
+    add("--status", type=parse_statuses, action="extend", metavar="STATUS", help=", ".join(STATUSES))
+    for name, text in TEXT_FILTERS.items():
+        flags = ["--name", "--workflow"] if name == "name" else [f"--{name.replace('_', '-')}"]
+        add(*flags, action="append", metavar="TEXT", help=text)
     add(
-        "--since",
-        dest="created_after",
-        type=instant,
-        metavar="TIME",
-        help="enqueued since 7d (ago), or a day",
+        "--error", action="append", metavar="CLASS", help="error that made the run fail, such as TimeoutError"
     )
-    add("--until", dest="created_before", type=instant, metavar="TIME", help="enqueued before")
+    add(
+        "--attribute",
+        type=_parse_attribute,
+        action="append",
+        metavar="KEY=VALUE",
+        help="value of an attribute",
+    )
+    for name, (flag, text) in TIME_FILTERS.items():
+        add(flag, dest=name, type=parse_instant, metavar="TIME", help=text)
 
 
-def filters(options: dict[str, Any]) -> dict[str, Any]:
-    """Return the given filters as keyword arguments for `control.list_workflows`."""
-    given = {name: options[name] for name in ("status", *TEXTS, *TIMES) if options[name] is not None}
-    return {**given, "attributes": dict(options["attribute"])} if options["attribute"] else given
+def has_filters(options: dict[str, Any]) -> bool:
+    return any(options[name] for name in ("status", "error", "attribute", *TEXT_FILTERS, *TIME_FILTERS))
+
+
+def filter_runs(options: dict[str, Any], using: str) -> QuerySet[WorkflowStatus]:
+    """Return the runs that match the ids and filters on the command line."""
+    given = {name: options[name] for name in (*TEXT_FILTERS, *TIME_FILTERS)}
+    runs = fitting(Filters(ids=options.get("ids") or None, **given), using)
+    runs = runs.filter(Q(*map(has_status, options["status"] or ()), _connector=Q.OR))
+    if options["error"]:
+        names = [format_error_type(name) for name in options["error"] if is_storable(name)]
+        runs = runs.filter(In(ErrorCause("error"), names), status=Status.ERROR)
+    alternatives: dict[str, Q] = {}
+    for key, value in options["attribute"] or ():
+        has_value = Q(attributes__contains=Options(attributes={key: value}).attributes)
+        alternatives[key] = alternatives.get(key, Q()) | has_value
+    # The redundant condition lets PostgreSQL use the partial index.
+    return runs.filter(*alternatives.values(), ~Q(attributes={})) if alternatives else runs
+
+
+def reject_misspelt_names(options: dict[str, Any], using: str) -> None:
+    """Raise CommandError if --name is close to a known workflow, but names neither a workflow nor a run."""
+    known = [each.name for each in workflows]
+    for name in options["name"] or ():
+        meant = None if name in workflows else closest(name, known)
+        if meant and not fitting(Filters(name=name), using).exists():
+            raise CommandError(f"there is no workflow named {quoted(name)}{did_you_mean(meant)}")
 
 
 class SelectedRuns:
@@ -109,56 +206,23 @@ class SelectedRuns:
 
     def __init__(self, verb: str, options: dict[str, Any], using: str) -> None:
         self.ids: list[str] = options["ids"]
-        given = filters(options)
-        if bool(self.ids) == bool(given):
+        if bool(self.ids) == has_filters(options):
             raise CommandError(
-                f"say which runs to {verb}: by their ids, or by filters such as --status failed"
+                f"say which runs to {verb}: give either ids or filters such as --status failed"
             )
         self._verb = verb
-        self._filters = Filters(ids=self.ids or None, limit=None, **given)
-        self._using = using
-
-    def rows(self) -> QuerySet[WorkflowStatus]:
-        rows: QuerySet[WorkflowStatus] = fitting(self._filters, self._using)
-        if self._verb != "fork":
-            rows = rows.filter(status__in=sources(self._verb))
-        return rows
+        runs = filter_runs(options, using)
+        self.rows = runs if verb == "fork" else runs.filter(status__in=sources(verb))
 
     def batches(self) -> Iterator[list[str]]:
         """Yield the ids in batches. Each appears once, even if the subcommand changes a filtered column."""
-        given = self.ids
+        given, ids = self.ids, self.rows.order_by("pk").values_list("pk", flat=True)
         if self._verb == "fork" and not given:
-            # Read all of the ids first, because the forks will match the filters too.
-            given = list(self.rows().order_by("pk").values_list("pk", flat=True))
+            given = list(ids)  # Read all of the ids first, because the forks will match the filters too.
         if given or self._verb == "fork":
             yield from (given[start : start + BATCH] for start in range(0, len(given), BATCH))
             return
         last = ""
-        while ids := list(
-            self.rows().filter(pk__gt=last).order_by("pk").values_list("pk", flat=True)[:BATCH]
-        ):
-            yield ids
-            last = ids[-1]
-
-
-def status_named(text: str) -> Status:
-    try:
-        return NAMES[text.lower()]
-    except KeyError:
-        known = ", ".join(label.lower() for label in LABELS.values())
-        raise ArgumentTypeError(f"there is no status {text!r}; there are {known}") from None
-
-
-def _attribute(text: str) -> tuple[str, Any]:
-    key, equals, value = text.partition("=")
-    if not (key and equals):
-        raise ArgumentTypeError(f"{text!r} is not KEY=VALUE")
-    return key, plain(value)
-
-
-def plain(text: str) -> Any:
-    """Parse JSON such as 7, true or [1, 2]. Return any other string unchanged."""
-    try:
-        return json.loads(text)
-    except ValueError:
-        return text
+        while batch := list(ids.filter(pk__gt=last)[:BATCH]):
+            yield batch
+            last = batch[-1]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pkgutil
+import sys
 from argparse import ArgumentParser
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
@@ -39,7 +40,24 @@ def require_postgres(alias: str) -> None:
 
 def add_database_option(*parsers: ArgumentParser, default: str = "the main one") -> None:
     for parser in parsers:
-        parser.add_argument("--database", metavar="ALIAS", help=f"the database to work on ({default})")
+        parser.add_argument("--database", metavar="ALIAS", help=f"database to use (default: {default})")
+
+
+def add_format_option(*parsers: ArgumentParser) -> None:
+    for parser in parsers:
+        parser.add_argument(
+            "--format", type=str.lower, choices=["text", "json"], default="text", help="output format"
+        )
+
+
+def add_noinput_option(parser: ArgumentParser) -> None:
+    parser.add_argument(
+        "--noinput",
+        "--no-input",
+        action="store_false",
+        dest="interactive",
+        help="do not ask for confirmation",
+    )
 
 
 @contextmanager
@@ -53,11 +71,11 @@ def chosen(given: str | None) -> Iterator[str]:
     except ImproperlyConfigured as error:
         raise CommandError(str(error)) from None
     except (DatabaseError, InterfaceError) as error:
-        hint = _migrate(given or routing.current()) if get_sqlstate(error) in OLD_TABLES else ""
+        hint = _suggest_migrate(given or routing.current()) if get_sqlstate(error) in OLD_TABLES else ""
         raise CommandError(f"database error: {first_line(error)}{hint}") from None
 
 
-def _migrate(alias: str) -> str:
+def _suggest_migrate(alias: str) -> str:
     where = "" if alias == DEFAULT_DB_ALIAS else f" --database {alias}"
     return f"; run `manage.py migrate{where}`"
 
@@ -79,6 +97,11 @@ class DurableCommand(BaseCommand):
     """A command whose subclasses implement `work()`. This package's errors are raised as CommandError."""
 
     requires_system_checks = ["durable"]  # Other checks may query a database that is down.
+    _has_terminal = False  # This stays False for call_command(), so that programs are never asked.
+
+    def run_from_argv(self, argv: list[str]) -> None:
+        self._has_terminal = sys.stdin is not None and sys.stdin.isatty()
+        super().run_from_argv(argv)
 
     def handle(self, *args: Any, **options: Any) -> None:
         self.stdout, self.stderr = EscapedOutput(self.stdout), EscapedOutput(self.stderr)
@@ -93,6 +116,24 @@ class DurableCommand(BaseCommand):
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         raise NotImplementedError
+
+    def can_ask(self, options: dict[str, Any]) -> bool:
+        return self._has_terminal and bool(options["interactive"])
+
+    def confirm(self, question: str, options: dict[str, Any]) -> None:
+        """Ask a person at a terminal, and raise CommandError unless the answer is yes."""
+        if not self.can_ask(options):
+            return
+        try:
+            self.stderr.write(f"{question} [y/N] ", self.style.WARNING, ending="")
+            self.stderr.flush()
+            answer = sys.stdin.readline()
+        except KeyboardInterrupt:
+            answer = ""
+        if not answer.endswith("\n"):  # Ctrl-C or Ctrl-D
+            self.stderr.write("")
+        if answer.strip().lower() not in ("y", "yes"):
+            raise CommandError("aborted; nothing was changed")
 
     def write_table(self, heads: tuple[str, ...], rows: Sequence[Sequence[object]]) -> None:
         head, *lines = table(heads, rows)

@@ -32,7 +32,7 @@ BAD_VALUE = (OverflowError, RecursionError, TypeError, ValueError)
 KEYS_OF_PARTS = {"id", "workflow_id"}
 # These columns tie a run to its queue position, its worker and its wait. They would be meaningless where the
 # run is imported.
-OF_THIS_PLACE = {
+LOCAL_COLUMNS = {
     *(
         "seq",
         "line",
@@ -58,7 +58,7 @@ def run_document(run: WorkflowStatus) -> dict[str, Any]:
         ]
         for name, model in PARTS.items()
     }
-    return {"django_durable_run": VERSION, "run": _columns(run, OF_THIS_PLACE), **recorded}
+    return {"django_durable_run": VERSION, "run": _columns(run, LOCAL_COLUMNS), **recorded}
 
 
 def read_document(path: str) -> dict[str, Any]:
@@ -69,20 +69,23 @@ def read_document(path: str) -> dict[str, Any]:
     except OSError as error:
         raise CommandError(f"{path} cannot be read: {error.strerror}") from None
     except UnicodeDecodeError:
-        raise CommandError(f"{path} is neither in UTF-8 nor in UTF-16 or UTF-32: save it as UTF-8") from None
+        raise CommandError(f"{path} is not encoded in UTF-8, UTF-16 or UTF-32; save it as UTF-8") from None
     except (RecursionError, ValueError) as error:
         raise CommandError(f"{path} is not a JSON document: {error}") from None
     if not isinstance(document, dict) or "django_durable_run" not in document:
         raise CommandError(f"{path} is not an exported run")
-    if document["django_durable_run"] != VERSION:
-        raise CommandError(f"{path} comes from a newer version, which this one cannot read")
+    version = document["django_durable_run"]
+    if type(version) is int and version > VERSION:
+        raise CommandError(f"{path} was exported by a newer version; upgrade django_durable to import it")
+    if version != VERSION:
+        raise CommandError(f"{path} has an invalid format version: expected {VERSION}, got {quoted(version)}")
     return document
 
 
 def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None) -> WorkflowStatus:
     """Insert an exported run atomically. An unfinished run is imported as cancelled and can be resumed."""
     try:
-        run: WorkflowStatus = _row(WorkflowStatus, document["run"], OF_THIS_PLACE)
+        run: WorkflowStatus = _row(WorkflowStatus, document["run"], LOCAL_COLUMNS)
         run.pk = check_identifier("workflow id", new_id or run.pk)
         if run.status not in FINAL:
             run.status, run.completed_at = Status.CANCELLED, timezone.now()
@@ -92,18 +95,18 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
             for row in document[name]
         ]
     except KeyError as error:
-        raise CommandError(f"the document is incomplete: it lacks {error}") from None
+        raise CommandError(f"the document is incomplete: {error} is missing") from None
     except (*BAD_VALUE, AttributeError, ValidationError) as error:
         raise CommandError(f"the document cannot be read: {quoted(error, 300)}") from None
     with transaction.atomic(using=using):
         if WorkflowStatus.objects.using(using).filter(pk=run.pk).exists():
-            raise CommandError(f"there is a run {run.pk!r} already; give another id by --id")
+            raise CommandError(f"run {run.pk!r} already exists; choose another id with --id")
         try:
             run.save(using=using, force_insert=True)
             for row in rows:
                 row.save(using=using, force_insert=True)
         except (*BAD_VALUE, DataError, IntegrityError) as error:
-            raise CommandError(f"the document does not fit: {first_line(error)}") from None
+            raise CommandError(f"the document cannot be imported: {first_line(error)}") from None
     return run
 
 
@@ -124,6 +127,12 @@ def _plain(row: models.Model, field: Any) -> Any:
 def _row(model: type[models.Model], columns: dict[str, Any], without: set[str], **more: Any) -> Any:
     fields = {field.attname: field for field in model._meta.concrete_fields if field.attname not in without}
     read = {name: _read(fields[name], value) for name, value in columns.items() if name in fields}
+    for name, field in fields.items():
+        is_required = not (field.null or field.generated)
+        if is_required and (
+            read[name] is None if name in read else not (field.has_default() or field.has_db_default())
+        ):
+            raise KeyError(f"{model._meta.model_name}.{name}")
     return model(**read, **more)
 
 

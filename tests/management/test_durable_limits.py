@@ -49,16 +49,16 @@ def in_use(db):
 
 def test_the_list_is_a_table_of_limits_and_what_is_in_use_of_them(in_use):
     assert durable_limits("list").splitlines() == [
-        "key     running  max  starts  max  within  waiting",
-        "mail          0    5       -    -  -             0",
-        "stripe        2    2       2    2  1 h           4",
+        "key     running  max  starts  max  per  queued",
+        "mail          0    5       -    -  -         0",
+        "stripe        2    2       2    2  1 h       4",
     ]
 
 
 def test_only_the_keys_asked_for_are_shown_and_a_missing_one_is_named(in_use):
     assert "mail" not in durable_limits("list", "stripe")
     out = StringIO()
-    with pytest.raises(CommandError, match="no limit of nothing"):
+    with pytest.raises(CommandError, match="no limit for nothing"):
         durable_limits("list", "stripe", "nothing", stdout=out)
     assert "stripe" in out.getvalue()
 
@@ -89,7 +89,7 @@ def test_a_limit_is_set_edited_and_cleared():
     assert durable_limits("set", "stripe", "--running", "3") == "stripe: 3 running\n"
     told = durable_limits("set", "stripe", "--starts", "100", "--per", "1m30s")
     assert told == "stripe: 3 running, 100 starts in 1 min 30 s\n"
-    assert durable_limits("set", "stripe", "--running", "none") == "stripe: 100 starts in 1 min 30 s\n"
+    assert durable_limits("set", "stripe", "--running", "None") == "stripe: 100 starts in 1 min 30 s\n"
     limit = Limit.objects.get()
     assert (limit.max_running, limit.max_starts, limit.window) == (None, 100, timedelta(seconds=90))
     assert durable_limits("clear", "stripe") == "stripe: unlimited from the next claim\n"
@@ -103,8 +103,8 @@ def test_a_limit_is_set_edited_and_cleared():
         (["stripe"], "--running N"),
         (["stripe", "--running=0"], "'stripe': max_running"),
         (["stripe", "--running=1.5"], "'1.5'"),
-        (["stripe", "--running="], "--running takes a whole number"),
-        (["stripe", "--running", "9" * 5000], "--running takes a whole number"),
+        (["stripe", "--running="], "--running expects a positive integer"),
+        (["stripe", "--running", "9" * 5000], "--running expects a positive integer"),
         (["stripe", "--starts=5"], "A rate needs both"),
         (["stripe", "--starts=5", "--per=soon"], "'soon'"),
         (["stripe", "--starts=5", "--per=0"], "must be longer than zero"),

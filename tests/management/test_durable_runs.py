@@ -12,7 +12,7 @@ from django.core.management import CommandError, call_command
 from django_durable import control, sleep, step, workflow
 from django_durable.exceptions import TransitionRefused
 from django_durable.models import Event, StepOutput, WorkflowStatus
-from django_durable.testing import drain
+from django_durable.testing import drain, shift
 
 pytestmark = pytest.mark.django_db
 
@@ -43,13 +43,13 @@ def test_the_list_shows_the_newest_first_and_takes_filters(bill):
     failed = bill.enqueue(9)
     drain()
     head, newest, older = command("list").splitlines()
-    assert head.split() == ["workflow", "status", "queue", "age", "id"]
+    assert head.split() == ["workflow", "status", "queue", "age", "error", "id"]
     assert newest.split()[:3] == ["shop.bill", "Failed", "default"]
     assert "Succeeded" in older
     (found,) = json.loads(command("list", "--status", "failed", "--since", "1h", "--format", "json"))
     assert (found["id"], found["status"]) == (failed.id, "ERROR")
-    assert command("list", "--until", "1h") == "No run fits.\n"
-    assert command("list", "--attribute", "tenant=blue") == "No run fits.\n"
+    assert command("list", "--until", "1h") == "No matching runs.\n"
+    assert command("list", "--attribute", "tenant=blue") == "No matching runs.\n"
 
 
 def test_a_run_shows_its_steps_and_its_error(bill):
@@ -133,7 +133,7 @@ def test_a_run_comes_back_from_its_document_as_editors_and_shells_save_it(bill, 
     for column in ("input", "error", "created_at", "completed_at", "timeout", "attributes", "last_executor"):
         assert getattr(after, column) == getattr(before, column), column
     assert command("export", run.id) == document
-    with pytest.raises(CommandError, match="give another id by --id"):
+    with pytest.raises(CommandError, match="choose another id with --id"):
         command("import", str(path))
     assert command("import", str(path), "--id", "copy").startswith("copy:")
 
@@ -154,6 +154,8 @@ def test_a_run_that_had_not_ended_comes_back_cancelled_and_may_go_on(bill, tmp_p
         ("", "not a JSON"),
         ("[]", "not an exported run"),
         ('{"django_durable_run": 99}', "newer version"),
+        ('{"django_durable_run": "1"}', "invalid format version"),
+        ('{"django_durable_run": null}', "invalid format version"),
         ('{"django_durable_run": 1, "run": {"id": "x"}}', "incomplete"),
         ('{"django_durable_run": 1, "run": {"id": "x", "created_at": "soon"}}', "cannot be read"),
     ],
@@ -171,3 +173,66 @@ def test_a_fork_by_filter_does_not_fork_its_own_copies(bill):
     bill.enqueue_many([((1,), {}), ((2,), {})])
     assert command("fork", "--name", "shop.bill") == "2 forked\n"
     assert WorkflowStatus.objects.count() == 4
+
+
+@pytest.mark.parametrize("damage", [lambda step: step.pop("name"), lambda step: step.update(name=None)])
+def test_import_names_a_required_field_that_is_missing(bill, tmp_path, damage):
+    run = bill.enqueue(1)
+    drain()
+    document = json.loads(command("export", run.id))
+    damage(document["steps"][0])
+    (tmp_path / "run.json").write_text(json.dumps(document))
+    with pytest.raises(CommandError, match=r"stepoutput\.name"):
+        command("import", str(tmp_path / "run.json"), "--id", "copy")
+
+
+def listed(*filters):
+    return sorted(run["id"] for run in json.loads(command("list", "--format", "JSON", *filters)))
+
+
+def test_runs_are_selected_by_label_cause_and_end_time(bill):
+    @step(max_attempts=2, interval=1800)
+    def call():
+        raise ConnectionError("no answer")
+
+    ship = workflow(name="shop.ship")(lambda: call())
+    ship.using(id="exhausted").enqueue()
+    bill.using(id="dear").enqueue(9)
+    drain()
+    shift(3600)
+    ship.using(id="retrying").enqueue()
+    bill.using(id="dropped").enqueue(1).cancel()
+    drain()
+    assert listed("--status", "retrying") == ["retrying"]
+    assert listed("--status", "failed,canceled") == ["dear", "dropped", "exhausted"]
+    assert listed("--status", "failed", "--finished-since", "10 minutes") == ["exhausted"]
+    assert listed("--finished-until", "10m", "--workflow", "shop.bill") == ["dear"]
+    assert "ConnectionError" in command("list", "--status", "failed")
+    assert "Retrying" in command("list")
+    assert command("retry", "--error", "ConnectionError") == "1 retried\n"
+
+
+def test_values_of_one_attribute_are_alternatives_and_different_attributes_must_all_match(bill):
+    for name, shop in (("a", 1), ("b", 2), ("c", 3)):
+        bill.using(id=name, attributes={"shop": shop, "paid": name == "a"}).enqueue(1)
+    assert listed("--attribute", "shop=1", "--attribute", "shop=2") == ["a", "b"]
+    assert listed("--attribute", "shop=1", "--attribute", "shop=2", "--attribute", "paid=false") == ["b"]
+
+
+def test_a_command_fails_if_its_ids_or_a_misspelt_name_select_nothing(bill):
+    with pytest.raises(CommandError, match="2 skipped"):
+        command("retry", "nosuch", "other")
+    with pytest.raises(CommandError, match=r"did you mean 'shop\.bill'"):
+        command("retry", "--name", "shop.blil")
+    assert command("retry", "--name", "shop.bill") == "0 retried\n"
+
+
+def test_show_takes_the_start_of_an_id_and_follows_a_parent_to_its_child(bill):
+    parent = workflow(name="shop.parent")(lambda: bill.using(queue="nowhere").enqueue(1).result())
+    parent.using(id="order-7").enqueue()
+    bill.using(id="other").enqueue(1)
+    drain("default")
+    with pytest.raises(CommandError, match="several runs"):
+        command("show", "o")
+    assert "Succeeded" in command("show", "ot")
+    assert "Queue 'nowhere' does not exist" in command("show", "order-7")

@@ -12,6 +12,7 @@ from django.utils import timezone
 from django_durable import schedule, schedules, workflow
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.schedules.declare import declared
+from django_durable.testing import drain
 
 pytestmark = pytest.mark.django_db
 
@@ -34,7 +35,7 @@ def nightly():
 
 def test_the_list_says_when_each_runs_next_and_in_words():
     head, row = command("list").splitlines()
-    assert head.split() == ["schedule", "next", "last", "when"]
+    assert head.split() == ["schedule", "next", "last", "outcome", "when"]
     assert row.endswith("At 02:00 every day (Asia/Tokyo)")
     (told,) = json.loads(command("list", "--format", "json"))
     assert (told["name"], told["cron"], told["problem"]) == ("nightly", "0 2 * * *", None)
@@ -56,15 +57,29 @@ def test_the_command_pauses_runs_and_resumes_a_schedule():
     assert "schedule nightly, for 20" in out.getvalue()
 
 
+def test_the_list_shows_the_outcome_of_the_latest_finished_run():
+    schedules.run_now("nightly").cancel()
+    schedules.run_now("nightly")
+    assert "Cancelled" in command("list")
+    drain()
+    assert "Succeeded" in command("list")
+
+
+def test_unpause_is_another_word_for_resume():
+    command("pause", "nightly")
+    command("unpause", "nightly")
+    assert Schedule.objects.get().paused_at is None
+
+
 def test_a_backfill_starts_what_has_no_run():
     assert command("backfill", "nightly", "--since", "5d", "--dry-run").startswith("5 times")
-    assert command("backfill", "nightly", "--since", "5d") == "5 started, 0 were there before\n"
-    assert command("backfill", "nightly", "--since", "5d") == "0 started, 5 were there before\n"
+    assert command("backfill", "nightly", "--since", "5d") == "5 started, 0 already existed\n"
+    assert command("backfill", "nightly", "--since", "5d") == "0 started, 5 already existed\n"
 
 
 def test_a_schedule_that_the_code_no_longer_declares_is_marked():
     Schedule.objects.update(code_owned=True, next_at=timezone.now())
-    assert "not in the code" in command("list")
+    assert "not in code" in command("list")
     out = StringIO()
     call_command("durable_status", stdout=out)
     assert "next schedule" not in out.getvalue()
@@ -91,6 +106,6 @@ def test_a_misspelt_name_gets_a_suggestion_and_other_bad_input_gets_a_reason():
     with pytest.raises(CommandError, match="did you mean 'nightly'"):
         command("backfill", "nightli", "--since", "1d")
     with pytest.raises(CommandError, match="not a time"):
-        command("backfill", "nightly", "--since", "yesterday")
+        command("backfill", "nightly", "--since", "soon")
     with pytest.raises(CommandError, match="INSTALLED_APPS"):
         command("import-beat")

@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 import json
+import os
+import sys
 from argparse import ArgumentTypeError
+from contextlib import suppress
 from datetime import timedelta
 from io import StringIO
 
 import pytest
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError, call_command, load_command_class
 from django.utils import timezone
 
-from django_durable import control, schedules, workflow
-from django_durable.management.arguments import ago, instant
+from django_durable import Status, control, enqueue_by_name, schedules, workflow
+from django_durable.management.arguments import format_age, parse_instant
 from django_durable.management.output import ProgressBar
-from django_durable.models import WorkflowStatus
+from django_durable.models import Queue, Schedule, WorkflowStatus
 from django_durable.testing import drain
 from django_durable.workflows.calls.handle import Handle
+from tests.admin.runs import PARKED, altered, run_in
 from tests.factories import ExecutorFactory, QueueFactory
 
 pytestmark = pytest.mark.django_db
@@ -91,7 +95,7 @@ def test_a_workflow_is_enqueued_with_arguments_as_a_shell_gives_them(add):
 @pytest.mark.parametrize(
     ("arguments", "why"),
     [
-        (["shop.add", "7"], "neither NAME=VALUE"),
+        (["shop.add", "7"], "expected NAME=VALUE"),
         (["shop.add", "numbr=7"], "cannot be called with these arguments"),
         (["add", "number=7"], "did you mean 'shop.add'"),
         (["shop.add", "number=7", "--priority", "99999999"], "priority"),
@@ -105,7 +109,7 @@ def test_durable_enqueue_refuses_invalid_input_with_the_reason(add, arguments, w
 def test_durable_enqueue_with_wait_shows_the_traceback_of_a_failed_run(add, monkeypatch):
     result = Handle.result
     monkeypatch.setattr(Handle, "result", lambda run, timeout: drain() and result(run, timeout))
-    with pytest.raises(CommandError, match=r"it failed:\nTraceback (?s:.*)\nLookupError: gone$"):
+    with pytest.raises(CommandError, match=r"the run failed:\nTraceback (?s:.*)\nLookupError: gone$"):
         command("durable_enqueue", "shop.add", "number=1", "text=gone", "fails=true", "--wait")
 
 
@@ -116,7 +120,7 @@ def test_a_wait_of_no_time_ends_at_once(add):
 
 
 def test_pruning_names_the_statuses_that_it_takes(db):
-    with pytest.raises(CommandError, match=r"ended .* succeeded"):
+    with pytest.raises(CommandError, match=r"finished .* succeeded"):
         command("durable_prune", "--status", "queued", "--older-than", "7d")
 
 
@@ -139,14 +143,21 @@ def test_old_runs_are_deleted_at_once(add):
 
 def test_times_are_read_as_people_write_them(settings):
     settings.TIME_ZONE = "Asia/Tokyo"
-    assert str(instant("2027-03-01")) == "2027-03-01 00:00:00+09:00"
-    assert str(instant("2027-03-01T09:30Z")) == "2027-03-01 09:30:00+00:00"
-    assert abs(timezone.now() - instant("7d") - timedelta(days=7)) < timedelta(minutes=1)
-    for text in ("soon", "2027-13-01", "2027-02-30T10:00", ""):
+    assert str(parse_instant("2027-03-01")) == "2027-03-01 00:00:00+09:00"
+    assert str(parse_instant("2027-03-01T09:30Z")) == "2027-03-01 09:30:00+00:00"
+    assert abs(timezone.now() - parse_instant("7d") - timedelta(days=7)) < timedelta(minutes=1)
+    for text in ("soon", "2027-13-01", "2027-02-30T10:00", "", "20271301", "1798248181", "25:00"):
         with pytest.raises(ArgumentTypeError, match="not a time"):
-            instant(text)
+            parse_instant(text)
+    assert parse_instant("20270301") == parse_instant("2027-03-01")
+    midnight = timezone.localtime().replace(hour=0, minute=0, second=0, microsecond=0)
+    assert parse_instant("today") == parse_instant("00:00") == midnight
+    assert parse_instant("yesterday 2:00") == midnight - timedelta(hours=22)
+    assert timezone.now() - timedelta(days=1) < parse_instant("23:59") <= timezone.now()
+    for text, hours in {"2 hours ago": 2, "1w": 168, "3600": 1}.items():
+        assert abs(timezone.now() - parse_instant(text) - timedelta(hours=hours)) < timedelta(minutes=1)
     lengths = (0, 59, 60, 3 * 3600 + 1, 50 * 3600)
-    assert [ago(timedelta(seconds=each)) for each in lengths] == ["0 s", "59 s", "1 min", "3 h", "2 d"]
+    assert [format_age(timedelta(seconds=each)) for each in lengths] == ["0 s", "59 s", "1 min", "3 h", "2 d"]
 
 
 class Screen(StringIO):
@@ -182,3 +193,94 @@ def test_durable_health_fails_with_the_reason_or_prints_healthy(add):
         command("durable_health", "--max-age", "2h", "--format", "json")
         == '{"healthy": true, "problems": []}\n'
     )
+
+
+def test_the_status_says_what_needs_attention(add):
+    assert "Nothing needs attention" in command("durable_status")
+    ExecutorFactory()
+    QueueFactory(name="mail", paused_at=timezone.now())
+    for queue in ("mail", "mial"):
+        add.using(queue=queue).enqueue(1)
+    run_in(PARKED)
+    run_in(Status.PENDING, worker=ExecutorFactory(lost=True))
+    enqueue_by_name("gone.away")
+    drain("default")
+    problems = json.loads(command("durable_status", "--format", "json"))["problems"]
+    causes = {(each["cause"], each["runs"]) for each in problems}
+    assert causes == {(cause, 1) for cause in ("paused", "no_queue", "parked", "worker_silent", "no_code")}
+    assert all(each["text"] in command("durable_status") for each in problems if each["queue"] is None)
+
+
+def test_queues_are_listed_paused_and_resumed(add):
+    QueueFactory(name="mail")
+    add.using(queue="mail").enqueue(1)
+    with pytest.raises(CommandError, match="did you mean 'mail'"):
+        command("durable_queues", "pause", "default", "mial")
+    assert not Queue.objects.filter(paused_at__isnull=False).exists()
+    assert command("durable_queues", "pause", "mail") == "mail: paused\n"
+    assert drain() == 0
+    assert "is paused" in command("durable_queues", "list")
+    listed = json.loads(command("durable_queues", "list", "--format", "json"))
+    assert [(each["queue"], each["in_line"]) for each in listed if each["paused"]] == [("mail", 1)]
+    assert (
+        command("durable_queues", "resume", "mail", "default") == "mail: resumed\ndefault: was not paused\n"
+    )
+    assert drain() == 1
+
+
+def test_durable_enqueue_warns_that_a_python_constant_is_passed_as_a_string(add):
+    assert "did you mean number=null" in command("durable_enqueue", "shop.add", "number=None")
+
+
+@pytest.fixture
+def shell(monkeypatch, capsys):
+    """Run a command line and return its stderr. `typed` is entered at a terminal; None means no terminal."""
+    monkeypatch.setattr("django.core.management.base.connections.close_all", lambda: None)
+
+    def run(line, typed):
+        keyboard, terminal = os.openpty()
+        os.write(keyboard, (typed or "").encode())
+        with open(terminal) as tty, suppress(SystemExit):
+            monkeypatch.setattr(sys, "stdin", StringIO() if typed is None else tty)
+            load_command_class("django_durable", line.split()[0]).run_from_argv(["manage.py", *line.split()])
+        os.close(keyboard)
+        return capsys.readouterr().err
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("line", "model"),
+    [
+        ("durable_runs delete --status succeeded", WorkflowStatus),
+        ("durable_prune --older-than 0s", WorkflowStatus),
+        ("durable_schedules delete hourly", Schedule),
+    ],
+)
+@pytest.mark.parametrize(
+    ("option", "typed", "asks", "deletes"),
+    [
+        ("", "y\n", True, True),
+        ("", "\n", True, False),
+        ("", "\x04", True, False),
+        ("--noinput", "", False, True),
+        ("", None, False, True),
+    ],
+)
+def test_a_command_that_deletes_asks_only_at_a_terminal(
+    add, shell, line, model, option, typed, asks, deletes
+):
+    schedules.set("hourly", add, every=3600, args=[1])
+    altered(run_in(), completed_at=timezone.now() - timedelta(hours=1))
+    said = shell(f"{line} {option}", typed)
+    assert ("[y/N]" in said and " 1 " in said) == asks
+    assert model.objects.exists() != deletes
+
+
+def test_an_age_without_a_clear_unit_is_not_taken_from_a_person(shell):
+    altered(run_in(), completed_at=timezone.now() - timedelta(hours=1))
+    assert "needs a unit" in shell("durable_prune --older-than 30", "y\n")
+    assert "ambiguous" in shell("durable_prune --older-than 1M", None)
+    assert WorkflowStatus.objects.exists()
+    assert "means seconds" in shell("durable_prune --older-than 30", None)
+    assert not WorkflowStatus.objects.exists()

@@ -10,22 +10,22 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
 from django_durable.health import problems
-from django_durable.management.arguments import length
-from django_durable.management.base import add_database_option, chosen
+from django_durable.management.arguments import parse_duration
+from django_durable.management.base import add_database_option, add_format_option, chosen
 from django_durable.management.output import printable
 
 
 class Command(BaseCommand):
     requires_system_checks = []  # A probe runs often and reports problems itself.
-    help = "Exit 1 with the reasons if no worker is alive, or runs are stuck."
+    help = "Exit with code 1 and print the problems if no worker is alive or runs are stuck."
 
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument(
             "--max-age",
-            type=length,
+            type=parse_duration,
             default=timedelta(minutes=15),
-            metavar="TIME",
-            help="how long a run may be queued or overdue (15m)",
+            metavar="DURATION",
+            help="how long a run may be queued or overdue (default: 15m)",
         )
         parser.add_argument(
             "--app-version", metavar="NAME", help="require all workers to run this version, as after a deploy"
@@ -33,7 +33,7 @@ class Command(BaseCommand):
         parser.add_argument(
             "--deep", action="store_true", help="also check the invariants of all runs; reads whole tables"
         )
-        parser.add_argument("--format", choices=["text", "json"], default="text")
+        add_format_option(parser)
         add_database_option(parser, default="all")
 
     def handle(self, *args: Any, **options: Any) -> None:

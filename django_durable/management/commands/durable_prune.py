@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from argparse import ArgumentTypeError
+from datetime import timedelta
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
@@ -11,48 +13,58 @@ from django_durable.conf import settings
 from django_durable.core.durations import in_words
 from django_durable.core.states import FINAL, LABELS, Status
 from django_durable.maintenance.retention import Pruner
-from django_durable.management.arguments import length, status_named
-from django_durable.management.base import DurableCommand, add_database_option
-from django_durable.management.output import ProgressBar
+from django_durable.management.arguments import parse_age, parse_statuses
+from django_durable.management.base import DurableCommand, add_database_option, add_noinput_option
+from django_durable.management.output import ProgressBar, pluralize
 from django_durable.models import WorkflowStatus
 
 
 class Command(DurableCommand):
-    help = "Delete runs that ended long ago: by DURABLE['RETENTION'], or --older-than."
+    help = "Delete old finished runs, according to DURABLE['RETENTION'] or --older-than."
 
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument(
             "--older-than",
-            type=length,
-            metavar="TIME",
-            help="delete runs that ended longer ago than this, such as 7d; overrides RETENTION",
+            metavar="DURATION",
+            help="delete runs that finished longer ago than this, such as 30d; overrides RETENTION",
         )
         parser.add_argument(
-            "--status", type=status_named, action="append", metavar="STATUS", help="only these; repeatable"
+            "--status",
+            type=parse_statuses,
+            action="extend",
+            metavar="STATUS",
+            help="delete only these statuses",
         )
-        parser.add_argument("--dry-run", action="store_true", help="only count them")
+        parser.add_argument("--dry-run", action="store_true", help="count the runs without deleting them")
+        add_noinput_option(parser)
         add_database_option(parser)
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         wanted = set(options["status"] or FINAL) & FINAL
-        if not wanted:
+        if not wanted or set(options["status"] or ()) - set(Status):
             ended = ", ".join(label.lower() for status, label in LABELS.items() if status in FINAL)
-            raise CommandError(f"only runs that have ended are deleted; choose --status from {ended}")
+            raise CommandError(f"only finished runs can be deleted; choose --status from {ended}")
         if options["older_than"] is None:
             retention = {status: age for status, age in settings().retention.items() if status in wanted}
         else:
-            retention = dict.fromkeys(wanted, options["older_than"].total_seconds())
+            retention = dict.fromkeys(wanted, self._read_age(options).total_seconds())
         pruner = Pruner(using, retention)
         if not pruner.ages:
-            raise CommandError("DURABLE['RETENTION'] keeps them forever; say how old, as --older-than 30d")
-        counts = self._counts(pruner, using)
+            raise CommandError(
+                "DURABLE['RETENTION'] keeps these runs forever; give an age, such as --older-than 30d"
+            )
+        counts = self._count_runs(pruner, using)
         for status, count in counts.items():
             label, age = LABELS[Status(status)].lower(), in_words(pruner.ages[status])
-            self.stdout.write(f"{count:>10,} {label}, ended more than {age} ago")
+            self.stdout.write(f"{count:>10,} {label}, finished more than {age} ago")
         if options["dry_run"]:
             return
+        if total := sum(counts.values()):
+            self.confirm(
+                f"Permanently delete up to {pluralize(total, 'run')}, including the history?", options
+            )
         deleted = 0
-        with ProgressBar(sum(counts.values()), self.stderr) as progress:
+        with ProgressBar(total, self.stderr) as progress:
             while True:
                 done = pruner.run_once()
                 deleted += sum(done.runs.values())
@@ -61,7 +73,21 @@ class Command(DurableCommand):
                     break
         self.stdout.write(f"{deleted:>10,} deleted")
 
-    def _counts(self, pruner: Pruner, using: str) -> dict[str, int]:
+    def _read_age(self, options: dict[str, Any]) -> timedelta:
+        """Parse --older-than. A bare number has always meant seconds, but people who type one mean days."""
+        text = str(options["older_than"]).strip()
+        try:
+            age = options["older_than"] if isinstance(options["older_than"], timedelta) else parse_age(text)
+        except ArgumentTypeError as error:
+            raise CommandError(f"argument --older-than: {error}") from None
+        if age and text.replace(".", "").isdecimal():
+            advice = f"write {text}d for days or {text}s for seconds"
+            if self.can_ask(options):
+                raise CommandError(f"--older-than needs a unit: {advice}")
+            self.stderr.write(f"--older-than has no unit, so it means seconds; {advice}", self.style.WARNING)
+        return age
+
+    def _count_runs(self, pruner: Pruner, using: str) -> dict[str, int]:
         now, runs = timezone.now(), WorkflowStatus.objects.using(using)
         return {
             status: runs.filter(status=status, completed_at__lt=now - age).count()

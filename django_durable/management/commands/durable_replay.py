@@ -9,16 +9,16 @@ from typing import Any
 from django.core.management.base import CommandError, CommandParser
 
 from django_durable import control
-from django_durable.management.base import DurableCommand, add_database_option
+from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.output import printable
 
 
 class Command(DurableCommand):
-    help = "Run a recorded workflow here against its checkpoints, writing nothing. Exits 1 if it diverges."
+    help = "Replay a run against the current code, without writing anything. Exit with code 1 if it diverges."
 
     def add_arguments(self, parser: CommandParser) -> None:
-        parser.add_argument("id", help="id of the workflow")
-        parser.add_argument("--format", choices=["text", "json"], default="text")
+        parser.add_argument("id", help="id of the run")
+        add_format_option(parser)
         add_database_option(parser, default="that of the run")
 
     def work(self, using: str, options: dict[str, Any]) -> None:
@@ -29,6 +29,6 @@ class Command(DurableCommand):
             calls = f"{found.replayed} of {found.steps} calls replayed"
             self.stdout.write(printable(f"{found.name} {found.workflow_id}: {calls}"))
             if found.stopped_at:
-                self.stdout.write(f"it would go on with {printable(found.stopped_at)}")
+                self.stdout.write(f"it would continue with {printable(found.stopped_at)}")
         if not found.fits:
             raise CommandError(printable(f"it diverges: {found.divergence}"))

@@ -10,55 +10,72 @@ from django.utils import timezone
 
 from django_durable import control
 from django_durable.core.states import LABELS, Status
+from django_durable.diagnostics.reasons import format_error_type
+from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import TransitionRefused
-from django_durable.management.arguments import SelectedRuns, add_filters, ago, filters
-from django_durable.management.base import DurableCommand, add_database_option
-from django_durable.management.details import describe, facts
+from django_durable.management.arguments import (
+    SelectedRuns,
+    add_filters,
+    filter_runs,
+    format_age,
+    reject_misspelt_names,
+)
+from django_durable.management.base import (
+    DurableCommand,
+    add_database_option,
+    add_format_option,
+    add_noinput_option,
+)
+from django_durable.management.details import describe_run, format_status, summarize_run
 from django_durable.management.export import read_document, run_document, write_run
-from django_durable.management.output import ProgressBar, printable
-from django_durable.models import WorkflowStatus
+from django_durable.management.output import ProgressBar, pluralize, printable
+from django_durable.models import Queue, WorkflowStatus
+from django_durable.models.fields import ErrorCause
 from django_durable.workflows.calls.base import database_of, find
+from django_durable.workflows.filters import HEAVY, Filters, fitting
 
-HEADS = ("workflow", "status", "queue", "age", "id")
+COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
 VERBS = {
-    "cancel": ("cancelled", "cancel runs that have not ended"),
-    "resume": ("resumed", "let cancelled and parked runs continue"),
-    "retry": ("retried", "let failed runs continue from the step that failed"),
-    "fork": ("forked", "start copies, which continue from a step"),
-    "delete": ("deleted", "delete runs that have ended, with all they recorded"),
+    "cancel": ("cancelled", "cancel unfinished runs"),
+    "resume": ("resumed", "resume cancelled and parked runs (for a paused queue, see durable_queues)"),
+    "retry": ("retried", "retry failed runs from the step that failed"),
+    "fork": ("forked", "start copies that continue from a given step"),
+    "delete": ("deleted", "delete finished runs and their history"),
 }
 ALL_VERBS = " | ".join(["list", "show", *VERBS, "export", "import"])
+MOST_SUGGESTED = 5  # the number of runs that are named if the start of an id is ambiguous
 
 
 class Command(DurableCommand):
-    help = "List and inspect runs, and cancel, resume, retry, fork or delete them."
+    help = "List and inspect runs, or cancel, resume, retry, fork, delete, export or import them."
 
     def add_arguments(self, parser: CommandParser) -> None:
         verbs = parser.add_subparsers(dest="verb", required=True, metavar=ALL_VERBS)
-        of_list = verbs.add_parser("list", help="the newest runs, or those that match")
-        add_filters(of_list)
-        of_list.add_argument("--limit", type=int, default=20, metavar="N", help="so many (20)")
-        of_show = verbs.add_parser("show", help="one run: why it waits, its steps, its error")
-        of_show.add_argument("id", metavar="ID")
-        for of_verb in (of_list, of_show):
-            of_verb.add_argument("--format", choices=["text", "json"], default="text")
-        for verb, (_, text) in VERBS.items():
-            of_verb = verbs.add_parser(verb, help=text)
-            of_verb.add_argument("ids", nargs="*", metavar="ID")
-            add_filters(of_verb)
-            of_verb.add_argument("--dry-run", action="store_true", help="only count them")
-            if verb == "cancel":
-                of_verb.add_argument("--reason", default="", metavar="TEXT", help="kept with the run")
-                of_verb.add_argument("--cascade", action="store_true", help="the runs they started, too")
-            if verb == "fork":
-                of_verb.add_argument("--from-step", type=int, default=1, metavar="N", help="1, if not given")
-        of_export = verbs.add_parser("export", help="write all that is recorded of a run as a JSON document")
-        of_export.add_argument("id", metavar="ID")
-        of_import = verbs.add_parser(
-            "import", help="import such a document; the run does not start by itself"
+        listing = verbs.add_parser("list", help="list the newest runs that match the filters")
+        add_filters(listing)
+        listing.add_argument(
+            "--limit", type=int, default=20, metavar="N", help="maximum number of rows (default: 20)"
         )
-        of_import.add_argument("file", metavar="FILE", help="- for standard input")
-        of_import.add_argument("--id", metavar="ID", help="under this id instead of its own")
+        show = verbs.add_parser("show", help="show why a run is waiting, its steps and its error")
+        show.add_argument("id", metavar="ID", help="an id, or the start of one")
+        add_format_option(listing, show)
+        for name, (_, text) in VERBS.items():
+            verb = verbs.add_parser(name, help=text)
+            verb.add_argument("ids", nargs="*", metavar="ID")
+            add_filters(verb)
+            verb.add_argument("--dry-run", action="store_true", help="count the runs without changing them")
+            add_noinput_option(verb)
+        cancel, fork = verbs.choices["cancel"], verbs.choices["fork"]
+        cancel.add_argument("--reason", default="", metavar="TEXT", help="reason to store with each run")
+        cancel.add_argument("--cascade", action="store_true", help="also cancel the runs that they started")
+        fork.add_argument(
+            "--from-step", type=int, default=1, metavar="N", help="first step to run again (default: 1)"
+        )
+        export = verbs.add_parser("export", help="write a run and its history as JSON")
+        export.add_argument("id", metavar="ID", help="an id, or the start of one")
+        importing = verbs.add_parser("import", help="import an exported run, without starting it")
+        importing.add_argument("file", metavar="FILE", help="a path, or - for standard input")
+        importing.add_argument("--id", metavar="ID", help="import the run under this id")
         add_database_option(*verbs.choices.values())
 
     def work(self, using: str, options: dict[str, Any]) -> None:
@@ -68,45 +85,72 @@ class Command(DurableCommand):
             getattr(self, f"_{options['verb']}")(using, options)
 
     def _list(self, using: str, options: dict[str, Any]) -> None:
-        now, runs = timezone.now(), control.list_workflows(limit=options["limit"], **filters(options))
+        limit = Filters(limit=options["limit"]).limit  # This validates the number.
+        rows = filter_runs(options, using).defer(*HEAVY).annotate(cause=ErrorCause("error"))
+        runs = list(rows.order_by("-created_at", "-id")[:limit])
+        if not runs:
+            reject_misspelt_names(options, using)
         if options["format"] == "json":
-            self.stdout.write(json.dumps([facts(run) for run in runs]))
+            self.stdout.write(json.dumps([summarize_run(run) for run in runs]))
         elif runs:
+            reasons = reasons_in_brief([run.pk for run in runs if run.completed_at is None], using)
+            now = timezone.now()
             cells = [
-                (run.name, LABELS[Status(run.status)], run.queue, ago(now - run.created_at), run.pk)
+                (
+                    *(run.name, format_status(run, reasons.get(run.pk, ())), run.queue),
+                    format_age(now - run.created_at),
+                    format_error_type(run.cause) if run.status == Status.ERROR else None,
+                    run.pk,
+                )
                 for run in runs
             ]
-            self.write_table(HEADS, cells)
+            self.write_table(COLUMNS, cells)
         else:
-            self.stdout.write("No run fits.")
+            self.stdout.write("No matching runs.")
 
     def _show(self, using: str, options: dict[str, Any]) -> None:
-        run = _find(options["id"])
+        run = _find_run(options["id"])
         if options["format"] == "json":
             self.stdout.write(json.dumps(run_document(run)))
         else:
-            self.stdout.write("\n".join(describe(run)))
+            self.stdout.write("\n".join(describe_run(run)))
 
     def _change(self, using: str, options: dict[str, Any]) -> None:
         verb, done = options["verb"], VERBS[options["verb"]][0]
         chosen = SelectedRuns(verb, options, using)
-        total = len(chosen.ids) or chosen.rows().count()
+        databases = set(find(chosen.ids).values()) or {using}
+        count = sum(chosen.rows.using(alias).count() for alias in databases)
+        if not count:
+            reject_misspelt_names(options, using)
         if options["dry_run"]:
-            databases = set(find(chosen.ids).values()) or {using}
-            count = sum(chosen.rows().using(alias).count() for alias in databases)
             self.stdout.write(f"{count:,} would be {done}")
             return
-        changed = 0
+        if count:
+            self._ask_first(verb, count, using, options)
+        total, changed = len(chosen.ids) or count, 0
         with ProgressBar(total, self.stderr) as progress:
             for ids in chosen.batches():
-                changed += self._one_batch(verb, ids, options)
+                changed += self._change_batch(verb, ids, options)
                 progress.advance(len(ids))
         self.stdout.write(f"{changed:,} {done}")
         if (left := total - changed) > 0:  # A cascade can change more runs than were selected.
-            why = "their status does not allow it, or they do not exist"
-            self.stderr.write(f"{left:,} left as they were: {why}", self.style.WARNING)
+            skipped = f"{left:,} skipped: the runs do not exist, or their status does not allow it"
+            if chosen.ids and not changed:
+                raise CommandError(skipped)
+            self.stderr.write(skipped, self.style.WARNING)
 
-    def _one_batch(self, verb: str, ids: list[str], options: dict[str, Any]) -> int:
+    def _ask_first(self, verb: str, count: int, using: str, options: dict[str, Any]) -> None:
+        runs = pluralize(count, "run")
+        if verb == "delete":
+            self.confirm(f"Permanently delete {runs}, including the history?", options)
+        elif verb == "resume" and options["queue"]:
+            paused = Queue.objects.using(using).filter(paused_at__isnull=False).values_list("pk", flat=True)
+            if set(paused) & set(options["queue"]):
+                hint = "This resumes cancelled runs. To resume a paused queue, use `durable_queues resume`."
+                self.stderr.write(hint, self.style.WARNING)
+                self.confirm(f"Resume {runs}?", options)
+
+    def _change_batch(self, verb: str, ids: list[str], options: dict[str, Any]) -> int:
         more = {"reason": options["reason"], "cascade": options["cascade"]} if verb == "cancel" else {}
         if verb == "fork":
             more = {"from_step": options["from_step"]}
@@ -122,7 +166,7 @@ class Command(DurableCommand):
         return len(changed)
 
     def _export(self, using: str, options: dict[str, Any]) -> None:
-        run = _find(options["id"])
+        run = _find_run(options["id"])
         self.stdout.write(json.dumps(run_document(run), indent=1))
 
     def _import(self, using: str, options: dict[str, Any]) -> None:
@@ -131,8 +175,16 @@ class Command(DurableCommand):
         self.stdout.write(f"{printable(run.pk)}: {printable(run.name)}, {status}")
 
 
-def _find(run_id: str) -> WorkflowStatus:
-    run: WorkflowStatus | None = WorkflowStatus.objects.using(database_of(run_id)).filter(pk=run_id).first()
-    if run is None:
+def _find_run(run_id: str) -> WorkflowStatus:
+    """Return the run that has this id, or else the only one whose id starts with it."""
+    using = database_of(run_id)
+    found = list(fitting(Filters(ids=run_id), using)) or list(
+        fitting(Filters(id_prefix=run_id), using)[:MOST_SUGGESTED]
+    )
+    if not found:
         raise CommandError(f"there is no run {run_id!r}")
-    return run
+    if len(found) > 1:
+        raise CommandError(
+            f"several runs start with {run_id!r}, such as {', '.join(run.pk for run in found)}"
+        )
+    return found[0]

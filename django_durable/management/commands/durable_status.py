@@ -1,4 +1,4 @@
-"""Show the queued and running runs, the workers, and the failures of the last hour."""
+"""Show what needs attention, the queues, the workers, and the failures of the last hour."""
 
 from __future__ import annotations
 
@@ -12,43 +12,53 @@ from django.core.management.base import CommandParser
 from django.db.models import Count
 
 from django_durable.database.statements import aware
-from django_durable.diagnostics.reasons import AbleWorkers
-from django_durable.diagnostics.stats import queues_at_work, recent_failures
-from django_durable.management.arguments import ago, shown
-from django_durable.management.base import DurableCommand, add_database_option
-from django_durable.management.output import printable, table
-from django_durable.models import Executor, WorkflowStatus
+from django_durable.diagnostics.reasons import AbleWorkers, Cause, format_error_type
+from django_durable.diagnostics.stats import (
+    Problem,
+    Tally,
+    count_statuses,
+    explain_queues,
+    find_problems,
+    queues_at_work,
+    recent_failures,
+)
+from django_durable.management.arguments import STATUSES, format_age, format_instant, parse_duration
+from django_durable.management.base import DurableCommand, add_database_option, add_format_option
+from django_durable.management.details import format_queues, summarize_queues
+from django_durable.management.output import pluralize, printable, table
+from django_durable.models import Executor, LostWorker, WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
 
-MOST_COUNTED = 10_000  # the maximum number of failures counted
+MOST_EXAMINED = 10_000  # the maximum number of runs counted for each status, and of failures grouped
 MOST_FAILURES = 10
 MOST_WORKERS = 20  # Only the newest workers are shown.
+OVERDUE = timedelta(minutes=1)  # A schedule that is this late is not being started by any worker.
 CLEAR = "\x1b[H\x1b[2J"
-QUEUES = ("queue", "queued", "oldest", "running", "limit", "workers")
-WORKERS = ("worker", "running", "since", "release", "queues")
-FAILURES = ("failed in the last hour", "error", "times", "last", "id")
+WORKERS = ("worker", "running", "slots", "uptime", "version", "queues")
+LOST_WORKERS = ("lost in the last day", "last heartbeat", "runs recovered")
+FAILURES = ("failed in the last hour", "error", "runs", "latest", "id")
 
 
 class Command(DurableCommand):
-    help = "Show what the queues hold, the workers, and what failed lately."
+    help = "Show what needs attention, the queues, the workers and recent failures."
 
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument(
             "--watch",
             nargs="?",
-            type=float,
+            type=lambda text: parse_duration(text).total_seconds(),
             const=2.0,
-            metavar="S",
-            help="show it again every 2 s, or every S seconds, until Ctrl-C",
+            metavar="INTERVAL",
+            help="refresh at this interval until Ctrl-C (default: 2s)",
         )
-        parser.add_argument("--format", choices=["text", "json"], default="text")
+        add_format_option(parser)
         add_database_option(parser)
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         try:
             while True:
-                self._write(status(using), options)
+                self._write(collect_status(using), options)
                 if options["watch"] is None:
                     return
                 self.stdout.flush()
@@ -60,30 +70,39 @@ class Command(DurableCommand):
         if options["format"] == "json":
             self.stdout.write(json.dumps(now))
             return
-        text = "\n".join(_lines(now))
+        text = "\n".join(_format_status(now))
         if options["watch"] is not None and self.stdout.isatty():
             self.stdout.write("", ending=CLEAR)  # The ending is not escaped, unlike the message.
         self.stdout.write(text)
 
 
-def status(using: str) -> dict[str, Any]:
-    """Return the status as JSON values. Durations are in seconds, and counts are capped at 100,000."""
-    workers = AbleWorkers(using)
+def collect_status(using: str) -> dict[str, Any]:
+    """Return the status as JSON values. Durations are in seconds, and all counts are capped."""
+    workers, queues = AbleWorkers(using), queues_at_work(using)
+    reasons, counts = explain_queues(queues, using), count_statuses(using, MOST_EXAMINED)
+    failures = sorted(recent_failures(using, MOST_EXAMINED).groups, key=lambda group: -group.times)
+    problems = find_problems(queues, reasons, counts, workers, MOST_EXAMINED)
     return {
-        "workers": _workers(workers.alive, using),
-        "queues": [
+        "problems": [
             {
-                "queue": queue.name,
-                "paused": queue.is_paused,
-                "in_line": queue.waiting,
-                "oldest": queue.waited.total_seconds() if queue.waited else None,
-                "running": queue.running,
-                "limit": queue.concurrency,
-                "workers": len(workers.serving(queue.name)),
+                "cause": each.cause,
+                "queue": each.queue,
+                "runs": each.runs.number,
+                "text": _describe_problem(each),
             }
-            for queue in queues_at_work(using)
+            for each in problems
         ],
-        "next_schedule": _next_schedule(using),
+        "runs": {
+            name: {"count": counts[status].number, "at_least": counts[status].is_partial}
+            for name, status in STATUSES.items()
+        },
+        "workers": _summarize_workers(workers.alive, using),
+        "lost_workers": [
+            {"worker": str(lost), "last_heartbeat": aware(lost.heartbeat_at).isoformat(), "runs": lost.runs}
+            for lost in LostWorker.objects.using(using).recent()[:MOST_WORKERS]
+        ],
+        "queues": summarize_queues(queues, reasons, workers),
+        "next_schedule": _find_next_schedule(using),
         "failures": [
             {
                 "workflow": failed.workflow,
@@ -92,18 +111,29 @@ def status(using: str) -> dict[str, Any]:
                 "last": failed.ago.total_seconds(),
                 "id": failed.last,
             }
-            for failed in recent_failures(using, MOST_COUNTED).groups[:MOST_FAILURES]
+            for failed in failures[:MOST_FAILURES]
         ],
     }
 
 
-def _workers(alive: Sequence[Executor], using: str) -> list[dict[str, Any]]:
+def _describe_problem(problem: Problem) -> str:
+    runs = f"{problem.runs} run{'' if problem.runs == Tally(1) else 's'} affected"
+    waited = "" if problem.waited is None else f", queued for up to {format_age(problem.waited)}"
+    todo = f"{problem.todo[0].upper()}{problem.todo[1:]}"
+    if problem.cause == Cause.PAUSED:
+        todo = "Resume it with manage.py durable_queues resume."
+    return f"{problem.text} {runs}{waited}. {todo}"
+
+
+def _summarize_workers(alive: Sequence[Executor], using: str) -> list[dict[str, Any]]:
     runs = WorkflowStatus.objects.using(using).filter(executor__in=[worker.pk for worker in alive])
     running = dict(runs.order_by().values_list("executor").annotate(runs=Count("*")))
     return [
         {
             "worker": str(worker),
             "running": running.get(worker.pk, 0),
+            "slots": worker.slots,
+            "async_slots": worker.async_slots,
             "version": worker.app_version,
             "queues": worker.queues or "all",
             "excluded_queues": worker.excluded_queues,
@@ -113,7 +143,7 @@ def _workers(alive: Sequence[Executor], using: str) -> list[dict[str, Any]]:
     ]
 
 
-def _next_schedule(using: str) -> dict[str, str] | None:
+def _find_next_schedule(using: str) -> dict[str, str] | None:
     rows = Schedule.objects.using(using).filter(paused_at=None, problem=None, next_at__isnull=False)
     row = next(filter(is_in_code, rows.order_by("next_at").iterator()), None)
     if row is None or row.next_at is None:
@@ -121,38 +151,51 @@ def _next_schedule(using: str) -> dict[str, str] | None:
     return {"schedule": row.name, "at": aware(row.next_at).isoformat()}
 
 
-def _lines(now: dict[str, Any]) -> Iterator[str]:
-    count = len(now["workers"])
-    yield f"{shown(datetime.now(UTC))}  {count or 'no'} worker{'' if count == 1 else 's'}"
+def _format_status(status: dict[str, Any]) -> Iterator[str]:
+    now = datetime.now(UTC)
+    workers = pluralize(len(status["workers"]), "worker") if status["workers"] else "no workers"
+    yield f"{format_instant(now)}  {workers}"
+    counts = {name: Tally(each["count"], each["at_least"]) for name, each in status["runs"].items()}
+    yield (
+        ", ".join(f"{count} {name.replace('-', ' ')}" for name, count in counts.items() if count.number)
+        or "no runs"
+    )
     yield ""
-    yield from table(QUEUES, map(_queue, now["queues"]))
-    if now["workers"]:
+    yield "Needs attention:" if status["problems"] else "Nothing needs attention."
+    yield from (f"  - {printable(problem['text'])}" for problem in status["problems"])
+    yield ""
+    yield from format_queues(status["queues"])
+    tables = {
+        WORKERS: [_format_worker(worker, now) for worker in status["workers"][-MOST_WORKERS:]],
+        LOST_WORKERS: [
+            (lost["worker"], f"{_format_time_since(lost['last_heartbeat'], now)} ago", lost["runs"])
+            for lost in status["lost_workers"]
+        ],
+        FAILURES: [_format_failure(failure) for failure in status["failures"]],
+    }
+    for heads, rows in tables.items():
+        if rows:
+            yield ""
+            yield from table(heads, rows)
+    if schedule := status["next_schedule"]:
+        at = datetime.fromisoformat(schedule["at"])
+        late = f" (overdue by {format_age(now - at)})" if now - at > OVERDUE else ""
         yield ""
-        yield from table(WORKERS, map(_worker, now["workers"][-MOST_WORKERS:]))
-    if now["next_schedule"]:
-        at = datetime.fromisoformat(now["next_schedule"]["at"])
-        yield ""
-        yield f"next schedule: {printable(now['next_schedule']['schedule'])} at {shown(at)}"
-    if now["failures"]:
-        yield ""
-        yield from table(FAILURES, map(_failure, now["failures"]))
+        yield f"next schedule: {printable(schedule['schedule'])} at {format_instant(at)}{late}"
 
 
-def _queue(queue: dict[str, Any]) -> Sequence[object]:
-    name = f"{queue['queue']} (paused)" if queue["paused"] else queue["queue"]
-    oldest = None if queue["oldest"] is None else ago(timedelta(seconds=queue["oldest"]))
-    return name, queue["in_line"], oldest, queue["running"], queue["limit"], queue["workers"]
+def _format_time_since(moment: str, now: datetime) -> str | None:
+    return format_age(now - datetime.fromisoformat(moment))
 
 
-def _worker(worker: dict[str, Any]) -> Sequence[object]:
+def _format_worker(worker: dict[str, Any], now: datetime) -> Sequence[object]:
     queues = worker["queues"] if isinstance(worker["queues"], str) else ", ".join(worker["queues"])
     if worker["excluded_queues"]:
-        queues += f" but {', '.join(worker['excluded_queues'])}"
-    since = ago(datetime.now(UTC) - datetime.fromisoformat(worker["since"]))
-    return worker["worker"], worker["running"], since, worker["version"], queues
+        queues += f" except {', '.join(worker['excluded_queues'])}"
+    uptime = _format_time_since(worker["since"], now)
+    return worker["worker"], worker["running"], worker["slots"], uptime, worker["version"], queues
 
 
-def _failure(failure: dict[str, Any]) -> Sequence[object]:
-    error = (failure["error"] or "").rpartition(":")[2].rpartition(".")[2]
-    last = ago(timedelta(seconds=failure["last"]))
-    return failure["workflow"], error, failure["times"], last, failure["id"]
+def _format_failure(failure: dict[str, Any]) -> Sequence[object]:
+    latest = f"{format_age(timedelta(seconds=failure['last']))} ago"
+    return failure["workflow"], format_error_type(failure["error"]), failure["times"], latest, failure["id"]
