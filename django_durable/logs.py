@@ -210,11 +210,8 @@ def _outcome(outcome: object) -> tuple[int, str, str]:
         case Failed():
             return logging.ERROR, "failed", ""
         case Cancelled(error):
-            return (
-                logging.INFO,
-                "cancelled",
-                f"{getattr(recorded_errors.restore(error), 'reason', '')}"[:200],
-            )
+            reason = f"{getattr(recorded_errors.restore(error), 'reason', '')}"[:200]
+            return logging.WARNING if reason == "deadline" else logging.INFO, "cancelled", reason
         case Parked():
             why = "it was claimed too often without an end; look at what kills its worker"
             return logging.ERROR, "parked", why

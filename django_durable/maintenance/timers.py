@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections import Counter
 from dataclasses import dataclass
 
@@ -14,6 +15,8 @@ from django_durable.runs.tasks import send_finished
 from django_durable.runs.waits import wake_waiters
 
 BATCH = 500
+
+logger = logging.getLogger("django_durable.worker")
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,21 +36,24 @@ def cancel_overdue(using: str, batch: int = BATCH) -> OverdueRuns:
     timed_out = _cancel("time_out", "update_past_deadline", "deadline", using, batch)
     if timed_out:
         notify_workers(using)  # A waiting run may have counted toward a concurrency limit.
-    return OverdueRuns(timed_out, _cancel("expire", "update_expired", "expired", using, batch))
+    for run_id, name in timed_out.items():
+        extra = {"event": "timed_out", "workflow_id": run_id, "workflow": name}
+        logger.warning("%s %s was cancelled because it passed its deadline", name, run_id, extra=extra)
+    return OverdueRuns(tuple(timed_out), tuple(_cancel("expire", "update_expired", "expired", using, batch)))
 
 
-def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> tuple[str, ...]:
+def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> dict[str, str]:
+    """Cancel one batch of runs, and return their workflow names by id."""
     params = {"batch": batch, "error": describe(WorkflowCancelled("", reason))}
 
-    def cancel(refused: list[str]) -> tuple[str, ...]:
-        rows = statements.fetch(statement, params | {"refused": refused}, using)
-        cancelled = tuple(workflow_id for (workflow_id,) in rows)
-        wake_waiters(cancelled, using)
-        announce(verb, cancelled, using)
+    def cancel(refused: list[str]) -> dict[str, str]:
+        cancelled: dict[str, str] = dict(statements.fetch(statement, params | {"refused": refused}, using))
+        wake_waiters(list(cancelled), using)
+        announce(verb, list(cancelled), using)
         return cancelled
 
     cancelled = skipping_refused_runs(cancel, using)
-    send_finished(cancelled, using)
+    send_finished(list(cancelled), using)
     return cancelled
 
 

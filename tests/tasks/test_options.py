@@ -62,13 +62,16 @@ def test_a_task_may_be_unique_by_all_its_arguments(jobs):
     assert jobs.index.enqueue(["b", "a"]).id != first.id
 
 
-def test_a_task_that_takes_longer_than_its_timeout_fails(jobs):
+def test_a_task_that_takes_longer_than_its_timeout_fails_with_a_warning(jobs, caplog):
     result = jobs.wait_too_long.enqueue()
     drain()
     shift(timedelta(hours=3))
     drain()
     result.refresh()
     assert result.status == "FAILED"
+    assert [
+        record.levelname for record in caplog.records if record.__dict__.get("workflow_id") == result.id
+    ] == ["WARNING"]
 
 
 def test_a_function_decides_when_a_failed_task_is_retried_and_when_retries_end(jobs):

@@ -1,7 +1,7 @@
 -- Cancel runs whose deadline passed.
 --   rides on   durable_deadline
 --   locks      FOR NO KEY UPDATE SKIP LOCKED, the oldest first
---   returns    the ids of the cancelled runs
+--   returns    the ids and names of the cancelled runs
 WITH late AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
@@ -15,4 +15,4 @@ UPDATE durable_workflow_status AS w
 SET {{cancelled_columns}}, {{dequeued_columns}}
 FROM late
 WHERE w.id = late.id AND w.status IN ('DELAYED', 'ENQUEUED', 'PENDING', 'WAITING')
-RETURNING w.id
+RETURNING w.id, w.name
