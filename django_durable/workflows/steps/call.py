@@ -6,7 +6,8 @@ An error is a result too. It is recorded and raised, and every replay raises it 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from typing import Any
 
@@ -37,7 +38,13 @@ from django_durable.workflows.replay.records import (
     raised,
     replayed,
 )
-from django_durable.workflows.runtime.context import WorkflowContext, running_step
+from django_durable.workflows.runtime.context import (
+    StepContext,
+    WorkflowContext,
+    interruptions,
+    running_step,
+    step_here,
+)
 from django_durable.workflows.runtime.driver import adrive, perform
 from django_durable.workflows.runtime.fencing import fetch_own_run
 from django_durable.workflows.runtime.threads import committed
@@ -212,6 +219,22 @@ class RecordedStepCall(StepCall):
         )
 
 
+@contextmanager
+def _step_transaction(step: StepContext, using: str) -> Iterator[None]:
+    """Open a transaction whose `on_commit()` callbacks count as part of the step.
+
+    Otherwise their durable calls would be recorded as calls of the body, and a replay would not make them.
+    """
+    token = step_here.set(step)
+    try:
+        with atomic(using):
+            yield
+        for interrupt in interruptions:
+            interrupt(step, "committed")
+    finally:
+        step_here.reset(token)
+
+
 class AtomicStepCall(RecordedStepCall):
     """A step whose writes are committed in the same transaction as its checkpoint."""
 
@@ -223,9 +246,10 @@ class AtomicStepCall(RecordedStepCall):
         context = self.context
         if self._is_committed:
             return self._read_result()
+        step = self.build_context()
         try:
-            with atomic(context.using):
-                with running_step(self.build_context()):
+            with _step_transaction(step, context.using):
+                with running_step(step):
                     value = self.function()
                 context.refuse_unwanted_result(self.number)
                 seconds, output = self.seconds, self.encode(value)
