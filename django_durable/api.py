@@ -6,16 +6,22 @@ use those variants.
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Iterable, Iterator, Sequence
+import json
+import uuid
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
-from datetime import timedelta
+from datetime import datetime, timedelta
+from random import random as draw_random
 from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, overload
+
+from django.utils import timezone
 
 from django_durable.core.options import Options
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.workflows.replay.numbering import calls_under
-from django_durable.workflows.runtime.context import current, step_context, workflow_id
+from django_durable.workflows.replay.records import Operation, at_once, converted
+from django_durable.workflows.runtime.context import current, enclosing_workflow, step_context, workflow_id
 from django_durable.workflows.runtime.driver import perform, twin
 
 if TYPE_CHECKING:
@@ -39,6 +45,42 @@ def sleep(delay: timedelta | float) -> None:
     from django_durable.workflows.calls import sleep as waiting
 
     return perform("sleep()", lambda: waiting.sleep(delay))
+
+
+def now() -> datetime:
+    """Return the current time, like `timezone.now()`. In a workflow body, a replay gets the same time."""
+    return _record("now", lambda: _read_clock().isoformat(), datetime.fromisoformat)
+
+
+def uuid4() -> uuid.UUID:
+    """Return a random UUID. In a workflow body, a replay gets the same one."""
+    return _record("uuid4", lambda: str(uuid.uuid4()), uuid.UUID)
+
+
+def random() -> float:
+    """Return a random number that is at least 0 and below 1. In a workflow body, a replay gets the same."""
+    return _record("random", draw_random, float)
+
+
+def _record(name: str, generate: Callable[[], str | float], parse: Callable[[Any], T]) -> T:
+    """Generate a value, and record it if the caller is a body. Any serializer can store a string or float."""
+
+    def begin() -> Operation:
+        context = current()
+        if context is None:
+            return at_once(generate)
+        from django_durable.workflows.calls.base import observe
+
+        return observe(context, f"durable.{name}", generate)
+
+    return perform(f"{name}()", lambda: converted(begin(), parse))
+
+
+def _read_clock() -> datetime:
+    """Return the time, plus the seconds that a test has skipped with `shift()` during the current run."""
+    context = enclosing_workflow()
+    shifted = 0 if context is None else json.loads(context.run.headers).get("shifted", 0)
+    return timezone.now() + timedelta(seconds=shifted)
 
 
 def send(
@@ -234,6 +276,9 @@ aprogress = twin(progress)
 apatch = twin(patch)
 adeprecate_patch = twin(deprecate_patch)
 asleep = twin(sleep)
+anow = twin(now)
+auuid4 = twin(uuid4)
+arandom = twin(random)
 asend = twin(send)
 asend_many = twin(send_many)
 arecv = twin(recv)
@@ -307,8 +352,10 @@ __all__ = [
     "aenqueue_by_name",
     "agather",
     "aget_event",
+    "anow",
     "apatch",
     "aprogress",
+    "arandom",
     "aread_stream",
     "arecv",
     "aretrieve",
@@ -316,6 +363,7 @@ __all__ = [
     "asend_many",
     "aset_event",
     "asleep",
+    "auuid4",
     "await_first",
     "awrite_stream",
     "cancelled",
@@ -326,8 +374,10 @@ __all__ = [
     "gather",
     "get_event",
     "keyed",
+    "now",
     "patch",
     "progress",
+    "random",
     "read_stream",
     "recv",
     "retrieve",
@@ -336,6 +386,7 @@ __all__ = [
     "set_event",
     "sleep",
     "step_context",
+    "uuid4",
     "wait_first",
     "workflow_id",
     "write_stream",

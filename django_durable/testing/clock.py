@@ -11,6 +11,7 @@ from django.test import override_settings
 
 from django_durable.core.options import given_duration
 from django_durable.database import routing, statements
+from django_durable.workflows.runtime.driver import call_hooks
 
 TIMERS = ["durable.sleep", "durable.recv.timer", "durable.get_event.timer", "durable.result.timer"]
 
@@ -18,12 +19,14 @@ TIMERS = ["durable.sleep", "durable.recv.timer", "durable.get_event.timer", "dur
 def shift(by: timedelta | float) -> None:
     """Advance time for all runs: delays, debounces, sleeps, timeouts, deadlines and rate windows.
 
-    Workers' leases are not affected, so a claimed run stays claimed.
+    `now()` moves forward in the runs that exist. Workers' leases are not affected, so a claimed run stays
+    claimed.
     """
     length = given_duration("by", by)
     for statement in ("update_run_times", "update_step_times", "update_start_times"):
         for using in routing.visible():
             statements.change(statement, {"by": length, "timers": TIMERS}, using)
+    call_hooks("shift()", None)
 
 
 class Clock:

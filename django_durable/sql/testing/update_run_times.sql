@@ -1,4 +1,5 @@
 -- Move the timestamps of all runs back, to simulate passing time in tests.
+-- The header `shifted` adds up the seconds, by which now() is then ahead in the run.
 --   rides on   nothing: it reads the whole table
 --   locks      every row
 --   returns    nothing
@@ -15,5 +16,7 @@ SET delay_until = w.delay_until - passed.time, wake_at = w.wake_at - passed.time
         ELSE w.headers || jsonb_build_object(
             'bounces_until', (w.headers ->> 'bounces_until')::timestamptz - passed.time
         )
-    END
+    END || jsonb_build_object(
+        'shifted', coalesce((w.headers ->> 'shifted')::numeric, 0) + extract(epoch FROM passed.time)
+    )
 FROM passed

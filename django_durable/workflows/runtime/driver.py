@@ -78,7 +78,7 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     context = current()
     if context is None:
         warn_if_thread_of_body()
-        if after_calls and enclosing_workflow() is None:
+        if after_calls:
             begin = partial(_begin_with_hooks, call, begin)
     is_awaited = is_async or wants_coroutine.get()
     if context is not None and context.is_async:
@@ -99,8 +99,14 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
 
 def _begin_with_hooks(call: str, begin: Callable[[], DurableCall]) -> Operation:
     value = yield from cast(Operation, begin())  # Only bodies make the other kinds of call.
-    for hook in after_calls:
-        hook(call, value)
+    return call_hooks(call, value)
+
+
+def call_hooks(call: str, value: R) -> R:
+    """Pass a finished call to the `after_calls` hooks, unless it was made in a run. Return its value."""
+    if enclosing_workflow() is None:
+        for hook in after_calls:
+            hook(call, value)
     return value
 
 

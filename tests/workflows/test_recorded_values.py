@@ -1,0 +1,89 @@
+"""now(), uuid4() and random() return the same values in a replay."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from uuid import UUID
+
+import pytest
+from asgiref.sync import async_to_sync
+from django.utils import timezone
+
+from django_durable import anow, arandom, asleep, auuid4, control, now, random, sleep, step, uuid4, workflow
+from django_durable.exceptions import AwaitNeeded
+from django_durable.testing import shift
+
+DAY = timedelta(days=1)
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_a_replay_gets_the_recorded_values(drain, is_async):
+    seen = []
+
+    def body():
+        seen.append((now(), uuid4(), random(), uuid4()))
+        sleep(DAY)
+
+    async def async_body():
+        seen.append((await anow(), await auuid4(), await arandom(), await auuid4()))
+        await asleep(DAY)
+
+    before = timezone.now()
+    run = workflow(async_body if is_async else body).enqueue()
+    drain()
+    shift(DAY)
+    drain()
+    assert control.replay(run).fits
+    time, one, number, other = seen[0]
+    assert (run.status, seen) == ("SUCCESS", [seen[0]] * 3)
+    assert before <= time <= timezone.now()
+    assert isinstance(one, UUID)
+    assert one != other
+    assert 0 <= number < 1
+
+
+def test_shift_moves_the_time_of_a_run_and_its_steps(drain):
+    @step
+    def read_time():
+        return now()
+
+    @workflow
+    def waits():
+        end, days = now() + 2 * DAY, 0
+        while now() < end:
+            sleep(DAY)
+            days += 1
+        return days, read_time() >= end
+
+    run = waits.enqueue()
+    for _ in range(3):
+        drain()
+        shift(DAY)
+    assert run.result() == (2, True)
+
+
+def test_a_step_records_only_its_own_result(drain):
+    @step
+    def draw():
+        return uuid4(), random()
+
+    run = workflow(name="draws")(lambda: draw()).enqueue()
+    drain()
+    assert [each.name for each in run.steps()] == [draw.name]
+
+
+def test_outside_a_run_they_need_no_database(settings):
+    assert uuid4() != async_to_sync(auuid4)()
+    assert timezone.is_aware(now())
+    settings.USE_TZ = False
+    assert timezone.is_naive(now())
+
+
+def test_an_async_body_is_told_to_await(drain):
+    @workflow
+    async def body():
+        return now()
+
+    body.enqueue()
+    with pytest.raises(AwaitNeeded, match=r"anow\(\)"):
+        drain(raise_errors=True)
