@@ -38,7 +38,7 @@ from django_durable.registry import (
     workflows,
 )
 from django_durable.workflows.runtime.context import current
-from django_durable.workflows.runtime.driver import perform, twin
+from django_durable.workflows.runtime.driver import call_hooks, perform, twin
 from django_durable.workflows.steps.attempts import call_plainly
 
 if TYPE_CHECKING:
@@ -147,7 +147,7 @@ class Enqueuer(Generic[P, R]):
 
         self.declaration.check_call(args, kwargs)
         options = self.declaration.options_of(self.options, args, kwargs)
-        return inline.start(self.declaration.name, options, (args, kwargs))
+        return call_hooks("start()", inline.start(self.declaration.name, options, (args, kwargs)))
 
     @overload
     async def astart(self: Enqueuer[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs) -> Handle[T]: ...

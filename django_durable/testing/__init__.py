@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from django_durable.testing.assertions import assert_enqueued, assert_not_enqueued, enqueued
     from django_durable.testing.clock import Clock, freeze, shift
     from django_durable.testing.draining import adrain, drain
+    from django_durable.testing.eager_mode import eager
     from django_durable.testing.faults import crash_at, fail_step
 
 __all__ = [
@@ -22,22 +23,24 @@ __all__ = [
     "assert_not_enqueued",
     "crash_at",
     "drain",
+    "eager",
     "enqueued",
     "fail_step",
     "freeze",
     "shift",
 ]
 
-HOMES = {
+MODULES = {
     "assertions": ("assert_enqueued", "assert_not_enqueued", "enqueued"),
     "clock": ("Clock", "freeze", "shift"),
     "draining": ("adrain", "drain"),
+    "eager_mode": ("eager",),
     "faults": ("crash_at", "fail_step"),
 }
 
 
 def __getattr__(name: str) -> Any:
-    for home, names in HOMES.items():
+    for module, names in MODULES.items():
         if name in names:
-            return getattr(import_module(f"{__name__}.{home}"), name)
+            return getattr(import_module(f"{__name__}.{module}"), name)
     raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

@@ -2,98 +2,195 @@
 
 from __future__ import annotations
 
+import logging
 import os
 import socket
+import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
-from contextvars import copy_context
+from contextvars import ContextVar, copy_context
 from datetime import timedelta
+from typing import Any
 from uuid import UUID, uuid4
 
 from asgiref.sync import sync_to_async
 from django.db import connections, transaction
 
 from django_durable.claims.claimer import Claimer
-from django_durable.core.run import Run
+from django_durable.core.run import Deferred, Failed, Run
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.exceptions.messages import quoted
+from django_durable.instrumentation import Span, subscribe
 from django_durable.maintenance.recovery import requeue_runs_of
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
-from django_durable.models import Executor, Queue
+from django_durable.models import Executor, Queue, StepOutput
 from django_durable.models.sync import make_missing
+from django_durable.runs.headers import restored
 from django_durable.runs.results import DirectRecorder
+from django_durable.workflows.calls.results import RESULT
 from django_durable.workflows.runner import Runner
+from django_durable.workflows.runtime.context import StepContext, interruptions
 
 SLOTS = 10
-MOST_EXECUTIONS = 10_000
+MAX_EXECUTIONS = 10_000
+
+is_draining: ContextVar[bool] = ContextVar("durable_is_draining", default=False)
+
+logger = logging.getLogger("django_durable.testing")
 
 
 class EndlessDrain(AssertionError):
     """A drain did not finish because runs kept becoming ready, as when a workflow enqueues itself."""
 
 
-def drain(*queues: str, most: int = MOST_EXECUTIONS) -> int:
+def drain(*queues: str, most: int = MAX_EXECUTIONS, raise_errors: bool = False) -> int:
     """Execute runs until none is ready, and return the number of executions.
 
     Runs that are waiting for a later time are left alone; use `shift()` to make them due. Limits, versions
     and pauses apply as they do for a worker. Declared queues are created if they are missing.
 
+    With `raise_errors=True`, finish draining and then raise the exception of the first run that failed or is
+    waiting for a retry. An exception that a parent has received is left to that parent.
+
     Raise InvalidOption for an unknown queue, EndlessDrain after more than `most` executions, and
     InsideTransaction inside any atomic() block other than the TestCase's own.
     """
-    databases = routing.visible()
-    for using in databases:
-        _refuse_open_transaction(using)
-        make_missing(using)
-    _refuse_unknown(queues, databases)
-    executions = 0
-    while True:  # A step in one database may make runs ready in another.
-        before = executions
-        for using in databases:
-            executions = _drain_database(using, queues, executions, most)
-        if executions == before or len(databases) == 1:
-            return executions
-
-
-def _drain_database(using: str, queues: tuple[str, ...], executions: int, most: int) -> int:
-    """Drain one database, and return the updated count of executions."""
-    with _executor(using) as executor:
-        claimer, runner = Claimer(executor, using), Runner(DirectRecorder(using), using)
-        while runs := _ready(claimer, queues, using):
-            for run in runs:
-                copy_context().run(runner.run, run)  # Isolate context variables, as a worker does.
-            executions += len(runs)
-            _take_back(executor, using)
-            if executions > most:
-                raise EndlessDrain(f"{executions} executions, and runs are still ready")
-    return executions
+    for using in routing.visible():
+        _check_no_transaction(using)
+    with Drain(queues, most) as draining:
+        draining.execute_ready()
+    if raise_errors:
+        draining.raise_first_error()
+    return draining.executions
 
 
 adrain = sync_to_async(drain)
 
 
-def _refuse_open_transaction(using: str) -> None:
+class Drain:
+    """A context manager that executes runs, and keeps track of their exceptions and commit callbacks."""
+
+    def __init__(self, queues: tuple[str, ...] = (), most: int = MAX_EXECUTIONS) -> None:
+        self.queues = queues
+        self.most = most
+        self.databases = routing.visible()
+        self.executions = 0
+        self.errors: dict[str, BaseException] = {}  # by run id, if the run's latest execution raised
+        self._callbacks = CommitCallbacks()
+
+    def __enter__(self) -> Drain:
+        for using in self.databases:
+            statements.require_postgresql(connections[using])
+            make_missing(using)
+        _check_queue_names(self.queues, self.databases)
+        self._token = is_draining.set(True)
+        self._unsubscribe = subscribe(self._track_error)
+        interruptions.append(self._callbacks.run_at_step)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        interruptions.remove(self._callbacks.run_at_step)
+        self._unsubscribe()
+        is_draining.reset(self._token)
+
+    def execute_ready(self) -> None:
+        """Execute runs until none is ready."""
+        while True:  # A step in one database may make runs ready in another.
+            before = self.executions
+            for using in self.databases:
+                self._drain_database(using)
+            if self.executions == before or len(self.databases) == 1:
+                return
+
+    def raise_first_error(self) -> None:
+        """Raise the first exception that no other run has received as a result."""
+        results = StepOutput.objects.filter(name=RESULT, child__in=list(self.errors)).values_list("child")
+        received = {child for using in self.databases for (child,) in results.using(using)}
+        for workflow_id, error in self.errors.items():
+            if workflow_id not in received:
+                raise error
+
+    def _drain_database(self, using: str) -> None:
+        with _register_executor(using) as executor:
+            claimer, runner = Claimer(executor, using), Runner(DirectRecorder(using), using)
+            while runs := _claim_ready(claimer, self.queues, using):
+                for run in runs:
+                    copy_context().run(runner.run, run)  # Isolate context variables, as a worker does.
+                    copy_context().run(self._callbacks.run_after, run)
+                self.executions += len(runs)
+                _recover_crashed(executor, using)
+                if self.executions > self.most:
+                    raise EndlessDrain(f"Runs are still ready after {self.executions} executions.")
+
+    def _track_error(self, span: Span) -> None:
+        if span.name == "workflow":
+            outcome = span.facts.get("outcome")
+            self.errors.pop(span.facts["id"], None)
+            if isinstance(outcome, Failed | Deferred) and outcome.cause is not None:
+                self.errors[span.facts["id"]] = outcome.cause
+
+
+class CommitCallbacks:
+    """Calls the `on_commit()` callbacks of runs, which would otherwise wait for the test's transaction."""
+
+    def __init__(self) -> None:
+        self._thread = threading.get_ident()
+        # Each connection in a transaction, with the number of the test's own atomic blocks and callbacks.
+        self._open: list[tuple[Any, int, int]] = [
+            (each, len(each.atomic_blocks), len(each.run_on_commit))
+            for each in connections.all(initialized_only=True)
+            if each.in_atomic_block
+        ]
+
+    def run_at_step(self, step: StepContext, moment: str) -> None:
+        if moment != "before" and threading.get_ident() == self._thread:  # Async steps run on another thread.
+            self._run()
+
+    def run_after(self, run: Run) -> None:
+        if any(len(each.run_on_commit) > own for each, _, own in self._open):
+            with restored(run.headers, run.id):
+                self._run()
+
+    def _run(self) -> None:
+        while entry := self._take_next():
+            _, callback, is_robust = entry
+            try:
+                callback()
+            except Exception:
+                if not is_robust:
+                    raise
+                logger.exception("The on_commit() callback %r raised an exception", callback)
+
+    def _take_next(self) -> Any:
+        """Remove and return the first callback that is not inside one of the run's own atomic blocks."""
+        for connection, depth, own in self._open:
+            if len(connection.atomic_blocks) == depth and len(connection.run_on_commit) > own:
+                return connection.run_on_commit.pop(own)
+        return None
+
+
+def _check_no_transaction(using: str) -> None:
     try:
         with transaction.atomic(using=using, durable=True):
             pass
-    except RuntimeError as nested:
-        raise InsideTransaction("drain()") from nested
+    except RuntimeError as error:
+        raise InsideTransaction("drain()") from error
 
 
-def _refuse_unknown(queues: tuple[str, ...], databases: list[str]) -> None:
+def _check_queue_names(queues: tuple[str, ...], databases: list[str]) -> None:
+    if not queues:
+        return
     names = Queue.objects.order_by("name").values_list("name", flat=True)
-    there = [name for using in databases for name in names.using(using)]
+    existing = [name for using in databases for name in names.using(using)]
     for name in queues:
-        if name not in there:
-            known = ", ".join(map(quoted, there))
-            raise InvalidOption(
-                f"drain() takes names of queues, and none is {quoted(name)}; there are: {known}"
-            )
+        if name not in existing:
+            known = ", ".join(map(quoted, existing))
+            raise InvalidOption(f"drain() found no queue named {quoted(name)}. Existing queues: {known}")
 
 
-def _ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[Run]:
+def _claim_ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[Run]:
     enqueue_delayed(using)
     enqueue_woken(using)
     cancel_overdue(using)
@@ -104,14 +201,14 @@ def _ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[Run]:
     return runs
 
 
-def _take_back(executor: UUID, using: str) -> None:
+def _recover_crashed(executor: UUID, using: str) -> None:
     """Recover the runs that `crash_at` left behind, as another worker would."""
     with transaction.atomic(using=using):
-        requeue_runs_of(executor, MOST_EXECUTIONS, using)
+        requeue_runs_of(executor, MAX_EXECUTIONS, using)
 
 
 @contextmanager
-def _executor(using: str) -> Iterator[UUID]:
+def _register_executor(using: str) -> Iterator[UUID]:
     executor = Executor(
         id=uuid4(),
         hostname=socket.gethostname(),

@@ -1,4 +1,4 @@
-"""Fixtures for pytest: `durable_drain` and `durable_clock`."""
+"""Fixtures for pytest: `durable_drain`, `durable_eager` and `durable_clock`."""
 
 from __future__ import annotations
 
@@ -17,6 +17,15 @@ def durable_drain(db: None) -> Callable[..., int]:
     from django_durable.testing.draining import drain  # needs the models
 
     return drain
+
+
+@pytest.fixture
+def durable_eager(db: None) -> Iterator[None]:
+    """Run the test inside `eager()`, so that each job is executed when it is enqueued."""
+    from django_durable.testing.eager_mode import eager  # needs the models
+
+    with eager():
+        yield
 
 
 @pytest.fixture

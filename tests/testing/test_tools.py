@@ -292,9 +292,9 @@ def test_the_plugin_provides_drain_and_clock_fixtures(durable_drain, durable_clo
 
 
 def test_a_queue_that_nobody_made_is_refused_with_those_that_are_there(db):
-    with pytest.raises(InvalidOption, match=r"none is 'reprots'; there are: 'default'"):
+    with pytest.raises(InvalidOption, match=r"'reprots'.*: 'default'"):
         drain("reprots")
-    with pytest.raises(InvalidOption, match=r"none is \['default'\]"):
+    with pytest.raises(InvalidOption, match=r"named \['default'\]"):
         drain(["default"])
 
 

@@ -1,0 +1,118 @@
+"""Eager mode, in which a job is executed before the call that enqueues it returns."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.conf import settings as django_settings
+from django.core.signals import setting_changed
+from django.db.models import Q
+from django.test.utils import TestContextDecorator
+
+from django_durable.conf import settings
+from django_durable.core.options import Options
+from django_durable.core.states import Status
+from django_durable.exceptions import InvalidOption
+from django_durable.exceptions.messages import quoted
+from django_durable.models import WorkflowStatus
+from django_durable.runs.commands import postpone
+from django_durable.signals import workflow_enqueued
+from django_durable.testing.draining import Drain, EndlessDrain, is_draining
+from django_durable.workflows.runtime.driver import after_calls, is_eager
+
+ENQUEUES = {"enqueue()", "enqueue_by_name()", "enqueue_many()", "run_now()", "start()"}
+# These calls can make an existing run ready.
+WAKES = {"send()", "send_many()", "shift()", "set_delay()", "unpause()"}
+WAKES |= {"cancel()", "fork()", "resume()", "retry()", "rewind()"}
+MAX_SKIPS = 200  # how many delays in a row are skipped
+ENDLESS = (
+    f"Eager mode skipped {MAX_SKIPS} delays in a row, and jobs are still delayed. If a job always enqueues "
+    "itself again, test it with drain() and shift() instead."
+)
+
+_blocks: list[eager] = []  # the active blocks, innermost last
+_enqueued: set[str] = set()  # the ids of new runs, whose delays are yet to be skipped
+
+
+class eager(TestContextDecorator):
+    """Execute each job when it is enqueued. Use this in `with`, or to decorate a test or a TestCase.
+
+    The delay of an enqueue and the back-off before a job's retry are skipped. A run that sleeps or waits is
+    suspended as usual, and continues at the `shift()` or `send()` that wakes it.
+
+    With `raise_errors=True`, the enqueue raises the exception of a job that fails. The default is
+    DURABLE["EAGER_RAISE_ERRORS"]. `eager(False)` turns eager mode off, whatever the settings say.
+    """
+
+    def __init__(self, enabled: bool = True, *, raise_errors: bool | None = None) -> None:
+        if not isinstance(enabled, bool):
+            raise InvalidOption(
+                f"eager() expected True or False, got {quoted(enabled)}. As a decorator, write @eager()."
+            )
+        super().__init__()
+        self.enabled = enabled
+        self.raise_errors = raise_errors
+
+    def enable(self) -> None:
+        _blocks.append(self)
+        update_hooks()
+
+    def disable(self) -> None:
+        _blocks.remove(self)
+        update_hooks()
+
+
+def update_hooks(**_: Any) -> None:
+    """Install the hooks of eager mode if it is on, and remove them otherwise."""
+    # Don't validate the whole setting here, because that is left to the system checks.
+    configured = getattr(django_settings, "DURABLE", {})
+    is_on = _blocks[-1].enabled if _blocks else isinstance(configured, dict) and configured.get("EAGER")
+    if is_on and _after_call not in after_calls:
+        after_calls.append(_after_call)
+        workflow_enqueued.connect(_remember)
+    elif not is_on and _after_call in after_calls:
+        after_calls.remove(_after_call)
+        workflow_enqueued.disconnect(_remember)
+        _enqueued.clear()
+
+
+setting_changed.connect(update_hooks)
+
+
+def _remember(ids: list[str], **_: Any) -> None:
+    _enqueued.update(ids)
+
+
+def _after_call(call: str, value: Any) -> None:
+    if call not in ENQUEUES | WAKES or is_draining.get():
+        return
+    token = is_eager.set(True)
+    try:
+        draining = _execute_jobs()
+    finally:
+        is_eager.reset(token)
+    if hasattr(value, "refresh"):  # Unlike a handle, the result of a task is a snapshot.
+        value.refresh()
+    raise_errors = _blocks[-1].raise_errors if _blocks else None
+    if settings().eager_raise_errors if raise_errors is None else raise_errors:
+        draining.raise_first_error()
+
+
+def _execute_jobs() -> Drain:
+    with Drain() as draining:
+        for _ in range(MAX_SKIPS):
+            draining.execute_ready()
+            new = list(_enqueued)
+            _enqueued.difference_update(new)
+            # A run that has started is delayed either for a retry or by Snooze, which could repeat forever.
+            chosen = Q(pk__in=new, started_at=None) | Q(pk__in=list(draining.errors))
+            if not sum(_skip_delays(chosen, using) for using in draining.databases):
+                return draining
+    raise EndlessDrain(ENDLESS)
+
+
+def _skip_delays(chosen: Q, using: str) -> int:
+    """Make the delayed runs among the chosen ones due, and return their number."""
+    runs = WorkflowStatus.objects.using(using).filter(chosen, status=Status.DELAYED)
+    delayed = list(runs.values_list("id", flat=True))
+    return len(postpone(delayed, options=Options(delay=0), using=using)) if delayed else 0

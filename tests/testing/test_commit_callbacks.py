@@ -1,0 +1,99 @@
+"""drain() calls on_commit() callbacks at the same points, whether or not the test is in a transaction."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from functools import partial
+
+import pytest
+from django.db import transaction
+from django.utils import translation
+
+from django_durable import retrieve, sleep, step, workflow
+from django_durable.testing import drain, shift
+from tests.testapp.workflows import echo
+
+
+@pytest.fixture(
+    autouse=True,
+    params=[
+        pytest.param("TestCase", marks=pytest.mark.django_db),
+        pytest.param("TransactionTestCase", marks=pytest.mark.django_db(transaction=True)),
+    ],
+)
+def _kind_of_test():
+    pass
+
+
+def test_callbacks_are_called_after_their_step_unless_it_is_rolled_back():
+    seen = []
+
+    def register(name, fails=False):
+        seen.append(name)
+        transaction.on_commit(partial(seen.append, f"after {name}"))
+        if fails:
+            raise ValueError
+
+    plain, atomic = step(name="plain")(register), step(name="atomic", atomic=True)(register)
+
+    @workflow
+    def job():
+        atomic("a")
+        with suppress(ValueError):
+            atomic("b", fails=True)
+        plain("c")
+        atomic("d")
+
+    job.enqueue()
+    drain(raise_errors=True)
+    assert seen == ["a", "after a", "b", "c", "after c", "d", "after d"]
+
+
+@pytest.mark.parametrize("atomic", [False, True])
+def test_a_callback_enqueues_once_and_is_no_call_of_the_body(atomic):
+    @step(atomic=atomic)
+    def save():
+        transaction.on_commit(lambda: echo.using(id="later", on_conflict="reject").enqueue(1))
+
+    @workflow
+    def job():
+        save()
+        sleep(60)
+        return "done"
+
+    run = job.enqueue()
+    drain()
+    shift(60)
+    drain()
+    assert (run.result(), retrieve("later").result()) == ("done", 1)
+
+
+def test_a_callback_outside_steps_has_the_context_of_its_run():
+    languages = []
+
+    @workflow
+    def job():
+        transaction.on_commit(lambda: 1 / 0, robust=True)
+        transaction.on_commit(lambda: languages.append(translation.get_language()))
+
+    with translation.override("de"):
+        job.enqueue()
+    drain(raise_errors=True)
+    assert languages == ["de"]
+
+
+def test_a_callback_of_a_sync_step_in_an_async_body_is_called():
+    seen = []
+
+    @step
+    def save():
+        transaction.on_commit(partial(seen.append, "called"))
+
+    @workflow
+    async def job():
+        await save.acall()
+        return list(seen)
+
+    run = job.enqueue()
+    drain()
+    assert run.result() == ["called"]

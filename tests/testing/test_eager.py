@@ -1,0 +1,200 @@
+"""Eager mode, and the errors that it and drain() raise."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.db import transaction
+from django.test import TestCase
+
+from django_durable import (
+    Snooze,
+    enqueue_by_name,
+    gather,
+    recv,
+    schedule,
+    schedules,
+    send,
+    sleep,
+    step,
+    workflow,
+)
+from django_durable.exceptions import InvalidOption
+from django_durable.models import WorkflowStatus
+from django_durable.testing import drain, eager, eager_mode, shift
+from django_durable.testing.draining import EndlessDrain
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def fails():
+    @workflow
+    def fails(message):
+        raise KeyError(message)
+
+    return fails
+
+
+@pytest.mark.parametrize(
+    "enqueue",
+    [
+        lambda: echo.enqueue(1),
+        lambda: echo.start(1),
+        lambda: echo.using(delay=timedelta(days=1)).enqueue(1),
+        lambda: echo.debounce("key", 60).enqueue(1),
+        lambda: echo.enqueue_many([((1,), {})])[0],
+        lambda: enqueue_by_name(echo.name, 1),
+    ],
+)
+def test_every_kind_of_enqueue_executes_the_run(durable_eager, enqueue):
+    assert enqueue().result_now == 1
+
+
+def test_run_now_executes_the_run(durable_eager):
+    schedule(every=60, name="often", args=[1])(echo)
+    assert schedules.run_now("often").result_now == 1
+
+
+def test_a_task_returns_its_final_result(settings, durable_eager):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.testapp.jobs import add
+
+    assert add.enqueue(1, other=2).return_value == 3
+
+
+def test_children_and_jobs_that_steps_enqueue_are_executed(durable_eager):
+    @step
+    def enqueue_later():
+        return echo.using(delay=60).enqueue(3).id
+
+    @workflow
+    def parent():
+        return [echo(0), *gather(echo.enqueue(1), echo.using(delay=60).enqueue(2), enqueue_later())]
+
+    assert parent.enqueue().result() == [0, 1, 2, 3]
+
+
+def test_a_waiting_run_continues_when_it_is_woken(durable_eager):
+    @workflow
+    def waits():
+        sleep(3600)
+        return recv(timeout=3600)
+
+    run = waits.enqueue()
+    assert run.status == "WAITING"
+    shift(3600)
+    assert run.status == "WAITING"
+    send(run, "hello")
+    assert run.result() == "hello"
+
+
+def test_retries_do_not_wait_and_only_the_last_attempt_counts():
+    errors = [KeyError(), KeyError()]
+
+    @workflow(max_attempts=3, backoff=lambda attempt, error: 3600)
+    def flaky():
+        if errors:
+            raise errors.pop()
+
+    with eager(raise_errors=True):
+        assert flaky.enqueue().status == "SUCCESS"
+
+
+def test_snoozed_runs_and_runs_from_before_the_block_stay_delayed():
+    calls = []
+
+    @workflow
+    def polls():
+        calls.append(1)
+        raise Snooze(60)
+
+    earlier = echo.using(delay=60).enqueue(1)
+    with eager():
+        assert (polls.enqueue().status, earlier.status, calls) == ("DELAYED", "DELAYED", [1])
+
+
+def test_a_job_that_always_enqueues_itself_is_reported(durable_eager, monkeypatch):
+    monkeypatch.setattr(eager_mode, "MAX_SKIPS", 3)
+
+    @workflow
+    def forever():
+        forever.using(delay=60).enqueue()
+
+    with pytest.raises(EndlessDrain, match=r"drain\(\)"):
+        forever.enqueue()
+
+
+def test_errors_are_raised_only_on_request(fails):
+    with eager():
+        run = fails.enqueue("quiet")
+        assert run.status == "ERROR"
+        with eager(raise_errors=True), pytest.raises(KeyError, match="quiet"):
+            run.retry()
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_job_runs_inside_the_transaction_of_its_caller():
+    with eager(), transaction.atomic():
+        assert echo.enqueue(1).result() == 1
+        transaction.set_rollback(True)
+    assert not WorkflowStatus.objects.exists()
+
+
+def test_the_settings_turn_it_on_and_a_block_turns_it_off(settings, fails):
+    settings.DURABLE = {"EAGER": True, "EAGER_RAISE_ERRORS": True}
+    with pytest.raises(KeyError):
+        fails.enqueue("loud")
+    with eager(raise_errors=False):
+        assert fails.enqueue("quiet").status == "ERROR"
+    with eager(False):
+        assert echo.enqueue(1).status == "ENQUEUED"
+    settings.DURABLE = {}
+    assert echo.enqueue(1).status == "ENQUEUED"
+
+
+def test_the_decorator_needs_parentheses():
+    with pytest.raises(InvalidOption, match=r"@eager\(\)"):
+        eager(lambda: None)
+
+
+@eager()
+class DecoratedTests(TestCase):
+    async def test_an_async_enqueue_executes_the_run(self):
+        run = await echo.aenqueue(1)
+        assert await run.aresult_now() == 1
+
+    @eager(False)
+    def test_a_method_overrides_its_class(self):
+        assert echo.enqueue(1).status == "ENQUEUED"
+
+
+def test_drain_finishes_and_then_raises_the_first_error(fails):
+    runs = [fails.enqueue("first"), fails.enqueue("second"), echo.enqueue(1)]
+    with pytest.raises(KeyError, match="first") as raised:
+        drain(raise_errors=True)
+    assert raised.traceback[-1].name == "fails"
+    assert [run.status for run in runs] == ["ERROR", "ERROR", "SUCCESS"]
+    assert drain(raise_errors=True) == 0
+
+
+def test_drain_raises_the_error_of_a_run_that_waits_for_a_retry(fails):
+    run = fails.using(max_attempts=2).enqueue("again")
+    with pytest.raises(KeyError):
+        drain(raise_errors=True)
+    assert run.status == "DELAYED"
+
+
+def test_drain_leaves_the_error_of_a_child_to_its_parent(fails):
+    @workflow
+    def parent():
+        try:
+            fails("handled")
+        except KeyError:
+            return "handled"
+
+    run = parent.enqueue()
+    drain(raise_errors=True)
+    assert run.result() == "handled"
