@@ -257,9 +257,9 @@ def progress(done: float | str) -> None:
 
     This is meant for long steps. Fractions below 1 are written at most once a second.
     """
-    from django_durable.workflows.calls import events as reporting
+    from django_durable.workflows.calls import events
 
-    return perform("progress()", lambda: reporting.progress(done))
+    return perform("progress()", lambda: events.progress(done))
 
 
 def cancelled() -> bool:
@@ -328,8 +328,8 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
     checked = check_identifier("workflow name", name)
     if not isinstance(options, Options | None):
         raise InvalidOption(
-            f"the options of enqueue_by_name() must be an Options; it is {quoted(options)}. "
-            "If the workflow has a parameter named `options`, pass it by position"
+            f"enqueue_by_name() expected an Options object for `options`, got {quoted(options)}. "
+            "If the workflow has a parameter named `options`, pass it positionally."
         )
     return children.enqueue(checked, options or Options(), (args, kwargs), title="enqueue_by_name()")
 

@@ -45,16 +45,16 @@ if TYPE_CHECKING:
     from django_durable.workflows.calls.handle import Handle
 
 
-def take_after(made: Any, function: Any) -> None:
-    """Copy metadata like functools.update_wrapper, but never overwrite an attribute of `made`."""
-    functools.update_wrapper(made, function, updated=())
+def _copy_metadata(wrapper: Any, function: Any) -> None:
+    """Copy metadata like functools.update_wrapper, but never overwrite an attribute of the wrapper."""
+    functools.update_wrapper(wrapper, function, updated=())
     for name, value in getattr(function, "__dict__", {}).items():
-        if not hasattr(made, name):
-            setattr(made, name, value)
+        if not hasattr(wrapper, name):
+            setattr(wrapper, name, value)
 
 
 # Method names from other job queues, mapped to their equivalents here.
-OTHER_CALLS = {
+EQUIVALENTS = {
     "apply_async": "using(…).enqueue()",
     "async_task": "enqueue()",
     "call_local": "call()",
@@ -67,7 +67,16 @@ OTHER_CALLS = {
     "send": "enqueue()",
     "send_with_options": "using(…).enqueue()",
 }
-RUN_CALLS = ("enqueue", "aenqueue", "enqueue_many", "aenqueue_many", "start", "astart", "using", "debounce")
+WORKFLOW_METHODS = (
+    "enqueue",
+    "aenqueue",
+    "enqueue_many",
+    "aenqueue_many",
+    "start",
+    "astart",
+    "using",
+    "debounce",
+)
 
 P = ParamSpec("P")
 Q = ParamSpec("Q")
@@ -103,7 +112,7 @@ class UsingOptions(TypedDict, total=False):
 
 
 @functools.cache
-def _children() -> ModuleType:
+def _import_children() -> ModuleType:
     # `children` needs the models, and this module is imported before Django has loaded them.
     from django_durable.workflows.calls import children
 
@@ -131,7 +140,7 @@ class Enqueuer(Generic[P, R]):
         """Enqueue a run as part of the caller's transaction. If that rolls back, the run is discarded."""
         self.declaration.check_call(args, kwargs)
         options = self.declaration.options_of(self.options, args, kwargs)
-        handle: Handle = _children().enqueue(self.declaration.name, options, (args, kwargs))
+        handle: Handle = _import_children().enqueue(self.declaration.name, options, (args, kwargs))
         return handle
 
     @overload
@@ -160,7 +169,7 @@ class Enqueuer(Generic[P, R]):
         """Start a child run from inside a workflow body, and wait for its result."""
         self.declaration.check_call(args, kwargs)
         declaration = self.declaration
-        result: R = _children().call(
+        result: R = _import_children().call(
             declaration.name,
             declaration.options_of(self.options, args, kwargs),
             (args, kwargs),
@@ -185,10 +194,10 @@ class Enqueuer(Generic[P, R]):
     def enqueue_many(self, calls: Calls) -> list[Handle[R]]: ...
     def enqueue_many(self, calls: Calls) -> list[Handle]:
         """Enqueue a run for each (args, kwargs) pair in `calls`, inserting 1,000 runs per statement."""
-        checked = [_call(number, call) for number, call in enumerate(calls)]
+        checked = [_parse_call(number, call) for number, call in enumerate(calls)]
         for args, kwargs in checked:
             self.declaration.check_call(args, kwargs)
-        handles: list[Handle] = _children().enqueue_many(self.declaration.name, self.options, checked)
+        handles: list[Handle] = _import_children().enqueue_many(self.declaration.name, self.options, checked)
         return handles
 
     if TYPE_CHECKING:  # mypy loses the overloads in twin().
@@ -220,7 +229,7 @@ class Enqueuer(Generic[P, R]):
 
         # Hidden from type checkers, so that they still report unknown attributes.
         def __getattr__(self, name: str) -> Any:
-            instead = OTHER_CALLS.get(name)
+            instead = EQUIVALENTS.get(name)
             hint = f"; use .{instead}" if instead else ""
             raise AttributeError(f"a workflow function has no attribute {name!r}{hint}")
 
@@ -275,7 +284,7 @@ class Workflow(Enqueuer[P, R]):
 
     def __init__(self, declaration: WorkflowDeclaration) -> None:
         super().__init__(declaration, declaration.options)
-        take_after(self, declaration.function)
+        _copy_metadata(self, declaration.function)
 
     @property
     def name(self) -> str:
@@ -295,14 +304,14 @@ refuse_in_templates(Debounced, "enqueue")
 refuse_in_templates(Workflow, "call")
 
 
-def _call(number: int, given: Any) -> tuple[tuple[Any, ...], dict[str, Any]]:
+def _parse_call(number: int, call: Any) -> tuple[tuple[Any, ...], dict[str, Any]]:
     try:
-        args, kwargs = given
+        args, kwargs = call
         return tuple(args), dict(kwargs)
     except (TypeError, ValueError):
         raise InvalidOption(
-            f"call {number} of enqueue_many() has to be a pair of args and kwargs, like ((1,), {{}}); "
-            f"it is {quoted(given)}"
+            f"enqueue_many() expected a pair of args and kwargs, such as ((1,), {{}}), for call {number}, "
+            f"got {quoted(call)}"
         ) from None
 
 
@@ -324,7 +333,7 @@ class Step(Generic[P, R]):
 
     def __init__(self, declaration: StepDeclaration) -> None:
         self.declaration = declaration
-        take_after(self, declaration.function)
+        _copy_metadata(self, declaration.function)
         if declaration.is_async:
             markcoroutinefunction(self)  # Callers await it outside workflows too.
 
@@ -366,10 +375,10 @@ class Step(Generic[P, R]):
 
         # Hidden from type checkers, so that they still report unknown attributes.
         def __getattr__(self, name: str) -> Any:
-            if name in RUN_CALLS or name in OTHER_CALLS:
+            if name in WORKFLOW_METHODS or name in EQUIVALENTS:
                 raise AttributeError(
-                    f"a step has no attribute {name!r}: it runs inside a workflow; call it in a function "
-                    "with @workflow, and enqueue that"
+                    f"a step has no attribute {name!r}. Steps can't be enqueued: call this one from a "
+                    "@workflow function, and enqueue that."
                 )
             raise AttributeError(f"a step has no attribute {name!r}")
 
@@ -424,16 +433,16 @@ def step(
         retry_on=retry_on,
     )
 
-    given = {"atomic": atomic, "timeout": timeout, "isolated": isolated, "max_memory": max_memory}
+    options = {"atomic": atomic, "timeout": timeout, "isolated": isolated, "max_memory": max_memory}
 
     def declare(function: Callable[..., Any]) -> Step[..., Any]:
-        own_name = _step_name(function, name)
-        return Step(StepDeclaration(name=own_name, function=function, retries=retries, **given))  # type: ignore[arg-type]
+        step_name = _get_step_name(function, name)
+        return Step(StepDeclaration(name=step_name, function=function, retries=retries, **options))  # type: ignore[arg-type]
 
     return declare if function is None else declare(function)
 
 
-def _step_name(function: Callable[..., Any], name: str | None) -> str:
+def _get_step_name(function: Callable[..., Any], name: str | None) -> str:
     refuse_declared(function, "step")
     if name is None or not callable(function):
         path_of(function, "step")
@@ -476,8 +485,8 @@ def workflow(
 ) -> Any:
     """Register a function as a workflow. Raise DuplicateDeclaration if its name is already taken.
 
-    The body must be deterministic. Put anything that can differ between two executions in a step: reading the
-    clock, generating random numbers, and using the network or the database.
+    The body must be deterministic. Use the network and the database only in steps, and get times and random
+    values from `now()`, `uuid4()` and `random()`.
 
     `limit_key` and `partition_key` may refer to the function's arguments, as in "account:{account_id}".
     """
@@ -493,13 +502,18 @@ def workflow(
     retries = RetryPolicy(max_attempts=max_attempts, backoff=backoff, retry_on=retry_on)
 
     declare = functools.partial(
-        _declared, name=name, aliases=aliases, schedulable=schedulable, options=options, retries=retries
+        _declare_workflow,
+        name=name,
+        aliases=aliases,
+        schedulable=schedulable,
+        options=options,
+        retries=retries,
     )
     return declare if function is None else declare(function)
 
 
-def _declared(
-    function: Callable[..., Any], *, name: str | None, aliases: Iterable[str], **more: Any
+def _declare_workflow(
+    function: Callable[..., Any], *, name: str | None, aliases: Iterable[str], **fields: Any
 ) -> Workflow[..., Any]:
     path = path_of_workflow(function)
     declaration = WorkflowDeclaration(
@@ -507,16 +521,16 @@ def _declared(
         function=function,
         origin=path,
         aliases=several("aliases", aliases),
-        **more,
+        **fields,
     )
     workflows.add(declaration)
     return Workflow(declaration)
 
 
-def _options_of(decorator: Callable[..., Any]) -> tuple[str, ...]:
-    given = inspect.signature(decorator).parameters.values()
-    return tuple(each.name for each in given if each.kind is inspect.Parameter.KEYWORD_ONLY)
+def _get_option_names(decorator: Callable[..., Any]) -> tuple[str, ...]:
+    parameters = inspect.signature(decorator).parameters.values()
+    return tuple(each.name for each in parameters if each.kind is inspect.Parameter.KEYWORD_ONLY)
 
 
-STEP_OPTIONS = _options_of(step)
-WORKFLOW_OPTIONS = _options_of(workflow)
+STEP_OPTIONS = _get_option_names(step)
+WORKFLOW_OPTIONS = _get_option_names(workflow)

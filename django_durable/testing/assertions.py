@@ -12,7 +12,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
 
-NOT_BEGUN = (Status.DELAYED, Status.ENQUEUED)
+NOT_STARTED = (Status.DELAYED, Status.ENQUEUED)
 
 
 class Enqueued(NamedTuple):
@@ -29,9 +29,9 @@ def enqueued(workflow: Any = None, *, queue: str | None = None) -> list[Enqueued
 
     Pass a workflow (or its name) or a queue to filter them.
     """
-    rows = WorkflowStatus.objects.filter(status__in=NOT_BEGUN)
+    rows = WorkflowStatus.objects.filter(status__in=NOT_STARTED)
     if workflow is not None:
-        rows = rows.filter(name=_name(workflow))
+        rows = rows.filter(name=_get_name(workflow))
     if queue is not None:
         rows = rows.filter(queue=queue)
     rows = rows.order_by("created_at", "seq", "id")
@@ -48,13 +48,13 @@ def assert_enqueued(workflow: Any, *args: Any, **kwargs: Any) -> Enqueued:
     position, passed by keyword or left at its default. A task's arguments must match as they were written.
     """
     found = enqueued(workflow)
-    wanted = _call(workflow, args, kwargs)
+    wanted = _normalize_call(workflow, args, kwargs)
     for run in found:
-        if _call(workflow, run.args, run.kwargs) == wanted:
+        if _normalize_call(workflow, run.args, run.kwargs) == wanted:
             return run
-    calls = "\n".join(f"  {run.args!r} {run.kwargs!r}" for run in found) or "  nothing"
+    calls = "\n".join(f"  {run.args!r} {run.kwargs!r}" for run in found) or "  none"
     raise AssertionError(
-        f"no run of {_name(workflow)!r} with {args!r} {kwargs!r} is enqueued; its enqueued runs are:\n{calls}"
+        f"No run of {_get_name(workflow)!r} is enqueued with {args!r} {kwargs!r}. Enqueued runs:\n{calls}"
     )
 
 
@@ -62,18 +62,18 @@ def assert_not_enqueued(workflow: Any) -> None:
     """Assert that no run of the workflow is waiting to start."""
     found = enqueued(workflow)
     if found:
-        raise AssertionError(f"{len(found)} runs of {_name(workflow)!r} are enqueued: {found!r}")
+        raise AssertionError(f"{len(found)} runs of {_get_name(workflow)!r} are enqueued: {found!r}")
 
 
-def _call(workflow: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+def _normalize_call(workflow: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     try:
-        declaration = getattr(workflow, "declaration", None) or workflows.get(_name(workflow))
+        declaration = getattr(workflow, "declaration", None) or workflows.get(_get_name(workflow))
         return declaration.arguments(args, kwargs)
     except (UnknownWorkflow, TypeError):  # The workflow is not registered, or the arguments don't match.
         return args, kwargs
 
 
-def _name(workflow: Any) -> str:
+def _get_name(workflow: Any) -> str:
     """Return the name that a workflow's or task's runs have. A task's own `name` omits its module."""
     if isinstance(workflow, str):
         return workflow

@@ -7,7 +7,6 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any, Literal
 
-from django_durable.core.run import Fence
 from django_durable.decorators import Step
 from django_durable.exceptions import InvalidOption, Superseded
 from django_durable.exceptions.messages import quoted
@@ -31,7 +30,7 @@ def fail_step(step: Any, error: Error, *, times: int = 1) -> Iterator[Hits]:
     `step` is a step or its name. Raise AssertionError at the end of the block if the error was never
     injected.
     """
-    with _interrupting(_name(step), "before", times, lambda: error) as hits:
+    with _inject_fault(_get_name(step), "before", times, lambda: error) as hits:
         yield hits
 
 
@@ -44,50 +43,47 @@ def crash_at(step: Any, *, when: Literal["before", "after"] = "before", times: i
     of the block if no crash happened.
     """
     if when not in MOMENTS:
-        raise InvalidOption(f"when must be one of {MOMENTS}; it is {quoted(when)}")
-    with _interrupting(_name(step), when, times, _crash) as hits:
+        raise InvalidOption(f"when must be 'before' or 'after', got {quoted(when)}")
+    with _inject_fault(_get_name(step), when, times, _build_crash) as hits:
         yield hits
 
 
 class Crash(Superseded):
     """A simulated worker crash, after which the execution writes nothing more."""
 
-    def __init__(self, fence: Fence) -> None:
-        super().__init__(fence)
 
-
-def _crash() -> Error | None:
+def _build_crash() -> Error | None:
     run = enclosing_workflow()
     return None if run is None else Crash(run.fence)
 
 
 @contextmanager
-def _interrupting(name: str, when: str, times: int, error: Callable[[], Error | None]) -> Iterator[Hits]:
+def _inject_fault(name: str, when: str, times: int, error: Callable[[], Error | None]) -> Iterator[Hits]:
     if type(times) is not int or times < 1:
-        raise InvalidOption(f"times must be a whole number from 1; it is {quoted(times)}")
+        raise InvalidOption(f"times must be a positive integer, got {quoted(times)}")
     hits, ran = Hits(), dict[str, None]()
 
-    def strike(context: StepContext, moment: str) -> None:
+    def interrupt(context: StepContext, moment: str) -> None:
         ran[context.name] = None
         fault = error() if (moment, context.name) == (when, name) and hits.count < times else None
         if fault is not None:
             hits.count += 1
             raise fault
 
-    interruptions.append(strike)
+    interruptions.append(interrupt)
     try:
         yield hits
     finally:
-        interruptions.remove(strike)
+        interruptions.remove(interrupt)
     if not hits.count:
         steps = ", ".join(map(repr, ran)) or "none"
-        raise AssertionError(f"the fault was never injected: {when} step {name!r}; steps that ran: {steps}")
+        raise AssertionError(f"The fault was never injected {when} step {name!r}. Steps that ran: {steps}")
 
 
-def _name(step: Any) -> str:
-    made = step.func if isinstance(step, partial) else step  # Unwrap a step that is bound to an instance.
-    if isinstance(made, Step):
-        return made.name
+def _get_name(step: Any) -> str:
+    unbound = step.func if isinstance(step, partial) else step  # Unwrap a step that is bound to an instance.
+    if isinstance(unbound, Step):
+        return unbound.name
     if not isinstance(step, str):
-        raise InvalidOption(f"pass a function with @step, or its name; {quoted(step)} is neither")
+        raise InvalidOption(f"expected a @step function or its name, got {quoted(step)}")
     return step

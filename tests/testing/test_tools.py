@@ -228,7 +228,7 @@ class FaultTests(TestCase):
     def test_a_fault_that_was_never_triggered_is_reported_with_the_steps_that_ran(self):
         for fault in (fail_step("bok", ValueError("told")), crash_at("bok"), crash_at("bok", when="after")):
             two_steps.enqueue()
-            with pytest.raises(AssertionError, match=r"'bok'; steps that ran: .*'book'"), fault:
+            with pytest.raises(AssertionError, match=r"'bok'\. Steps that ran: .*'book'"), fault:
                 drain()
 
     def test_a_fault_does_not_hide_what_the_block_raises(self):
