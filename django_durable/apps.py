@@ -8,9 +8,13 @@ from typing import Any
 from django.apps import AppConfig, apps
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
+from django.core.signals import setting_changed
+from django.db import connections
 from django.db.models.signals import post_migrate
 from django.utils.module_loading import module_has_submodule
 from django.utils.translation import gettext_lazy
+
+from django_durable.conf import is_eager_configured
 
 WORKFLOW_MODULES = ("workflows", "tasks")
 
@@ -42,6 +46,25 @@ def _find_task(name: str) -> Any:
     return find_task(name)
 
 
+def _load_eager_mode(**_: Any) -> None:
+    """Import eager mode only if the settings ask for it. Once it is imported, it follows them by itself."""
+    if is_eager_configured():
+        from django_durable.testing.eager_mode import update_hooks
+
+        update_hooks()
+
+
+def _complete_schema(using: str, **_: Any) -> None:
+    """Create the rest of the schema if migrations are turned off, as they are by `pytest --nomigrations`."""
+    from django.db.migrations.loader import MigrationLoader
+
+    module, _is_explicit = MigrationLoader.migrations_module(DurableConfig.label)
+    if module is None and connections[using].vendor == "postgresql":
+        from django_durable.migrations._schema import complete_unmigrated_schema  # needs psycopg
+
+        complete_unmigrated_schema(using)
+
+
 class DurableConfig(AppConfig):
     name = "django_durable"
     label = "durable"
@@ -63,5 +86,8 @@ class DurableConfig(AppConfig):
         logs.connect()
         workflows.register_finder(_find_task)
         _find_workflows()
+        _load_eager_mode()
+        setting_changed.connect(_load_eager_mode, dispatch_uid="django_durable.eager")
+        post_migrate.connect(_complete_schema, sender=self, dispatch_uid="django_durable.schema")
         post_migrate.connect(sync.sync_queues, sender=self, dispatch_uid="django_durable.queues")
         post_migrate.connect(sync_after_migrate, sender=self, dispatch_uid="django_durable.schedules")

@@ -11,7 +11,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.db import DEFAULT_DB_ALIAS, connections, router
 from django.utils.module_loading import import_string
 
-from django_durable.conf import Settings, settings
+from django_durable.conf import Settings, is_eager_configured, settings
 from django_durable.database import routing
 from django_durable.models import DEFAULT_QUEUE, Queue
 from django_durable.models.sync import declared_queues, not_as_declared
@@ -53,8 +53,19 @@ def check_driver(**_: Any) -> list[CheckMessage]:
 
 @register(TAG)
 def check_database(**_: Any) -> list[CheckMessage]:
-    """Report a database alias that is not PostgreSQL (E001) or does not exist (E004)."""
-    return [message for alias in _get_aliases() for message in _check_alias(alias)]
+    """Report a database alias that is not PostgreSQL (E001) or does not exist (E004).
+
+    Any database will do in settings that replace the task backends with those for tests.
+    """
+    messages = [message for alias in _get_aliases() for message in _check_alias(alias)]
+    return [each for each in messages if each.id != "durable.E001" or not _has_only_test_backends()]
+
+
+def _has_only_test_backends() -> bool:
+    # ImmediateBackend is also Django's default, which says nothing about the project's intentions.
+    backends = project.TASKS.values() if project.is_overridden("TASKS") else ()
+    names = {str(backend.get("BACKEND")).rpartition(".")[2] for backend in backends}
+    return bool(names) and names <= {"DummyBackend", "ImmediateBackend"}
 
 
 @register(Tags.database)
@@ -159,6 +170,20 @@ def check_retention(**_: Any) -> list[CheckMessage]:
             hint="Set DURABLE['RETENTION'], for example to {'SUCCESS': 7 * 86_400} for a week. To keep all "
             "runs, or if you delete them with durable_prune, add durable.W007 to SILENCED_SYSTEM_CHECKS.",
             id="durable.W007",
+        )
+    ]
+
+
+@register(TAG, deploy=True)
+def check_eager(**_: Any) -> list[CheckMessage]:
+    """Warn if eager mode is on (W008)."""
+    if not is_eager_configured():
+        return []
+    return [
+        Warning(
+            "DURABLE['EAGER'] is on, so jobs run in the process that enqueues them, without their delays.",
+            hint="Turn it on only in the settings for your tests.",
+            id="durable.W008",
         )
     ]
 

@@ -63,6 +63,8 @@ RULES: dict[str, tuple[str, Callable[[Any], bool]]] = {
     "serializer": ("a dotted path", _is_name),
     "context": ("a list of dotted paths", _is_list_of_names),
     "redact": ("a dotted path or None", lambda value: value is None or _is_name(value)),
+    "eager": ("True or False", lambda value: isinstance(value, bool)),
+    "eager_raise_errors": ("True or False", lambda value: isinstance(value, bool)),
 }
 
 
@@ -88,6 +90,8 @@ class Settings:
     serializer: str = "django_durable.payloads.serializer.json_serializer"
     context: tuple[str, ...] = ()
     redact: str | None = None
+    eager: bool = False
+    eager_raise_errors: bool = False
 
     def __post_init__(self) -> None:
         for name, (expected, is_valid) in RULES.items():
@@ -127,6 +131,12 @@ def settings() -> Settings:
             hint = suggestion(str(key).upper(), sorted(KEYS), "keys")
             raise ImproperlyConfigured(f"DURABLE has no key {key!r}{hint}")
     return Settings(**{KEYS[key]: value for key, value in given.items()})
+
+
+def is_eager_configured() -> bool:
+    """Return whether DURABLE["EAGER"] is on. This never raises, so that system checks can report errors."""
+    given = getattr(django_settings, "DURABLE", {})
+    return isinstance(given, Mapping) and given.get("EAGER") is True
 
 
 def _clear_cache(*, setting: str, **_: object) -> None:

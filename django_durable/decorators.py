@@ -396,6 +396,7 @@ def step(
     max_interval: timedelta | float = 3600.0,
     retry_on: RetryOn | None = None,
     timeout: timedelta | float | None = None,
+    soft_timeout: timedelta | float | None = None,
     isolated: bool = False,
     max_memory: int | None = None,
 ) -> Callable[[Callable[P, T]], Step[P, T]]: ...
@@ -411,6 +412,7 @@ def step(
     max_interval: timedelta | float = 3600.0,
     retry_on: RetryOn | None = None,
     timeout: timedelta | float | None = None,
+    soft_timeout: timedelta | float | None = None,
     isolated: bool = False,
     max_memory: int | None = None,
     **unknown: Any,
@@ -422,7 +424,7 @@ def step(
     the function has an `idempotency_key` parameter, it receives the same value on every attempt.
 
     With `isolated=True`, the step runs in a separate process, which is killed if it exceeds `timeout` or
-    `max_memory` (in MB).
+    `max_memory` (in MB). After `soft_timeout`, SoftTimeout is raised inside it, so that it can clean up.
     """
     refuse_unknown("step", unknown, STEP_OPTIONS)
     retries = RetryPolicy(
@@ -433,7 +435,13 @@ def step(
         retry_on=retry_on,
     )
 
-    options = {"atomic": atomic, "timeout": timeout, "isolated": isolated, "max_memory": max_memory}
+    options = {
+        "atomic": atomic,
+        "timeout": timeout,
+        "soft_timeout": soft_timeout,
+        "isolated": isolated,
+        "max_memory": max_memory,
+    }
 
     def declare(function: Callable[..., Any]) -> Step[..., Any]:
         step_name = _get_step_name(function, name)

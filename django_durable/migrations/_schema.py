@@ -6,11 +6,21 @@ import re
 from typing import Any
 
 from django.contrib.postgres.operations import AddIndexConcurrently
-from django.db import router
+from django.db import connections, router
 from django.db.migrations.operations.base import Operation
+from django.db.migrations.recorder import MigrationRecorder
 
 from django_durable import sql
 from django_durable.database.statements import fetch
+
+# The statements that create what the latest migration has beyond the models.
+CURRENT_SCHEMA = (
+    "create_sequences",
+    "alter_tables",
+    "create_functions",
+    "create_format_triggers",
+    "create_schedule_change_trigger",
+)
 
 
 class AddIndexBesideWrites(AddIndexConcurrently):
@@ -69,6 +79,20 @@ class RunStatements(Operation):
             return
         for statement in _statements(sql.load_schema(name)):
             schema_editor.execute(statement, None)
+
+
+def complete_unmigrated_schema(using: str) -> None:
+    """Add the sequences, functions and triggers to tables that were created without migrations."""
+    connection, table = connections[using], "durable_workflow_status"
+    if table not in connection.introspection.table_names():
+        return
+    with connection.cursor() as cursor:
+        if connection.introspection.get_sequences(cursor, table):
+            return
+    MigrationRecorder(connection).ensure_schema()  # create_format_triggers reads this table.
+    with connection.schema_editor() as schema_editor:
+        for name in CURRENT_SCHEMA:
+            RunStatements(name, "").database_forwards("durable", schema_editor, None, None)
 
 
 def _statements(text: str) -> list[str]:

@@ -39,6 +39,7 @@ from django_durable.schedules.sync import (
     sync,
 )
 from django_durable.workflows.calls.handle import Handle
+from django_durable.workflows.runtime.driver import call_hooks
 from django_durable.workflows.runtime.fencing import guarded
 
 BACKFILL = 500  # runs in one transaction
@@ -143,7 +144,7 @@ def run_now(name: str) -> Handle:
     Raise Deduplicated if the schedule's runs have a deduplication id and one of them is unfinished.
     """
     using, due = _find_database(name), _mark_due(schedule_named(name), [datetime.now(UTC)]).row
-    return Handle(guarded(lambda: enqueue_extra_run(due, using)), using)
+    return call_hooks("run_now()", Handle(guarded(lambda: enqueue_extra_run(due, using)), using))
 
 
 def next_times(name: str, count: int = 5) -> list[datetime]:

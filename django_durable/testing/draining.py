@@ -77,6 +77,7 @@ class Drain:
         self.most = most
         self.databases = routing.visible()
         self.executions = 0
+        self.executed: set[str] = set()  # run ids
         self.errors: dict[str, BaseException] = {}  # by run id, if the run's latest execution raised
         self._callbacks = CommitCallbacks()
 
@@ -86,7 +87,7 @@ class Drain:
             make_missing(using)
         _check_queue_names(self.queues, self.databases)
         self._token = is_draining.set(True)
-        self._unsubscribe = subscribe(self._track_error)
+        self._unsubscribe = subscribe(self._track_outcome)
         interruptions.append(self._callbacks.run_at_step)
         return self
 
@@ -124,12 +125,13 @@ class Drain:
                 if self.executions > self.most:
                     raise EndlessDrain(f"Runs are still ready after {self.executions} executions.")
 
-    def _track_error(self, span: Span) -> None:
+    def _track_outcome(self, span: Span) -> None:
         if span.name == "workflow":
-            outcome = span.facts.get("outcome")
-            self.errors.pop(span.facts["id"], None)
+            workflow_id, outcome = span.facts["id"], span.facts.get("outcome")
+            self.executed.add(workflow_id)
+            self.errors.pop(workflow_id, None)
             if isinstance(outcome, Failed | Deferred) and outcome.cause is not None:
-                self.errors[span.facts["id"]] = outcome.cause
+                self.errors[workflow_id] = outcome.cause
 
 
 class CommitCallbacks:

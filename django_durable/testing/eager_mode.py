@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from typing import Any
 
-from django.conf import settings as django_settings
 from django.core.signals import setting_changed
-from django.db.models import Q
+from django.db import connections, transaction
 from django.test.utils import TestContextDecorator
 
-from django_durable.conf import settings
+from django_durable.conf import is_eager_configured, settings
 from django_durable.core.options import Options
 from django_durable.core.states import Status
 from django_durable.exceptions import InvalidOption
@@ -64,9 +65,7 @@ class eager(TestContextDecorator):
 
 def update_hooks(**_: Any) -> None:
     """Install the hooks of eager mode if it is on, and remove them otherwise."""
-    # Don't validate the whole setting here, because that is left to the system checks.
-    configured = getattr(django_settings, "DURABLE", {})
-    is_on = _blocks[-1].enabled if _blocks else isinstance(configured, dict) and configured.get("EAGER")
+    is_on = _blocks[-1].enabled if _blocks else is_eager_configured()
     if is_on and _after_call not in after_calls:
         after_calls.append(_after_call)
         workflow_enqueued.connect(_remember)
@@ -99,20 +98,32 @@ def _after_call(call: str, value: Any) -> None:
 
 
 def _execute_jobs() -> Drain:
-    with Drain() as draining:
+    with _as_test_transaction(), Drain() as draining:
         for _ in range(MAX_SKIPS):
             draining.execute_ready()
-            new = list(_enqueued)
+            new = set(_enqueued)
             _enqueued.difference_update(new)
-            # A run that has started is delayed either for a retry or by Snooze, which could repeat forever.
-            chosen = Q(pk__in=new, started_at=None) | Q(pk__in=list(draining.errors))
-            if not sum(_skip_delays(chosen, using) for using in draining.databases):
+            # If a run was executed without an error and is delayed, it snoozes, and may do so forever.
+            ids = (new - draining.executed) | draining.errors.keys()
+            if not sum(_skip_delays(ids, using) for using in draining.databases):
                 return draining
     raise EndlessDrain(ENDLESS)
 
 
-def _skip_delays(chosen: Q, using: str) -> int:
-    """Make the delayed runs among the chosen ones due, and return their number."""
-    runs = WorkflowStatus.objects.using(using).filter(chosen, status=Status.DELAYED)
+@contextmanager
+def _as_test_transaction() -> Iterator[None]:
+    """Allow `atomic(durable=True)`, which claims use, inside the caller's transactions, as TestCase does."""
+    with ExitStack() as stack:
+        for connection in connections.all(initialized_only=True):
+            if connection.in_atomic_block:
+                block: Any = transaction.atomic(connection.alias)
+                block._from_testcase = True
+                stack.enter_context(block)
+        yield
+
+
+def _skip_delays(ids: set[str], using: str) -> int:
+    """Make the delayed runs among these due, and return their number."""
+    runs = WorkflowStatus.objects.using(using).filter(pk__in=ids, status=Status.DELAYED)
     delayed = list(runs.values_list("id", flat=True))
     return len(postpone(delayed, options=Options(delay=0), using=using)) if delayed else 0

@@ -55,7 +55,7 @@ def test_assert_enqueued_fails_for_different_arguments(pack, args, kwargs):
 
 def test_arguments_of_code_that_is_not_here_are_compared_as_they_are():
     WorkflowStatus.objects.all().delete()
-    with pytest.raises(AssertionError, match="nothing"):
+    with pytest.raises(AssertionError, match="none"):
         assert_enqueued("testing.elsewhere", 1)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.core.checks import run_checks
 from django.db import transaction
 from django.test import TestCase
 
@@ -153,6 +154,13 @@ def test_the_settings_turn_it_on_and_a_block_turns_it_off(settings, fails):
         assert echo.enqueue(1).status == "ENQUEUED"
     settings.DURABLE = {}
     assert echo.enqueue(1).status == "ENQUEUED"
+
+
+def test_the_deployment_checks_warn_about_the_setting(settings):
+    settings.DURABLE = {"EAGER": True, "RETENTION": {"SUCCESS": 60}}
+    assert [each.id for each in run_checks(tags=["durable"], include_deployment_checks=True)] == [
+        "durable.W008"
+    ]
 
 
 def test_the_decorator_needs_parentheses():

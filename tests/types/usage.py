@@ -5,10 +5,23 @@ Every line with an ignore comment must be rejected, because both checkers report
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any, assert_type
+from uuid import UUID
 
-from django_durable import agather, await_first, gather, retrieve, schedule, step, wait_first, workflow
+from django_durable import (
+    agather,
+    anow,
+    await_first,
+    gather,
+    random,
+    retrieve,
+    schedule,
+    step,
+    uuid4,
+    wait_first,
+    workflow,
+)
 from django_durable.workflows.calls.handle import Handle
 
 
@@ -122,6 +135,12 @@ async def async_children() -> None:
     assert_type(await agather(number, text), tuple[int, str])
     assert_type(await await_first(number, number), Handle[int])
     assert_type(await await_first(number, text), Handle[Any])
+
+
+async def recorded_values() -> None:
+    assert_type(await anow(), datetime)
+    assert_type(uuid4(), UUID)
+    assert_type(random(), float)
 
 
 def wrong_arguments() -> None:

@@ -10,7 +10,7 @@ UPDATE durable_workflow_status AS w
 SET delay_until = w.delay_until - passed.time, wake_at = w.wake_at - passed.time,
     deadline = w.deadline - passed.time, expires_at = w.expires_at - passed.time,
     created_at = w.created_at - passed.time, started_at = w.started_at - passed.time,
-    completed_at = w.completed_at - passed.time,
+    completed_at = w.completed_at - passed.time, due_at = w.due_at - passed.time,
     headers = CASE
         WHEN w.headers ->> 'bounces_until' IS NULL THEN w.headers
         ELSE w.headers || jsonb_build_object(

@@ -12,4 +12,4 @@ def test_the_tests_of_the_page_pass(load_page):
     result = unittest.TestResult()
     for case in cases:
         case(result)
-    assert (result.errors, result.failures, result.testsRun) == ([], [], 6)
+    assert (result.errors, result.failures, result.testsRun) == ([], [], 7)
