@@ -14,11 +14,12 @@ from contextvars import Context, copy_context
 from functools import cache
 from typing import Any, NamedTuple, ParamSpec, TypeVar
 
-from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
 from django.conf import settings
 from django.core.signals import setting_changed
 from django.db import connections
 from django.dispatch import receiver
+
+from django_durable import compat
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -70,7 +71,7 @@ def override(tenants: Tenants) -> Iterator[None]:
     previous = get_active()
     try:
         _reset_to(tenants)
-        with _carry_to_parent_thread() if _is_under_async_to_sync() else nullcontext():
+        with _carry_to_parent_thread():
             yield
     finally:
         _reset_to(previous)
@@ -141,30 +142,18 @@ def _replace_connections() -> None:
     """Replace the connection objects that a task inherits. Async code never opens them."""
     tenants = get_active()
     for alias in tenants:
-        connections[alias] = connections.create_connection(alias)
+        connections[alias] = compat.create_connection(alias)
     _reset_to(tenants)
-
-
-def _is_under_async_to_sync() -> bool:
-    try:
-        asyncio.get_running_loop()
-    except RuntimeError:
-        return False
-    return getattr(AsyncToSync.executors, "current", None) is not None
 
 
 @contextmanager
 def _carry_to_parent_thread() -> Iterator[None]:
     """Pass tenants to the blocking calls of async code outside a worker, as in `drain()` or `start()`."""
-    loop = asyncio.get_running_loop()
-    if loop in AsyncToSync.loop_thread_executors:  # The loop was created for this call alone.
-        loop.set_default_executor(TenantThreadPool())
-    parent, context = AsyncToSync.executors.current, ThreadSensitiveContext()
-    SyncToAsync.context_to_thread_executor[context] = _ParentThread(parent)
-    token = SyncToAsync.thread_sensitive_context.set(context)
-    AsyncToSync.executors.current = None  # sync_to_async would prefer it to the executor of the context.
     try:
+        loop, parent = asyncio.get_running_loop(), compat.get_parent_executor()
+    except RuntimeError:
+        parent = None
+    if parent is not None and compat.is_temporary_loop(loop):
+        loop.set_default_executor(TenantThreadPool())
+    with nullcontext() if parent is None else compat.replace_parent_executor(_ParentThread(parent)):
         yield
-    finally:
-        AsyncToSync.executors.current = parent
-        SyncToAsync.thread_sensitive_context.reset(token)

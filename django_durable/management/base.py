@@ -16,6 +16,7 @@ from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connectio
 from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.recorder import MigrationRecorder
 
+from django_durable import compat
 from django_durable.database import routing
 from django_durable.database.errors import OLD_TABLES, get_sqlstate
 from django_durable.exceptions import DurableError
@@ -84,7 +85,7 @@ class EscapedOutput(OutputWrapper):
     """Escapes control characters, which stored text may contain. Colours and `ending` are not escaped."""
 
     def __init__(self, output: OutputWrapper) -> None:
-        super().__init__(output._out, output.ending)
+        super().__init__(compat.get_stream(output), output.ending)
         self.style_func = output.style_func
 
     def write(

@@ -5,7 +5,6 @@ from __future__ import annotations
 import logging
 import os
 import signal
-import sys
 import threading
 import traceback
 from collections.abc import Iterator
@@ -13,6 +12,7 @@ from contextlib import contextmanager
 from types import FrameType
 from typing import Any, NamedTuple
 
+from django_durable import compat
 from django_durable.worker.wakeups import Wakeup
 
 STOPS = ("SIGTERM", "SIGINT", "SIGHUP")
@@ -128,7 +128,7 @@ fork_signals = ForkSignals()
 def log_stacks() -> None:
     """Log the stack of every thread."""
     names = {thread.ident: thread.name for thread in threading.enumerate()}
-    for ident, frame in sys._current_frames().items():
+    for ident, frame in compat.get_thread_frames().items():
         name = names.get(ident, str(ident))
         stack = "".join(traceback.format_stack(frame))
         logger.warning("Thread %s:\n%s", name, stack, extra={"event": "stack", "thread_name": name})

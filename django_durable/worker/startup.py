@@ -11,13 +11,13 @@ import logging
 import re
 import time
 from dataclasses import replace
-from typing import Any
 
 import psycopg
 from django.core.exceptions import ImproperlyConfigured
 from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connections
 from django.db.migrations.executor import MigrationExecutor
 
+from django_durable import compat
 from django_durable.database import statements
 from django_durable.database.prepared import is_behind_pooler
 from django_durable.exceptions.messages import first_line
@@ -66,9 +66,8 @@ def find_permanent_error(alias: str) -> str | None:
 
     Return None if the connection works, or if the database is down and may come back.
     """
-    wrapper: Any = connections[alias]
     try:
-        psycopg.connect(**wrapper.get_connection_params()).close()
+        psycopg.connect(**compat.get_connection_params(connections[alias])).close()
     except (ImproperlyConfigured, psycopg.ProgrammingError) as error:
         return first_line(error)
     except psycopg.OperationalError as error:

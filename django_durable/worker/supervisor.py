@@ -14,8 +14,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from django.apps import apps
-from django.utils.autoreload import StatReloader
 
+from django_durable import compat
 from django_durable.core.retry import Backoff
 from django_durable.worker.options import get_child_file
 from django_durable.worker.signals import StopRequests, log_stacks
@@ -38,10 +38,8 @@ class CodeChanges:
     """Watches loaded modules and all Python files of the project's own apps, including new files."""
 
     def __init__(self) -> None:
-        self._reloader = StatReloader()
-        for app in apps.get_app_configs():
-            if INSTALLED not in Path(app.path).parts:
-                self._reloader.watch_dir(app.path, "**/*.py")
+        paths = [app.path for app in apps.get_app_configs()]
+        self.snapshot = compat.watch_code(path for path in paths if INSTALLED not in Path(path).parts)
         self._seen = self.snapshot()
         self._next_check_at = time.monotonic() + INTERVAL
 
@@ -52,10 +50,6 @@ class CodeChanges:
         before, self._seen = self._seen, self.snapshot()
         self._next_check_at = time.monotonic() + INTERVAL
         return next((path for path, at in self._seen.items() if before.get(path) != at), None)
-
-    def snapshot(self) -> dict[Path, float]:
-        """Return the modification time of each watched file."""
-        return dict(self._reloader.snapshot_files())
 
 
 def watch_late_imports(requests: StopRequests) -> None:
@@ -270,7 +264,7 @@ def build_command(command: str, options: Sequence[str]) -> list[str]:
     """Build the command line of a child: manage.py if this process used it, else `python -m`."""
     return [
         sys.executable,
-        *subprocess._args_from_interpreter_flags(),
+        *compat.get_interpreter_flags(),
         *_find_entry_point(),
         command,
         *options,

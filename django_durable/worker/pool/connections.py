@@ -19,6 +19,7 @@ from django.db.backends.signals import connection_created
 from psycopg import IsolationLevel
 from psycopg.pq import TransactionStatus
 
+from django_durable import compat
 from django_durable.database.retry import is_connection_wanted, watch_connection
 from django_durable.database.sessions import changes_session
 from django_durable.database.tenants import has_tenants
@@ -95,7 +96,7 @@ def leave_clean() -> None:
 
 def _undo_changes() -> None:
     for connection in list(_mine.opened.values()):
-        connection.queries_log.clear()
+        compat.clear_query_log(connection)
         if is_left_changed(connection):
             abandon(connection)
         elif is_connection_wanted():
@@ -123,10 +124,8 @@ def abandon(connection: BaseDatabaseWrapper) -> None:
     """Discard a connection. The server rolls back any open transaction, and the next use reconnects."""
     with suppress(Error, AttributeError):
         connection.connection.close()  # Close the driver's connection first, so that a pool can't reuse it.
-    connection.in_atomic_block = False
     with suppress(Error):
-        connection.close()
-    del connections[connection.alias]
+        compat.forget_connection(connection)
     _mine.opened.pop(connection.alias, None)
     _mine.changed.discard(connection.alias)
     _mine.brief.discard(connection.alias)
@@ -137,32 +136,24 @@ def _watch_new(sender: object, connection: BaseDatabaseWrapper, **_: object) -> 
         return  # The connection belongs to another thread, or a run created it separately.
     _mine.opened[connection.alias] = connection
     _mine.used.add(connection.alias)
-    if not any(isinstance(wrapper, _Watch) for wrapper in connection.execute_wrappers):
-        connection.execute_wrappers.insert(0, _Watch(connection.alias))
+    compat.add_execute_wrapper(connection, _watch_query)
     if connection.settings_dict["CONN_MAX_AGE"] == 0 and not getattr(connection, "pool", None):
         # Starting a server process for each run would cost more than the run itself.
-        connection.close_at = None
+        compat.ignore_max_age(connection)
         _mine.brief.add(connection.alias)
 
 
-class _Watch:
-    """An execute wrapper that records each statement's cursor, and whether it changed the session."""
-
-    def __init__(self, alias: str) -> None:
-        self.alias = alias
-
-    def __call__(self, execute: Callable[..., Any], sql: Any, params: Any, many: bool, context: Any) -> Any:
-        _mine.used.add(self.alias)
-        text = _as_string(sql)
-        # django-tenants sets the search path again before the next run's first statement.
-        is_undone = OWN_CHANGES in text or (
-            TENANT_SWITCH.fullmatch(text) and has_tenants(context["connection"])
-        )
-        if not is_undone and changes_session(text):
-            _mine.changed.add(self.alias)
-        if context["connection"].vendor == "postgresql":
-            _mine.cursors.add(context["cursor"].cursor)
-        return execute(sql, params, many, context)
+def _watch_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool, context: Any) -> Any:
+    """Record each statement's cursor, and whether the statement changes the session."""
+    connection, text = context["connection"], _as_string(sql)
+    _mine.used.add(connection.alias)
+    # django-tenants sets the search path again before the next run's first statement.
+    is_undone = OWN_CHANGES in text or (TENANT_SWITCH.fullmatch(text) and has_tenants(connection))
+    if not is_undone and changes_session(text):
+        _mine.changed.add(connection.alias)
+    if connection.vendor == "postgresql":
+        _mine.cursors.add(context["cursor"].cursor)
+    return execute(sql, params, many, context)
 
 
 def _as_string(sql: Any) -> str:

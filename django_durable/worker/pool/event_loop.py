@@ -13,8 +13,7 @@ from concurrent.futures import Future, wait
 from contextlib import suppress
 from typing import Any
 
-from asgiref.sync import SyncToAsync, ThreadSensitiveContext
-
+from django_durable import compat
 from django_durable.runs.headers import default_context
 from django_durable.worker.pool.connections import lend
 from django_durable.worker.pool.threads import ClosingThreads, SerialExecutor, ThreadPool
@@ -87,9 +86,7 @@ class EventLoop:
 
     async def _serve(self, work: Awaitable[Any]) -> Any:
         """Await `work`, and route the thread-sensitive calls of this task and its subtasks to the pool."""
-        context = ThreadSensitiveContext()
-        SyncToAsync.thread_sensitive_context.set(context)
-        SyncToAsync.context_to_thread_executor[context] = SerialExecutor(self._threads, self.using)
+        compat.set_sync_executor(SerialExecutor(self._threads, self.using))
         return await work
 
     async def _close(self, deadline: float, give_up: Callable[[], object]) -> None:

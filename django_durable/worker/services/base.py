@@ -15,6 +15,7 @@ import psycopg
 from django.db import InterfaceError, OperationalError, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
+from django_durable import compat
 from django_durable.core.retry import Backoff
 from django_durable.database.errors import (
     ErrorKind,
@@ -226,7 +227,7 @@ class JobThread:
         if self._ticking_since is None:
             return False
         raw = getattr(self._connection, "connection", None)
-        return raw is None or raw.lock.locked()
+        return raw is None or compat.is_busy(raw)
 
     def cut_connection(self) -> None:
         """Shut down the database socket, so that a query that hangs in a tick fails."""

@@ -6,17 +6,14 @@ themselves and have to be cut.
 
 from __future__ import annotations
 
-import asyncio
 import linecache
 import logging
 import os
 import random
-import sys
 import sysconfig
 import threading
 import time
-from collections.abc import Callable, Iterator, Mapping
-from contextvars import Context
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from types import FrameType
 from typing import Any
@@ -28,6 +25,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 from psycopg import Connection
 
+from django_durable import compat
 from django_durable.core import formats
 from django_durable.database import statements
 from django_durable.diagnostics.reasons import AbleWorkers
@@ -159,11 +157,11 @@ class ReportBlockedLoop(Job):
         self._calls = 0  # the number of durable calls that the body had made at the first sample
 
     def tick(self) -> float:
-        frames = list(_frames_of(self._loop.thread_id))
-        frame = next(filter(_call_of, frames), None)
-        call = None if frame is None else _call_of(frame)
-        context = None if call is None else _find_context(call)
-        if call is None or frame is not self._frame:
+        frames = list(compat.walk_stack(compat.get_thread_frames().get(self._loop.thread_id or 0)))
+        callbacks = ((frame, compat.get_callback_context(frame)) for frame in frames)
+        frame, variables = next((each for each in callbacks if each[1] is not None), (None, None))
+        context = None if variables is None else variables.copy().run(enclosing_workflow)
+        if frame is None or frame is not self._frame:
             self._frame, self._is_reported = frame, False
             self._calls = 0 if context is None else context.calls
         elif not self._is_reported:
@@ -171,29 +169,8 @@ class ReportBlockedLoop(Job):
             if context is not None and context.calls - self._calls > FEW_CALLS and context.history:
                 _report_replay(context)
             else:
-                _report(context, frames)
+                _report_blocked(context, frames)
         return INTERVAL
-
-
-def _frames_of(thread_id: int | None) -> Iterator[FrameType]:
-    """Yield the stack frames of a thread, innermost first."""
-    frame = sys._current_frames().get(thread_id or 0)
-    while frame is not None:
-        yield frame
-        frame = frame.f_back
-
-
-def _call_of(frame: FrameType) -> asyncio.Handle | None:
-    """Return the event loop's callback if this frame is the one that runs it."""
-    if frame.f_code is not asyncio.Handle._run.__code__:
-        return None
-    call: asyncio.Handle | None = frame.f_locals.get("self")
-    return call
-
-
-def _find_context(call: asyncio.Handle) -> WorkflowContext | None:
-    variables: Context = call._context  # type: ignore[attr-defined]
-    return variables.copy().run(enclosing_workflow)
 
 
 def _report_replay(context: WorkflowContext) -> None:
@@ -202,7 +179,7 @@ def _report_replay(context: WorkflowContext) -> None:
     body_logger.warning(REPLAYING, len(context.history), run.name, run.id, INTERVAL, extra=extra)
 
 
-def _report(context: WorkflowContext | None, frames: list[FrameType]) -> None:
+def _report_blocked(context: WorkflowContext | None, frames: list[FrameType]) -> None:
     run = None if context is None else context.run
     who = "A task" if run is None else f"Workflow {run.name} {run.id}"
     frame = next((frame for frame in frames if not frame.f_code.co_filename.startswith(LIBRARIES)), frames[0])

@@ -32,6 +32,7 @@ import django
 from django.core.cache import caches
 from django.db import connections
 
+from django_durable import compat
 from django_durable.workflows.steps.process import main
 
 PROGRAM = (
@@ -73,7 +74,7 @@ class ForkServer:
             self._requests.close()
         self._requests, theirs = socket.socketpair()
         atexit.register(self._requests.close)
-        flags = subprocess._args_from_interpreter_flags()  # type: ignore[attr-defined]
+        flags = compat.get_interpreter_flags()
         with theirs:
             self._process = subprocess.Popen(
                 [sys.executable, *flags, "-c", PROGRAM, str(theirs.fileno())],

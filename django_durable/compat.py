@@ -1,0 +1,182 @@
+"""The private and undocumented APIs of Python, asyncio, asgiref, Django and psycopg that the package uses.
+
+`tests/test_compat.py` tests each of them, so it shows what a new release of a dependency has changed. The
+only other uses are hooks that a subclass overrides, and the private classes of optional packages, which
+`payloads/third_party` and `agents/` name.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import subprocess
+import sys
+from collections.abc import Callable, Coroutine, Iterable, Iterator
+from concurrent.futures import Executor
+from contextlib import AbstractContextManager, contextmanager
+from contextvars import Context, Token
+from itertools import islice
+from pathlib import Path
+from types import FrameType
+from typing import Any
+
+from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
+from django.db import connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+from django.utils.autoreload import StatReloader
+
+MAX_DEPTH = 10  # how many frames or nested coroutines are inspected
+
+
+def get_interpreter_flags() -> list[str]:
+    """Return the command-line flags that give a new interpreter the settings of this one."""
+    return subprocess._args_from_interpreter_flags()  # type: ignore[attr-defined,no-any-return]
+
+
+def get_thread_frames() -> dict[int, FrameType]:
+    """Return the innermost frame of each thread, by thread id."""
+    return sys._current_frames()
+
+
+def walk_stack(frame: FrameType | None) -> Iterator[FrameType]:
+    """Yield a frame and its callers."""
+    while frame is not None:
+        yield frame
+        frame = frame.f_back
+
+
+def get_callback_context(frame: FrameType) -> Context | None:
+    """Return the context of an event loop's callback, if this is the frame in which the loop calls it."""
+    handle = frame.f_locals.get("self") if frame.f_code is asyncio.Handle._run.__code__ else None
+    return getattr(handle, "_context", None)
+
+
+def get_coroutine_name(work: Any) -> str:
+    """Return the name of the function that a task runs, skipping coroutines that wrap another.
+
+    Stored step keys contain this name, so it must be the same in every version of Python.
+    """
+    for _ in range(MAX_DEPTH):
+        frame = getattr(work, "cr_frame", None)
+        arguments = [] if frame is None else map(frame.f_locals.get, frame.f_code.co_varnames)
+        inner = next((each for each in arguments if isinstance(each, Coroutine)), None)
+        if inner is None:
+            break
+        work = inner
+    return str(getattr(work, "__qualname__", type(work).__name__)).rpartition("<locals>.")[2]
+
+
+def is_called_by_as_completed() -> bool:
+    """Return whether `asyncio.as_completed()` is starting a task. It starts them in an arbitrary order."""
+    return any(
+        frame.f_globals.get("__name__") == "asyncio.tasks"
+        and frame.f_code.co_qualname.startswith(("as_completed", "_AsCompletedIterator"))
+        for frame in islice(walk_stack(sys._getframe(1)), MAX_DEPTH)
+    )
+
+
+def is_closing_generator(task: asyncio.Task[Any]) -> bool:
+    """Return whether the event loop started this task to close an abandoned async generator."""
+    return type(task.get_coro()).__name__ == "async_generator_athrow"
+
+
+def set_sync_executor(executor: Executor) -> Token[ThreadSensitiveContext]:
+    """Send the thread-sensitive `sync_to_async` calls of this task and its subtasks to `executor`."""
+    context = ThreadSensitiveContext()
+    SyncToAsync.context_to_thread_executor[context] = executor
+    return SyncToAsync.thread_sensitive_context.set(context)
+
+
+def get_parent_executor() -> Executor | None:
+    """Return the executor of the thread that is waiting for this code in `async_to_sync`, if there is one."""
+    return getattr(AsyncToSync.executors, "current", None)
+
+
+@contextmanager
+def replace_parent_executor(executor: Executor) -> Iterator[None]:
+    """Send thread-sensitive calls to `executor` during the block, instead of to the parent thread."""
+    parent, token = get_parent_executor(), set_sync_executor(executor)
+    AsyncToSync.executors.current = None  # sync_to_async would prefer it to the executor of the context.
+    try:
+        yield
+    finally:
+        AsyncToSync.executors.current = parent
+        SyncToAsync.thread_sensitive_context.reset(token)
+
+
+def is_temporary_loop(loop: asyncio.AbstractEventLoop) -> bool:
+    """Return whether `async_to_sync` created this loop for a single call."""
+    return loop in AsyncToSync.loop_thread_executors
+
+
+def create_connection(alias: str) -> BaseDatabaseWrapper:
+    """Return a new connection object that doesn't belong to any thread."""
+    return connections.create_connection(alias)
+
+
+def get_connection_params(connection: BaseDatabaseWrapper) -> dict[str, Any]:
+    return connection.get_connection_params()
+
+
+def wrap_database_errors(connection: BaseDatabaseWrapper) -> AbstractContextManager[None]:
+    """Turn the driver's exceptions into Django's during the block."""
+    return connection.wrap_database_errors
+
+
+def get_atomic_depth(connection: BaseDatabaseWrapper) -> int:
+    return len(connection.atomic_blocks)
+
+
+def has_commit_hook(connection: BaseDatabaseWrapper, kind: type) -> bool:
+    """Return whether the open transaction has an `on_commit()` callback of this type."""
+    return any(isinstance(hook, kind) for _, hook, *_ in connection.run_on_commit)
+
+
+def runs_commit_hooks(connection: Any) -> bool:
+    """Return whether atomic(), rather than the caller or a TestCase, will end the open transaction."""
+    blocks = connection.atomic_blocks
+    return bool(blocks) and connection.commit_on_exit and not blocks[0]._from_testcase
+
+
+def add_execute_wrapper(connection: BaseDatabaseWrapper, wrapper: Callable[..., Any]) -> None:
+    """Wrap all of the connection's queries from now on. This is idempotent."""
+    if wrapper not in connection.execute_wrappers:
+        connection.execute_wrappers.insert(0, wrapper)  # `execute_wrapper()` pops the last one on exit.
+
+
+def clear_query_log(connection: BaseDatabaseWrapper) -> None:
+    connection.queries_log.clear()
+
+
+def ignore_max_age(connection: BaseDatabaseWrapper) -> None:
+    """Keep the open connection beyond its CONN_MAX_AGE."""
+    connection.close_at = None
+
+
+def forget_connection(connection: BaseDatabaseWrapper) -> None:
+    """Close a connection object even inside an atomic block, and give this thread a new one."""
+    connection.in_atomic_block = False
+    del connections[connection.alias]
+    connection.close()
+
+
+def is_busy(raw: Any) -> bool:
+    """Return whether a thread is using this psycopg connection, for example to wait for a result."""
+    return bool(raw.lock.locked())
+
+
+def get_explicit_database(queryset: Any) -> str | None:
+    """Return the alias that was passed to `using()`, if any."""
+    return queryset._db  # type: ignore[no-any-return]
+
+
+def get_stream(output: Any) -> Any:
+    """Return the stream to which the `stdout` or `stderr` of a management command writes."""
+    return output._out
+
+
+def watch_code(directories: Iterable[str]) -> Callable[[], dict[Path, float]]:
+    """Return a function that gets the modification times of loaded modules and of these directories' code."""
+    reloader = StatReloader()
+    for directory in directories:
+        reloader.watch_dir(directory, "**/*.py")
+    return lambda: dict(reloader.snapshot_files())

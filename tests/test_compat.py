@@ -1,0 +1,190 @@
+"""Each private API that the package uses still behaves as the package expects."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import subprocess
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from contextvars import ContextVar
+from functools import partial
+from io import StringIO
+
+import pytest
+from asgiref.sync import async_to_sync, sync_to_async
+from django.core.management.base import BaseCommand
+from django.db import ProgrammingError, connection, connections, transaction
+from django.test.utils import CaptureQueriesContext
+
+from django_durable import compat
+from tests.testapp.models import Ledger
+
+get_thread_name = sync_to_async(lambda: threading.current_thread().name)
+
+
+@pytest.fixture
+def other(db):
+    with closing(compat.create_connection("default")) as other:
+        other.ensure_connection()
+        yield other
+
+
+def test_the_interpreter_flags_include_those_of_the_command_line():
+    code = "import runpy, sys; print(runpy.run_path(sys.argv[1])['get_interpreter_flags']())"
+    output = subprocess.check_output([sys.executable, "-Wignore", "-c", code, compat.__file__], text=True)
+    assert "'-Wignore'" in output
+
+
+def test_the_stack_of_a_thread_leads_to_the_function_that_it_runs():
+    assert inspect.currentframe() in compat.walk_stack(compat.get_thread_frames()[threading.get_ident()])
+
+
+def test_exactly_one_frame_has_the_context_of_the_running_callback():
+    variable = ContextVar("variable")
+
+    async def main():
+        variable.set("mine")
+        contexts = map(compat.get_callback_context, compat.walk_stack(inspect.currentframe()))
+        return [context[variable] for context in contexts if context is not None]
+
+    assert asyncio.run(main()) == ["mine"]
+
+
+def test_a_coroutine_is_named_after_the_one_that_it_wraps():
+    async def work(): ...
+
+    with closing(work()) as inner, closing(asyncio.wait_for(inner, 1)) as outer:
+        assert compat.get_coroutine_name(outer) == compat.get_coroutine_name(inner) == "work"
+
+
+def test_tasks_of_as_completed_and_of_abandoned_generators_are_recognized():
+    seen = []
+
+    def create_task(loop, work, **options):
+        task = asyncio.Task(work, loop=loop, **options)
+        seen.append((compat.is_called_by_as_completed(), compat.is_closing_generator(task)))
+        return task
+
+    async def generate():
+        yield
+
+    async def main():
+        asyncio.get_running_loop().set_task_factory(create_task)
+        await asyncio.gather(asyncio.sleep(0))
+        await next(iter(asyncio.as_completed([asyncio.sleep(0)])))
+        await anext(generate())
+        await asyncio.sleep(0)
+        return seen.copy()
+
+    assert asyncio.run(main()) == [(False, False), (True, False), (False, True)]
+
+
+def test_sync_to_async_uses_the_executor_of_its_task():
+    async def main(executor):
+        assert compat.get_parent_executor() is None
+        assert not compat.is_temporary_loop(asyncio.get_running_loop())
+        compat.set_sync_executor(executor)
+        return await asyncio.create_task(get_thread_name())
+
+    with ThreadPoolExecutor(1, "chosen") as executor:
+        assert asyncio.run(main(executor)) == "chosen_0"
+
+
+def test_the_parent_thread_of_async_to_sync_can_be_replaced_for_a_block():
+    async def main(executor):
+        assert compat.get_parent_executor() is not None
+        assert compat.is_temporary_loop(asyncio.get_running_loop())
+        with compat.replace_parent_executor(executor):
+            inside = await get_thread_name()
+        return inside, await get_thread_name()
+
+    with ThreadPoolExecutor(1, "chosen") as executor:
+        assert async_to_sync(main)(executor) == ("chosen_0", threading.current_thread().name)
+
+
+def test_a_created_connection_is_separate_and_has_the_same_parameters(other):
+    assert other is not connections["default"]
+    assert compat.get_connection_params(other)["dbname"] == connection.settings_dict["NAME"]
+
+
+def test_errors_of_the_driver_are_wrapped(other):
+    with pytest.raises(ProgrammingError), compat.wrap_database_errors(other):
+        other.connection.execute("nonsense")
+
+
+def test_a_connection_is_busy_while_it_executes_a_query(other):
+    seen = []
+    other.connection.add_notice_handler(lambda notice: seen.append(compat.is_busy(other.connection)))
+    other.connection.execute("DO $$ BEGIN RAISE NOTICE 'now'; END $$")
+    assert (seen, compat.is_busy(other.connection)) == ([True], False)
+
+
+def test_a_connection_can_outlive_its_max_age(other):
+    other.close()
+    other.settings_dict = {**other.settings_dict, "CONN_MAX_AGE": 0}
+    other.ensure_connection()
+    compat.ignore_max_age(other)
+    other.close_if_unusable_or_obsolete()
+    assert other.connection is not None
+
+
+def test_an_execute_wrapper_is_added_once_and_outlasts_a_temporary_one(other):
+    seen = []
+
+    def record(execute, sql, *args):
+        seen.append(sql)
+        return execute(sql, *args)
+
+    with other.execute_wrapper(lambda execute, *args: execute(*args)):
+        compat.add_execute_wrapper(other, record)
+        compat.add_execute_wrapper(other, record)
+    with other.cursor() as cursor:
+        cursor.execute("SELECT 1")
+    assert seen == ["SELECT 1"]
+
+
+def test_the_query_log_is_cleared(other):
+    with CaptureQueriesContext(other), other.cursor() as cursor:
+        cursor.execute("SELECT 1")
+    assert other.queries
+    compat.clear_query_log(other)
+    assert not other.queries
+
+
+def test_a_test_case_runs_no_commit_hooks(db):
+    with transaction.atomic():
+        assert not compat.runs_commit_hooks(connection)
+
+
+def test_atomic_blocks_and_their_commit_hooks_are_seen_until_the_connection_is_forgotten(db):
+    def check():
+        own = connections["default"]
+        assert (compat.get_atomic_depth(own), compat.runs_commit_hooks(own)) == (0, False)
+        transaction.atomic().__enter__()
+        assert (compat.get_atomic_depth(own), compat.runs_commit_hooks(own)) == (1, True)
+        transaction.on_commit(partial(print))
+        assert (compat.has_commit_hook(own, partial), compat.has_commit_hook(own, int)) == (True, False)
+        compat.forget_connection(own)
+        assert (own.connection, connections["default"] is own) == (None, False)
+
+    with ThreadPoolExecutor(1) as thread:  # It has a connection outside the test's transaction.
+        thread.submit(check).result()
+
+
+def test_only_using_sets_an_explicit_database():
+    assert compat.get_explicit_database(Ledger.objects.all()) is None
+    assert compat.get_explicit_database(Ledger.objects.using("other")) == "other"
+
+
+def test_the_stream_of_a_command_is_the_one_that_it_was_given():
+    stream = StringIO()
+    assert compat.get_stream(BaseCommand(stdout=stream).stdout) is stream
+
+
+def test_new_python_files_are_watched(tmp_path):
+    snapshot = compat.watch_code([str(tmp_path)])
+    (path := tmp_path.resolve() / "new.py").touch()
+    assert snapshot()[path] == path.stat().st_mtime
