@@ -10,9 +10,15 @@ from datetime import timedelta
 from functools import lru_cache
 from typing import Any, ClassVar, NamedTuple
 
-from django_durable.core.options import NAMES, Options, duration
+from django_durable.core.options import NAMES, Options
 from django_durable.core.retry import RetryPolicy
-from django_durable.core.validators import check_identifier, check_template, filled_keys, is_template
+from django_durable.core.validators import (
+    check_duration,
+    check_identifier,
+    check_template,
+    fill_templates,
+    is_template,
+)
 from django_durable.exceptions.errors import (
     DuplicateDeclaration,
     InvalidIdentifier,
@@ -201,10 +207,7 @@ class StepDeclaration:
 
 
 def _seconds(name: str, given: timedelta | float | None) -> float | None:
-    length = duration(name, given)
-    if length == timedelta(0):
-        raise InvalidOption(f"{name} must be longer than zero")
-    return None if length is None else length.total_seconds()
+    return None if given is None else check_duration(name, given, positive=True).total_seconds()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -242,7 +245,7 @@ class WorkflowDeclaration:
             return options
         own = ((name, getattr(self.options, name)) for name in KEYS)
         ours = {name: key for name, key in own if is_template(key) and getattr(options, name) == key}
-        return options.changed(**filled_keys(ours, self.arguments(args, kwargs))) if ours else options
+        return options.changed(**fill_templates(ours, self.arguments(args, kwargs))) if ours else options
 
     @property
     def parameters(self) -> tuple[str, ...]:

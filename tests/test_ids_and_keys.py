@@ -104,7 +104,7 @@ BLANKS = [
 
 @pytest.mark.parametrize("value", BLANKS, ids=ascii)
 def test_a_name_that_nobody_can_see_is_refused(value):
-    assert refusal(value).startswith("must hold something visible")
+    assert refusal(value).startswith("must contain a visible")
     assert refusal("", optional=True) == "must not be empty"
 
 
@@ -122,9 +122,9 @@ def test_a_name_that_nobody_can_see_is_refused(value):
             ("a\x85b", "control character"),
         ),
         *(
-            ("a\ud800", "half a character at position 1"),
-            ("\udcff", "half a character"),
-            ("\udc00\ud800", "half"),
+            ("a\ud800", "surrogate at position 1"),
+            ("\udcff", "surrogate"),
+            ("\udc00\ud800", "surrogate"),
         ),
     ],
     ids=ascii,
@@ -135,7 +135,7 @@ def test_a_character_that_breaks_columns_or_lines_is_refused_with_its_position(v
 
 @pytest.mark.parametrize("value", [" a", "a ", "a\u3000", "\u00a0a"], ids=ascii)
 def test_outer_white_space_is_refused(value):
-    assert "white space" in refusal(value)
+    assert "whitespace" in refusal(value)
 
 
 @pytest.mark.parametrize("size", [127, 128, 129, 255])
@@ -151,7 +151,7 @@ def test_a_longer_name_is_refused_and_never_cut(size):
 
 def test_the_limit_counts_bytes():
     assert check_identifier("limit key", "😀" * 63) == "😀" * 63
-    assert "takes 256 bytes" in refusal("😀" * 64)
+    assert "256 bytes" in refusal("😀" * 64)
     assert "5 bytes" in refusal("abcde", max_bytes=4)
 
 
@@ -181,15 +181,15 @@ def test_a_priority_in_range_is_kept(value):
     "value", [-101, 101, 40_000, 2**31, 10**5000, -(10**5000)], ids=lambda n: str(n.bit_length())
 )
 def test_a_priority_out_of_range_is_refused(value):
-    with pytest.raises(InvalidIdentifier, match="-100 and 100"):
+    with pytest.raises(InvalidIdentifier, match="-100 to 100"):
         check_priority(value)
 
 
 @pytest.mark.parametrize(
     "value", [True, False, None, 1.0, "1", float("nan"), Quiet()], ids=lambda v: type(v).__name__
 )
-def test_a_priority_that_is_no_whole_number_is_refused(value):
-    with pytest.raises(InvalidIdentifier, match="must be a whole number"):
+def test_a_priority_that_is_not_an_integer_is_refused(value):
+    with pytest.raises(InvalidIdentifier, match="must be an integer"):
         check_priority(value)
 
 

@@ -11,7 +11,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from django_durable.core.options import EARLIEST, LATEST, LONGEST_DURATION, Options, duration
+from django_durable.core.durations import LONGEST_DURATION
+from django_durable.core.options import EARLIEST, LATEST, Options
+from django_durable.core.validators import check_duration
 from django_durable.exceptions import InvalidOption
 
 
@@ -34,7 +36,7 @@ def test_an_option_can_be_taken_back():
 
 @given(st.floats(min_value=0, max_value=LONGEST_DURATION.total_seconds()))
 def test_seconds_and_timedeltas_say_the_same(seconds):
-    assert duration("delay", seconds) == timedelta(seconds=seconds)
+    assert check_duration("delay", seconds) == timedelta(seconds=seconds)
 
 
 @given(st.datetimes(EARLIEST.replace(tzinfo=None), LATEST.replace(tzinfo=None), timezones=st.timezones()))

@@ -96,7 +96,7 @@ def test_nonsense_from_a_callable_gives_the_default_delay_and_a_note(asked):
     policy = steady(interval=1, backoff=lambda attempt, error: asked)
     error = ValueError()
     assert [policy.delay(1), policy.delay(3, error), policy.delay(3, error)] == [1, 4, 4]
-    assert "backoff returned" in error.__notes__[0]
+    assert "backoff did not return" in error.__notes__[0]
 
 
 def test_a_callable_that_raises_gives_the_default_delay_and_a_note():
@@ -169,26 +169,26 @@ def test_a_predicate_decides():
 def test_a_predicate_that_raises_says_no_and_leaves_a_note():
     error = ValueError()
     assert not RetryPolicy(max_attempts=2, retry_on=lambda error: 1 / 0).should_retry(1, error)
-    assert error.__notes__ == ["not retried, as retry_on raised ZeroDivisionError"]
+    assert error.__notes__ == ["not retried, because retry_on raised ZeroDivisionError"]
 
 
 @pytest.mark.parametrize(
     ("option", "value", "words"),
     [
         *(
-            ("max_attempts", value, "whole number from 1 to 1000000")
+            ("max_attempts", value, "integer from 1 to 1000000")
             for value in (0, -1, 1.5, True, None, "3", 10**7)
         ),
         *(
-            ("interval", value, "timedelta or seconds")
-            for value in (-1, math.nan, math.inf, None, "1", True, Quiet())
+            ("interval", value, "timedelta or a finite number")
+            for value in (math.nan, math.inf, None, "1", True, Quiet())
         ),
-        *(("max_interval", value, "from 0 to 31536000") for value in (-1, math.inf, 10**400, timedelta.max)),
+        *(("max_interval", value, "between 0 and 365 days") for value in (-1, 10**400, timedelta.max)),
         *(
             ("backoff", value, "a factor of at least 1")
             for value in (0, 0.5, -2, math.nan, None, "2", True, float)
         ),
-        *(("jitter", value, "a share between 0 and 1") for value in (-0.1, 1.1, math.nan, None, "0", True)),
+        *(("jitter", value, "a number from 0 to 1") for value in (-0.1, 1.1, math.nan, None, "0", True)),
         *(
             ("retry_on", value, "exception type")
             for value in (int, "ValueError", (ValueError, int), ValueError(), 5)

@@ -10,17 +10,33 @@ from datetime import UTC, datetime, timedelta
 from itertools import count
 from typing import Any, Literal
 
-from django_durable.core.durations import LONGEST_DURATION
-from django_durable.core.validators import check_identifier, check_priority
+from django_durable.core.retry import MAX_ATTEMPTS
+from django_durable.core.validators import (
+    check_aware_datetime,
+    check_duration,
+    check_identifier,
+    check_integer,
+    check_optional_duration,
+    check_priority,
+    invalid,
+)
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 
-MOST_LEVELS = 100  # the deepest nesting of attributes
+MAX_DEPTH = 100  # the deepest nesting of attributes
 # The maximum number of values in a run's attributes. A list that appears ten times counts ten times.
-MOST_PARTS = 100_000
+MAX_VALUES = 100_000
 NUL = re.compile(r"(?<!\\)(?:\\\\)*\\u0000")  # a NUL escaped as JSON, unless the backslash is itself escaped
 # A datetime in this range can be read back in any session time zone, and LONGEST_DURATION can be added to it.
 EARLIEST, LATEST = datetime(1, 1, 3, tzinfo=UTC), datetime(9899, 12, 31, tzinfo=UTC)
+IDENTIFIERS = {
+    "id": "workflow id",
+    "queue": "queue name",
+    "partition_key": "partition_key",
+    "limit_key": "limit_key",
+    "deduplication_id": "deduplication_id",
+    "app_version": "app version",
+}
 CHOICES = {"on_conflict": ("return_existing", "reject"), "on_duplicate": ("reject", "return_existing")}
 
 
@@ -49,17 +65,26 @@ class Options:
     inherits_deadline: bool = True
 
     def __post_init__(self) -> None:
-        self._check_texts()
+        for name, kind in IDENTIFIERS.items():
+            check_identifier(kind, getattr(self, name), optional=True)
         if self.priority is not None:
             check_priority(self.priority)
+        if self.max_attempts is not None:
+            check_integer("max_attempts", self.max_attempts, 1, MAX_ATTEMPTS)
         for name in ("delay", "expires_in", "timeout"):
-            object.__setattr__(self, name, duration(name, getattr(self, name)))
-        if self.timeout == timedelta(0):
-            raise InvalidOption("timeout must be longer than zero; None is no timeout")
+            if (value := getattr(self, name)) is not None:
+                object.__setattr__(self, name, check_duration(name, value, positive=name == "timeout"))
         for name in ("run_at", "expires_at", "deadline"):
-            object.__setattr__(self, name, _instant(name, getattr(self, name)))
-        self._check_pairs()
-        self._check_choices()
+            if (value := getattr(self, name)) is not None:
+                if not EARLIEST <= check_aware_datetime(name, value) <= LATEST:
+                    raise invalid(name, f"between the years 1 and {LATEST.year}", value)
+                object.__setattr__(self, name, value.astimezone(UTC))
+        for one, other in (("delay", "run_at"), ("expires_in", "expires_at")):
+            if getattr(self, one) is not None and getattr(self, other) is not None:
+                raise InvalidOption(f"{one} and {other} are mutually exclusive; pass only one")
+        for name, allowed in CHOICES.items():
+            if getattr(self, name) not in allowed:
+                raise invalid(name, f"one of {allowed}", getattr(self, name))
         _check_attributes(self.attributes)
 
     def changed(self, **given: Any) -> Options:
@@ -71,72 +96,16 @@ class Options:
             given["inherits_deadline"] = given["timeout"] is not None
         return replace(self, **given)
 
-    def _check_texts(self) -> None:
-        kinds = {"id": "workflow id", "queue": "queue name", "app_version": "app version"}
-        for name in ("id", "queue", "partition_key", "limit_key", "deduplication_id", "app_version"):
-            check_identifier(kinds.get(name, name), getattr(self, name), optional=True)
-
-    def _check_pairs(self) -> None:
-        for one, other in (("delay", "run_at"), ("expires_in", "expires_at")):
-            if getattr(self, one) is not None and getattr(self, other) is not None:
-                raise InvalidOption(f"{one} and {other} exclude each other; give only one")
-
-    def _check_choices(self) -> None:
-        for name, allowed in CHOICES.items():
-            if getattr(self, name) not in allowed:
-                raise InvalidOption(f"{name} must be one of {allowed}; it is {quoted(getattr(self, name))}")
-        attempts = self.max_attempts
-        if attempts is not None and (type(attempts) is not int or not 1 <= attempts <= 1_000_000):
-            raise InvalidOption(
-                f"max_attempts must be a whole number from 1 to 1000000; it is {quoted(attempts)}"
-            )
-
 
 NAMES = tuple(f.name for f in fields(Options) if f.name != "inherits_deadline")
 
 
-def duration(name: str, value: timedelta | float | None) -> timedelta | None:
-    """Convert the option `name` to a timedelta that can be stored, or raise InvalidOption."""
-    if value is None:
-        return None
-    if isinstance(value, bool) or not isinstance(value, timedelta | int | float):
-        raise InvalidOption(f"{name} must be a timedelta or a number of seconds; it is {quoted(value)}")
-    try:
-        length = value if isinstance(value, timedelta) else timedelta(seconds=value)
-    except (OverflowError, ValueError):
-        raise InvalidOption(f"{name} must be a finite length of time; it is {quoted(value)}") from None
-    if not timedelta(0) <= length <= LONGEST_DURATION:
-        raise InvalidOption(
-            f"{name} must lie between 0 and {LONGEST_DURATION.days} days; it is {quoted(value)}"
-        )
-    return length
-
-
-def given_duration(name: str, value: timedelta | float) -> timedelta:
-    """Convert a required option to a timedelta. Raise InvalidOption if it is invalid or None."""
-    length = duration(name, value)
-    if length is None:
-        raise InvalidOption(f"{name} must be a timedelta or a number of seconds; it is None")
-    return length
-
-
-def _instant(name: str, value: datetime | None) -> datetime | None:
-    if value is None:
-        return None
-    if not isinstance(value, datetime):
-        raise InvalidOption(f"{name} must be a datetime; it is {quoted(value)}")
-    if value.utcoffset() is None:
-        raise InvalidOption(
-            f"{name} must be an aware datetime, so that it names one instant; {quoted(value)} is naive"
-        )
-    if not EARLIEST <= value <= LATEST:
-        raise InvalidOption(f"{name} must lie between the years 1 and {LATEST.year}; it is {quoted(value)}")
-    return value.astimezone(UTC)
+duration, given_duration = check_optional_duration, check_duration
 
 
 def _check_attributes(attributes: object) -> None:
     if not isinstance(attributes, Mapping):
-        raise InvalidOption(f"attributes must be a dict; they are {quoted(attributes)}")
+        raise invalid("attributes", "a dict", attributes)
     _check_attribute(attributes, count())
     try:
         text = json.dumps(dict(attributes), allow_nan=False, ensure_ascii=False)
@@ -144,20 +113,20 @@ def _check_attributes(attributes: object) -> None:
     except (TypeError, ValueError, RecursionError) as error:
         raise InvalidOption(f"attributes must be plain JSON values: {error}") from None
     if NUL.search(text):
-        raise InvalidOption("attributes hold a NUL character, which PostgreSQL cannot store in JSON")
+        raise InvalidOption("attributes contain a NUL character, which PostgreSQL cannot store in JSON")
 
 
-def _check_attribute(value: object, parts: Iterator[int], levels: int = MOST_LEVELS) -> None:
-    if next(parts) > MOST_PARTS:
+def _check_attribute(value: object, counter: Iterator[int], levels: int = MAX_DEPTH) -> None:
+    if next(counter) > MAX_VALUES:
         raise InvalidOption(
-            f"attributes must not hold more than {MOST_PARTS} values; pass large data as arguments"
+            f"attributes must not contain more than {MAX_VALUES} values; pass large data as arguments"
         )
     if isinstance(value, Mapping):
         if not all(isinstance(key, str) for key in value):
-            raise InvalidOption(f"attributes must have text keys only; one holds {quoted(list(value))}")
+            raise InvalidOption(f"attributes must have only strings as keys, got {quoted(list(value))}")
         value = list(value.values())
     if isinstance(value, list | tuple):
         if levels == 0:
-            raise InvalidOption(f"attributes must not be nested deeper than {MOST_LEVELS} levels")
+            raise InvalidOption(f"attributes must not be nested deeper than {MAX_DEPTH} levels")
         for part in value:
-            _check_attribute(part, parts, levels - 1)
+            _check_attribute(part, counter, levels - 1)

@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import timedelta
 from random import random as chance
-from typing import Any, NamedTuple, TypeGuard
+from typing import Any, NamedTuple
 
+from django_durable.core.validators import check_duration, check_integer, check_number, invalid, is_number
 from django_durable.exceptions import InvalidOption
 
-BackOff = Callable[[int, BaseException | None], Any]
+BackoffFunction = Callable[[int, BaseException | None], Any]
 Predicate = Callable[[BaseException], object]
 RetryOn = type[BaseException] | tuple[type[BaseException], ...] | Predicate
 
-MOST_ATTEMPTS = 1_000_000
+MAX_ATTEMPTS = 1_000_000
 # This is small enough that adding it to any of a run's timestamps gives a value that can be stored.
 LONGEST_INTERVAL = 365 * 24 * 3600.0
 FACTOR = 2.0
@@ -54,24 +54,26 @@ class RetryPolicy:
 
     max_attempts: int = 1
     interval: float = 1.0
-    backoff: float | BackOff = FACTOR
+    backoff: float | BackoffFunction = FACTOR
     max_interval: float = 3600.0
     jitter: float = 0.1
     retry_on: RetryOn | None = None
 
     def __post_init__(self) -> None:
-        _check_attempts(self.max_attempts)
+        check_integer("max_attempts", self.max_attempts, 1, MAX_ATTEMPTS)
         for name in ("interval", "max_interval"):
-            object.__setattr__(self, name, _checked_interval(name, getattr(self, name)))
+            duration = check_duration(name, getattr(self, name), maximum=timedelta(seconds=LONGEST_INTERVAL))
+            object.__setattr__(self, name, duration.total_seconds())
         if self.interval > self.max_interval:
             raise InvalidOption(
                 f"interval ({self.interval:g} s) is longer than max_interval ({self.max_interval:g} s); "
                 "raise max_interval too"
             )
-        _check_backoff(self.backoff)
-        if not _is_number(self.jitter) or not 0 <= self.jitter <= 1:
-            raise InvalidOption(f"jitter must be a share between 0 and 1; it is {_shown(self.jitter)}")
-        object.__setattr__(self, "retry_on", _checked_types(self.retry_on))
+        if not (_is_function(self.backoff) or (is_number(self.backoff) and self.backoff >= 1)):
+            expected = "a factor of at least 1, or a callable (attempt, error) -> seconds"
+            raise invalid("backoff", expected, self.backoff)
+        check_number("jitter", self.jitter, 0, 1)
+        object.__setattr__(self, "retry_on", _check_retry_on(self.retry_on))
 
     def should_retry(self, attempt: int, error: BaseException) -> bool:
         """Return whether to retry after `attempt` failed with `error`."""
@@ -88,8 +90,8 @@ class RetryPolicy:
             return isinstance(error, self.retry_on)
         try:
             return bool(self.retry_on(error))
-        except Exception as fault:
-            _note(error, f"not retried, as retry_on raised {type(fault).__name__}")
+        except Exception as failure:
+            _add_note(error, f"not retried, because retry_on raised {type(failure).__name__}")
             return False
 
     def delay(
@@ -97,91 +99,52 @@ class RetryPolicy:
     ) -> float:
         """Return the seconds to wait after `attempt` failed, from 0 to `max_interval`. Never raise."""
         if not callable(self.backoff):
-            return self._grown(attempt, self.backoff) * (1 - self.jitter * random())
+            return self._exponential_delay(attempt, self.backoff) * (1 - self.jitter * random())
         custom = self._custom_delay(attempt, error)
-        return self._grown(attempt, FACTOR) * (1 - self.jitter * random()) if custom is None else custom
+        return (
+            self._exponential_delay(attempt, FACTOR) * (1 - self.jitter * random())
+            if custom is None
+            else custom
+        )
 
     def _custom_delay(self, attempt: int, error: BaseException | None) -> float | None:
         try:
-            seconds = _seconds(self.backoff(attempt, error))  # type: ignore[operator]
-        except Exception as fault:
-            _note(error, f"retried after the default delay, as backoff raised {type(fault).__name__}")
+            seconds = self.backoff(attempt, error)  # type: ignore[operator]
+        except Exception as failure:
+            _add_note(
+                error, f"retried after the default delay, because backoff raised {type(failure).__name__}"
+            )
             return None
-        if seconds is None:
-            _note(error, "retried after the default delay, as backoff returned no length of time")
+        if isinstance(seconds, timedelta):
+            seconds = seconds.total_seconds()
+        if not is_number(seconds) or seconds < 0:
+            _add_note(error, "retried after the default delay, because backoff did not return a duration")
             return None
         # Apply min() first, because an int may be too large to convert to a float.
         return float(min(seconds, self.max_interval))
 
-    def _grown(self, attempt: int, factor: float) -> float:
+    def _exponential_delay(self, attempt: int, factor: float) -> float:
         try:
             return min(self.interval * float(factor) ** max(attempt - 1, 0), self.max_interval)
         except OverflowError:
             return self.max_interval if self.interval else 0.0
 
 
-def _seconds(value: object) -> float | None:
-    """Convert a duration to seconds. Return None unless it is finite and not negative."""
-    if isinstance(value, timedelta):
-        value = value.total_seconds()
-    return value if _is_number(value) and value >= 0 else None
+def _is_function(value: object) -> bool:
+    return callable(value) and not isinstance(value, type)
 
 
-def _check_attempts(value: object) -> None:
-    if type(value) is not int or not 1 <= value <= MOST_ATTEMPTS:
-        raise InvalidOption(
-            f"max_attempts must be a whole number from 1 to {MOST_ATTEMPTS}, the first attempt included; "
-            f"it is {_shown(value)}"
-        )
-
-
-def _checked_interval(name: str, value: object) -> float:
-    seconds = _seconds(value)
-    if seconds is None or seconds > LONGEST_INTERVAL:
-        raise InvalidOption(
-            f"{name} must be a timedelta or seconds, from 0 to {LONGEST_INTERVAL:.0f}; it is {_shown(value)}"
-        )
-    return float(seconds)
-
-
-def _check_backoff(value: object) -> None:
-    if callable(value) and not isinstance(value, type):
-        return
-    if not _is_number(value) or value < 1:
-        raise InvalidOption(
-            "backoff must be a factor of at least 1 (1 keeps the interval as it is) or a callable "
-            f"(attempt, error) -> seconds; it is {_shown(value)}"
-        )
-
-
-def _checked_types(value: Any) -> Any:
+def _check_retry_on(value: Any) -> Any:
     types = value if isinstance(value, tuple | list | set | frozenset) else (value,)
     if all(isinstance(kind, type) and issubclass(kind, BaseException) for kind in types):
         return tuple(types)
-    if value is None or (callable(value) and not isinstance(value, type)):
+    if value is None or _is_function(value):
         return value
-    raise InvalidOption(
-        "retry_on must be an exception type, a tuple of them, or a predicate of the error; "
-        f"it is {_shown(value)}"
-    )
+    raise invalid("retry_on", "an exception type, a tuple of them, or a predicate of the error", value)
 
 
-def _is_number(value: object) -> TypeGuard[float]:
-    if isinstance(value, bool) or not isinstance(value, int | float):
-        return False
-    return isinstance(value, int) or math.isfinite(value)
-
-
-def _note(error: BaseException | None, text: str) -> None:
+def _add_note(error: BaseException | None, text: str) -> None:
     """Add a note to the error only once, because several attempts may raise the same object."""
     notes = [] if error is None else vars(error).get("__notes__", [])
     if error is not None and isinstance(notes, list) and text not in notes:
         error.add_note(text)
-
-
-def _shown(value: object) -> str:
-    """Return the repr of a simple value, or else the type name, because a custom repr may raise."""
-    plain = type(value) in (float, bool, timedelta, type(None)) or (
-        type(value) is int and abs(value) < 10**20
-    )
-    return repr(value) if plain else f"of type {type(value).__name__}"

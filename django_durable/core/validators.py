@@ -1,18 +1,24 @@
-"""Validates ids, keys, names and priorities, and fills in key templates.
+"""Validates the values that users pass: integers, durations, datetimes, identifiers and key templates.
 
-Nothing is normalised, so names that differ only in case or in Unicode form are distinct.
+Each function takes the name of the value for its error message. Identifiers are not normalised, so names that
+differ only in case or in Unicode form are distinct.
 """
 
 from __future__ import annotations
 
+import math
 import unicodedata
 from collections.abc import Collection, Mapping
+from datetime import datetime, timedelta
 from enum import Enum
 from string import Formatter
-from typing import Any, Literal, overload
+from typing import Any, Literal, TypeGuard, overload
 
+from django_durable.core.durations import LONGEST_DURATION
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
+from django_durable.exceptions.messages import quoted
 
+LARGEST_INTEGER = 2**31 - 1  # the largest value of an integer column
 # A B-tree entry is limited to 2,704 bytes. An index on three columns of this size stays well below that.
 MAX_BYTES = 255
 PRIORITIES = range(-100, 101)
@@ -22,7 +28,78 @@ INVISIBLE = {"Cc", "Cf", "Zs", "Zl", "Zp"}
 BLANK = frozenset("\u115f\u1160\u2800\u3164\uffa0\u17b4\u17b5\u034f\u180b\u180c\u180d\u180f").union(
     map(chr, (*range(0xFE00, 0xFE10), *range(0xE0100, 0xE01F0)))
 )
-BREAKING = {"Cc": "a control character", "Zl": "a line separator", "Zp": "a paragraph separator"}
+FORBIDDEN = {
+    "Cc": "a control character",
+    "Cs": "an unpaired surrogate",
+    "Zl": "a line separator",
+    "Zp": "a paragraph separator",
+}
+
+
+def invalid(name: str, expected: str, value: object) -> InvalidOption:
+    """Build the error for a value that is not what was expected."""
+    return InvalidOption(f"{name} must be {expected}, got {quoted(value)}")
+
+
+def is_number(value: object) -> TypeGuard[float]:
+    """Return whether the value is an int or a finite float. A bool is not a number."""
+    return (
+        math.isfinite(value)
+        if isinstance(value, float)
+        else isinstance(value, int) and type(value) is not bool
+    )
+
+
+def check_integer(name: str, value: object, minimum: int = 1, maximum: int = LARGEST_INTEGER) -> int:
+    if type(value) is not int or not minimum <= value <= maximum:
+        raise invalid(name, f"an integer from {minimum} to {maximum}", value)
+    return value
+
+
+def check_number(name: str, value: object, minimum: float, maximum: float) -> float:
+    if not is_number(value) or not minimum <= value <= maximum:
+        raise invalid(name, f"a number from {minimum:g} to {maximum:g}", value)
+    return value
+
+
+def check_boolean(name: str, value: object) -> bool:
+    if not isinstance(value, bool):
+        raise invalid(name, "True or False", value)
+    return value
+
+
+def check_duration(
+    name: str, value: object, *, positive: bool = False, maximum: timedelta = LONGEST_DURATION
+) -> timedelta:
+    """Convert a timedelta or a number of seconds to a timedelta."""
+    seconds = value.total_seconds() if isinstance(value, timedelta) else value
+    if not is_number(seconds):
+        raise invalid(name, "a timedelta or a finite number of seconds", value)
+    if 0 <= seconds <= maximum.total_seconds():
+        duration = value if isinstance(value, timedelta) else timedelta(seconds=seconds)
+        if positive and not duration:
+            raise InvalidOption(f"{name} must be longer than zero")
+        if duration <= maximum:
+            return duration
+    raise invalid(name, f"between 0 and {maximum.days} days", value)
+
+
+def check_optional_duration(name: str, value: object, *, positive: bool = False) -> timedelta | None:
+    return None if value is None else check_duration(name, value, positive=positive)
+
+
+def check_aware_datetime(name: str, value: object) -> datetime:
+    if not isinstance(value, datetime) or value.utcoffset() is None:
+        raise invalid(name, "an aware datetime", value)
+    return value
+
+
+def check_priority(value: object) -> int:
+    """Return the priority if it is valid, or raise InvalidIdentifier. Higher priorities start first."""
+    if type(value) is not int or value not in PRIORITIES:
+        expected = f"an integer from {PRIORITIES[0]} to {PRIORITIES[-1]}"
+        raise InvalidIdentifier("priority", f"must be {expected}, got {quoted(value)}")
+    return value
 
 
 @overload
@@ -38,73 +115,38 @@ def check_identifier(
     if value is None and optional:
         return None
     if type(value) is not str:
-        raise InvalidIdentifier(kind, _not_a_text(value))
-    for fault in (_emptiness, _breaking_character, _outer_space):
-        if reason := fault(value):
-            raise InvalidIdentifier(kind, reason)
-    size = len(value.encode("utf-8"))
-    if size > max_bytes:
+        raise InvalidIdentifier(kind, _explain_wrong_type(value))
+    if problem := _find_bad_character(value):
         raise InvalidIdentifier(
-            kind, f"takes {size} bytes in UTF-8, and {max_bytes} is the limit; shorten it or use a hash of it"
+            kind, f"{problem}: {value[:40]!a}{'…' * (len(value) > 40)}" if value else problem
+        )
+    if (size := len(value.encode())) > max_bytes:
+        raise InvalidIdentifier(
+            kind, f"is {size} bytes long in UTF-8, but the limit is {max_bytes}. Shorten it, or use its hash"
         )
     return value
 
 
-def check_priority(value: object) -> int:
-    """Return the priority if it is an int from -100 to 100, or raise InvalidIdentifier.
-
-    Runs with a higher priority start first.
-    """
-    if type(value) is not int:
-        raise InvalidIdentifier("priority", f"must be a whole number; it is of type {type(value).__name__}")
-    if value not in PRIORITIES:
-        shown = value if abs(value) < 10**20 else "far outside"
-        raise InvalidIdentifier(
-            "priority", f"must lie between {PRIORITIES[0]} and {PRIORITIES[-1]}; it is {shown}"
-        )
-    return value
-
-
-def _not_a_text(value: object) -> str:
-    if isinstance(value, str):
-        what = ".value" if isinstance(value, Enum) else "str(value)"
-        return f"must be a plain text; it is of type {type(value).__name__}, pass {what}"
+def _explain_wrong_type(value: object) -> str:
     if value is None:
-        return "must be a text; it is None"
-    return f"must be a text; it is of type {type(value).__name__}, pass str(value) if that is the name meant"
+        return "must be a string, got None"
+    remedy = ".value" if isinstance(value, Enum) else "str(value)"
+    expected = "a plain string" if isinstance(value, str) else "a string"
+    return f"must be {expected}, got a value of type {type(value).__name__}; pass {remedy}"
 
 
-def _emptiness(value: str) -> str:
+def _find_bad_character(value: str) -> str | None:
     if not value:
         return "must not be empty"
     if all(unicodedata.category(character) in INVISIBLE or character in BLANK for character in value):
-        return f"must hold something visible; it is {_shown(value)}"
-    return ""
-
-
-def _breaking_character(value: str) -> str:
-    if value.isprintable():
-        return ""
-    for index, character in enumerate(value):
-        category = unicodedata.category(character)
-        if category == "Cs":
-            return f"holds half a character at position {index}, which UTF-8 cannot hold: {_shown(value)}"
-        if category in BREAKING:
-            return f"holds {BREAKING[category]} at position {index}: {_shown(value)}; leave it out"
-    return ""
-
-
-def _outer_space(value: str) -> str:
+        return "must contain a visible character"
+    if not value.isprintable():
+        for index, character in enumerate(value):
+            if name := FORBIDDEN.get(unicodedata.category(character)):
+                return f"contains {name} at position {index}"
     if value[0].isspace() or value[-1].isspace():
-        return (
-            f"must not begin or end with white space, which forms and shells cut off; it is {_shown(value)}"
-        )
-    return ""
-
-
-def _shown(value: str) -> str:
-    text = ascii(value[:40])
-    return text if len(value) <= 40 else f"{text}…"
+        return "must not begin or end with whitespace, which forms and shells remove"
+    return None
 
 
 def is_template(key: str | None) -> bool:
@@ -116,8 +158,8 @@ def check_template(option: str, key: str, parameters: Collection[str], owner: st
     """Raise InvalidOption if the template is malformed or names a parameter that `owner` lacks."""
     try:
         fields = [field for _, field, _, _ in Formatter().parse(key) if field is not None]
-    except ValueError as fault:
-        raise InvalidOption(f"{option} {key!r} of {owner} is not a valid template: {fault}") from None
+    except ValueError as error:
+        raise InvalidOption(f"{option} {key!r} of {owner} is not a valid template: {error}") from None
     for field in fields:
         argument = field.partition(".")[0].partition("[")[0]
         if argument not in parameters:
@@ -127,6 +169,6 @@ def check_template(option: str, key: str, parameters: Collection[str], owner: st
             )
 
 
-def filled_keys(templates: Mapping[str, str], arguments: Mapping[str, Any]) -> dict[str, str]:
+def fill_templates(templates: Mapping[str, str], arguments: Mapping[str, Any]) -> dict[str, str]:
     """Fill the template of each option from the arguments of a call."""
     return {option: template.format_map(arguments) for option, template in templates.items()}

@@ -19,7 +19,7 @@ class ClockReading(NamedTuple):
     taken_at: float  # on the monotonic clock
 
     @property
-    def is_old(self) -> bool:
+    def is_stale(self) -> bool:
         return time.monotonic() - self.taken_at > CACHE_SECONDS
 
 
@@ -31,10 +31,10 @@ _lock = threading.Lock()  # Runs that go to sleep at the same time share one que
 def now(using: str) -> float:
     """Estimate the database's Unix time. The estimate errs on the late side, so no sleep is too short."""
     reading = _readings.get(using, NEVER)
-    if reading.is_old:
+    if reading.is_stale:
         with _lock:
             reading = _readings.get(using, NEVER)
-            if reading.is_old:
+            if reading.is_stale:
                 reading = _readings[using] = retry_on_outage(lambda: _take_reading(using), using)
     return reading.ahead + time.monotonic()
 

@@ -18,11 +18,11 @@ class ErrorKind(Enum):
 
     CONNECTION_LOST = "the server ended or refused the connection"
     SERVER_FULL = "the server lacks disk, memory or connections at the moment"
-    READ_ONLY = "nothing can be written: an outage if the whole server says so"
-    CONFLICT = "another transaction was in the way: the whole transaction has to be tried again"
-    TIME_LIMIT = "a lock or a statement took longer than it was allowed to"
+    READ_ONLY = "writes are rejected, which is an outage if it applies to the whole server"
+    CONFLICT = "a conflict with another transaction; the whole transaction must be retried"
+    TIME_LIMIT = "a lock or a statement timed out"
     BAD_VALUE = "the values cannot be stored: the same values fail again"
-    BAD_STATEMENT = "the statement does not fit the tables, the rights or the session"
+    BAD_STATEMENT = "the statement does not match the schema, the privileges or the session"
 
 
 OLD_TABLES = ("42P01", "42703")  # a table or a column is missing
@@ -64,7 +64,7 @@ KINDS = {
     "40": ErrorKind.CONFLICT,
     "40002": ErrorKind.BAD_VALUE,  # a constraint, checked at the commit
     "40003": ErrorKind.CONNECTION_LOST,  # statement completion unknown
-    "42": ErrorKind.BAD_STATEMENT,  # syntax, missing tables and columns, missing rights
+    "42": ErrorKind.BAD_STATEMENT,  # syntax, missing tables and columns, missing privileges
     "44": ErrorKind.BAD_VALUE,  # WITH CHECK OPTION
     "53": ErrorKind.SERVER_FULL,
     "53300": ErrorKind.CONNECTION_LOST,  # too many connections
@@ -140,9 +140,11 @@ def mark_own_errors() -> Iterator[None]:
     try:
         yield
     except Error as error:
-        error.__dict__["is_of_durable"] = True
+        error.__dict__["is_from_durable"] = True
         if get_sqlstate(error) in OLD_TABLES:
-            error.add_note("The tables of django_durable are missing or old: run `manage.py migrate`.")
+            error.add_note(
+                "The tables of django_durable are missing or out of date. Run `manage.py migrate`."
+            )
         raise
 
 
@@ -151,4 +153,4 @@ def is_own_timeout(error: BaseException) -> bool:
 
     A timeout in a user's statement is an ordinary error.
     """
-    return "is_of_durable" in error.__dict__ and classify_error(error) is ErrorKind.TIME_LIMIT
+    return "is_from_durable" in error.__dict__ and classify_error(error) is ErrorKind.TIME_LIMIT

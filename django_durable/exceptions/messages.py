@@ -81,7 +81,7 @@ def quoted(value: object, limit: int = 80) -> str:
     try:
         text = repr(value)
     except Exception:
-        return f"of type {type(value).__name__}"
+        return f"a value of type {type(value).__name__}"
     return text if len(text) <= limit else f"{text[:limit]}…"
 
 

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Mapping
 from datetime import timedelta
-from typing import Any, Self, TypeVar
+from typing import Any, Self, TypeVar, cast
 
 from django.core.exceptions import ValidationError
 from django.core.validators import MaxValueValidator, MinValueValidator
@@ -14,13 +13,11 @@ from django.db.models import Q
 from django.db.models.functions import Coalesce
 
 from django_durable.core.durations import LONGEST_DURATION
-from django_durable.core.options import duration
+from django_durable.core.validators import check_boolean, check_duration, check_integer, check_number
 from django_durable.database import routing
 from django_durable.database.notifications import notify_workers
 from django_durable.exceptions import InvalidLimit, InvalidOption
-from django_durable.exceptions.messages import quoted, suggestion
-
-LARGEST_INTEGER = 2**31 - 1  # the largest value of an integer column
+from django_durable.exceptions.messages import suggestion
 
 
 class Settable(models.Model):
@@ -71,7 +68,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
             notify_workers(self.db)
         return deleted
 
-    delete.queryset_only = True  # type: ignore[attr-defined] # as Django's own: no manager deletes all
+    delete.queryset_only = True  # type: ignore[attr-defined] # As in Django, the manager has no delete().
     delete.alters_data = True  # type: ignore[attr-defined]
 
     @property
@@ -79,40 +76,45 @@ class SettableQuerySet(PinnedQuerySet[M]):
         """This queryset on the package's current database, unless `using()` chose another."""
         return self if self._db else self.using(routing.current())  # type: ignore[attr-defined]
 
-    def keep(self, key: str, given: Mapping[str, Any]) -> M:
+    def upsert(self, key: str, given: Mapping[str, Any]) -> M:
         """Create or update the row with this key, writing only the given columns."""
         rows = self.here
         what = f"{self.model._meta.verbose_name} {key!r}"
-        values = {name: self._value(what, name, value) for name, value in given.items()}
+        values = {name: self._convert(what, name, value) for name, value in given.items()}
         try:
             with transaction.atomic(using=rows.db):
-                return rows._keep(what, key, values)
+                return rows._upsert(what, key, values)
         except IntegrityError:
             if not rows.filter(pk=key).exists():
                 raise
-            return rows._keep(what, key, values)  # Another transaction has created the row in the meantime.
+            return rows._upsert(what, key, values)  # Another transaction has created the row in the meantime.
 
-    def _keep(self, what: str, key: str, values: Mapping[str, Any]) -> M:
+    def _upsert(self, what: str, key: str, values: Mapping[str, Any]) -> M:
         with transaction.atomic(using=self.db):
             row = self.select_for_update(no_key=True).filter(pk=key).first() or self.model(pk=key)
             for name, value in values.items():
                 setattr(row, name, value)
-            _check(what, row)
+            _validate(what, row)
             if row._state.adding:
                 row.save(using=self.db, force_insert=True)
             else:
-                row.save(using=self.db, update_fields=[*values, *_stamps(self.model)])
+                stamps = [each.name for each in row._meta.concrete_fields if getattr(each, "auto_now", False)]
+                row.save(using=self.db, update_fields=[*values, *stamps])
         return row
 
-    def _value(self, what: str, name: str, value: Any) -> Any:
-        fields = {field.name: field for field in _settable(self.model)}
+    def _convert(self, what: str, name: str, value: Any) -> Any:
+        fields = {
+            each.name: each
+            for each in self.model._meta.concrete_fields
+            if each.editable and not each.primary_key
+        }
         if name not in fields:
             hint = suggestion(name, fields, "names")
-            raise InvalidLimit(what, f"nothing is called {name!r} here{hint}")
+            raise InvalidLimit(what, f"unknown option {name!r}{hint}")
         try:
             return to_field_type(name, fields[name], value)
-        except InvalidOption as fault:
-            raise InvalidLimit(what, str(fault)) from None
+        except InvalidOption as error:
+            raise InvalidLimit(what, str(error)) from None
 
 
 def at_least_one(table: str, *columns: str) -> list[models.CheckConstraint]:
@@ -139,48 +141,23 @@ def complete_rate(table: str, limit: str, period: str) -> models.CheckConstraint
     )
 
 
-def _settable(model: type[models.Model]) -> list[models.Field[Any, Any]]:
-    return [field for field in model._meta.concrete_fields if field.editable and not field.primary_key]
-
-
-def _stamps(model: type[models.Model]) -> list[str]:
-    return [field.name for field in model._meta.concrete_fields if getattr(field, "auto_now", False)]
-
-
 def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
     """Convert the option `name` to the field's type. Raise InvalidOption if it is invalid."""
     if value is None and field.null:
         return None
     if isinstance(field, models.DurationField):
-        return duration(name, value)
+        return check_duration(name, value)
     if isinstance(field, models.BooleanField):
-        fits, words = type(value) is bool, "True or False"
-    elif isinstance(field, models.FloatField):
-        least, most = _bounds(field)
-        fits = type(value) in (int, float) and least <= value <= most
-        words = f"a number of seconds from {least:g} to {most:g}"
-    else:
-        fits = type(value) is int and 1 <= value <= LARGEST_INTEGER
-        words = f"a whole number from 1 to {LARGEST_INTEGER}"
-    if not fits:
-        raise InvalidOption(f"{name} must be {words}; it is {quoted(value)}")
-    return value
+        return check_boolean(name, value)
+    if isinstance(field, models.FloatField):
+        bounds = {type(each): cast(Any, each).limit_value for each in field.validators}
+        return check_number(name, value, bounds[MinValueValidator], bounds[MaxValueValidator])
+    return check_integer(name, value)
 
 
-def _bounds(field: models.Field[Any, Any]) -> tuple[float, float]:
-    """Return the minimum and maximum that the field's validators allow."""
-    least, most = -sys.float_info.max, sys.float_info.max
-    for validator in field.validators:
-        if isinstance(validator, MinValueValidator):
-            least = validator.limit_value
-        elif isinstance(validator, MaxValueValidator):
-            most = validator.limit_value
-    return least, most
-
-
-def _check(what: str, row: models.Model) -> None:
-    if fault := getattr(row, "why_not_settable", None):
-        raise InvalidLimit(what, fault)
+def _validate(what: str, row: models.Model) -> None:
+    if reason := getattr(row, "read_only_reason", None):
+        raise InvalidLimit(what, reason)
     try:
         row.full_clean(validate_unique=False, validate_constraints=False)
     except ValidationError as error:

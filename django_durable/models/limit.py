@@ -63,10 +63,10 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         """
         check_identifier("limit key", key)
         if "per" in limits and "window" in limits:
-            raise InvalidLimit(f"limit {key!r}", "per and window exclude each other; give only one")
+            raise InvalidLimit(f"limit {key!r}", "per and window are mutually exclusive; pass only one")
         if "per" in limits:
             limits["window"] = limits.pop("per")
-        return self.keep(key, limits)
+        return self.upsert(key, limits)
 
     async def aset(self, key: str, /, **limits: Any) -> Limit:
         """The async version of `set()`."""
@@ -99,7 +99,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         """
         limits = Limit.objects.using(self.here.db).with_usage()
         if keys is not None:
-            limits = limits.filter(pk__in=_several(keys))
+            limits = limits.filter(pk__in=_check_keys(keys))
         queued = WorkflowStatus.objects.using(limits.db).filter(line__isnull=False, limit_key__isnull=False)
         waiting = dict(queued.order_by().values_list("limit_key").annotate(Count("pk")))
         return [LimitInUse(**row, waiting=waiting.get(row["key"], 0)) for row in limits.values()]
@@ -112,9 +112,11 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
 refuse_in_templates(LimitQuerySet, "set", "clear")
 
 
-def _several(keys: Iterable[str]) -> list[str]:
+def _check_keys(keys: Iterable[str]) -> list[str]:
     if isinstance(keys, str):
-        raise InvalidIdentifier("limit keys", f"must be several texts; for the one key pass [{quoted(keys)}]")
+        raise InvalidIdentifier(
+            "limit keys", f"must be a list of strings; for one key, pass [{quoted(keys)}]"
+        )
     return [check_identifier("limit key", key) for key in keys]
 
 
@@ -168,10 +170,10 @@ class Limit(Settable):
 
     def clean(self) -> None:
         if all(number is None for number in self.as_limits):
-            raise ValidationError({"max_running": "Give max running, or max starts with a window, or both."})
+            raise ValidationError({"max_running": "Set max running, max starts with a window, or both."})
         if (self.max_starts is None) != (self.window is None):
             missing = "window" if self.window is None else "max_starts"
-            message = "A rate needs both: max starts, and the window in which they are counted."
+            message = "A rate needs both max starts and a window."
             raise ValidationError({missing: message})
         if self.window is not None and (fault := fault_of_period(self.window)):
             raise ValidationError({"window": f"The window {fault}."})

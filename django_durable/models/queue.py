@@ -55,7 +55,7 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
         Periods are timedeltas or numbers of seconds. The change applies from the first claim after it
         commits. Raise InvalidLimit if a value is invalid, or if the queue is declared in DURABLE['QUEUES'].
         """
-        return self.for_queue(name).keep(name, limits)
+        return self.for_queue(name).upsert(name, limits)
 
     async def aset(self, name: str, /, **limits: Any) -> Queue:
         """The async version of `set()`."""
@@ -66,7 +66,7 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
         row = self.for_queue(name).filter(pk=name).first()
         had_limits = row is not None and row.limits_anything
         if had_limits:
-            self.for_queue(name).keep(name, dict.fromkeys(LIMITS))
+            self.for_queue(name).upsert(name, dict.fromkeys(LIMITS))
         return had_limits
 
     async def aclear(self, name: str) -> bool:
@@ -158,10 +158,12 @@ class Queue(Settable):
         return any(getattr(self, limit) is not None for limit in LIMITS)
 
     @property
-    def why_not_settable(self) -> str | None:
+    def read_only_reason(self) -> str | None:
         if not self.code_owned:
             return None
-        return "it is declared in DURABLE['QUEUES'], where its limits are set, and again after each migrate"
+        return (
+            "it is declared in DURABLE['QUEUES']. Change its limits there, because each migrate resets them"
+        )
 
     def clean(self) -> None:
         if faults := faults_of_queue(self.as_limits):

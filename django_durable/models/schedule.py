@@ -11,11 +11,10 @@ from django.db.models.functions import Now
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.core.cron import Times, time_zone, times_of
-from django_durable.core.options import EARLIEST, LATEST, Options, duration
-from django_durable.core.validators import check_identifier
+from django_durable.core.options import EARLIEST, LATEST, Options
+from django_durable.core.validators import check_identifier, check_optional_duration, invalid
 from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
-from django_durable.exceptions.messages import quoted
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
 
@@ -117,14 +116,14 @@ class Schedule(Settable):
 
     def clean(self) -> None:
         self.cron, self.queue = self.cron or None, self.queue or None  # Forms submit empty strings.
-        faults = {}
+        errors = {}
         for field, check in CHECKS.items():
             try:
                 check(self)
-            except (InvalidIdentifier, InvalidOption) as fault:
-                faults[field] = str(fault)
-        if faults:
-            raise ValidationError(faults)
+            except (InvalidIdentifier, InvalidOption) as error:
+                errors[field] = str(error)
+        if errors:
+            raise ValidationError(errors)
 
 
 def _check_times(row: Schedule) -> None:
@@ -141,7 +140,7 @@ CHECKS: dict[str, Callable[[Schedule], object]] = {
     "queue": lambda row: check_identifier("queue name", row.queue, optional=True),
     "cron": _check_times,
     "zone": lambda row: time_zone(row.zone),
-    "jitter": lambda row: duration("jitter", row.jitter),
+    "jitter": lambda row: check_optional_duration("jitter", row.jitter),
     "options": lambda row: run_options(row.options),
 }
 
@@ -149,7 +148,9 @@ CHECKS: dict[str, Callable[[Schedule], object]] = {
 def run_options(given: object) -> Options:
     """Return the options for each run of a schedule. Raise InvalidOption if they are invalid."""
     if not isinstance(given, Mapping):
-        raise InvalidOption(f"options must be a dict; they are {quoted(given)}")
-    if refused := sorted(given.keys() - OPTIONS):
-        raise InvalidOption(f"a schedule has no option {', '.join(refused)}; it takes {', '.join(OPTIONS)}")
+        raise invalid("options", "a dict", given)
+    if unknown := sorted(given.keys() - OPTIONS):
+        raise InvalidOption(
+            f"a schedule has no option {', '.join(unknown)}. Its options are {', '.join(OPTIONS)}"
+        )
     return Options(**given)

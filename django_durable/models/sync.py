@@ -39,7 +39,7 @@ def declared_queues() -> list[Queue]:
 
     Raise ImproperlyConfigured, naming the queue and the limit, if a declaration is invalid.
     """
-    return [_declared(name, limits) for name, limits in settings().queues.items()]
+    return [_build_queue(name, limits) for name, limits in settings().queues.items()]
 
 
 def sync_queues(*, using: str, apps: Any = installed, **_: object) -> None:
@@ -49,16 +49,16 @@ def sync_queues(*, using: str, apps: Any = installed, **_: object) -> None:
     except LookupError:
         return  # All of the app's migrations have been unapplied.
     if connections[using].vendor == "postgresql" and router.allow_migrate_model(using, table):
-        _write(table._default_manager.using(using), _declared_in(using))
+        _write(table._default_manager.using(using), _get_declared(using))
 
 
 def make_missing(using: str) -> None:
     """Create the default and declared queues that are missing, as after a flush or a settings override."""
-    there = set(Queue.objects.using(using).values_list("name", flat=True))
-    missing = [queue for queue in _declared_in(using) if queue.name not in there]
+    existing = set(Queue.objects.using(using).values_list("name", flat=True))
+    missing = [queue for queue in _get_declared(using) if queue.name not in existing]
     for queue in missing:
         queue.code_owned = True
-    if DEFAULT_QUEUE not in there and routing.holds_queue(using, DEFAULT_QUEUE):
+    if DEFAULT_QUEUE not in existing and routing.holds_queue(using, DEFAULT_QUEUE):
         missing.append(Queue(name=DEFAULT_QUEUE))
     Queue.objects.using(using).bulk_create(missing, ignore_conflicts=True)
     if missing:
@@ -70,7 +70,7 @@ def not_as_declared(using: str) -> Iterator[str]:
     if Queue._meta.db_table not in connections[using].introspection.table_names():
         return  # The database has not been migrated yet.
     rows = {queue.name: queue for queue in Queue.objects.using(using)}
-    declared = _declared_in(using)
+    declared = _get_declared(using)
     for queue in declared:
         row = rows.get(queue.name)
         limits = [
@@ -80,18 +80,18 @@ def not_as_declared(using: str) -> Iterator[str]:
             yield f"queue {queue.name!r} of DURABLE['QUEUES'] is not in the database {using!r}"
         elif limits:
             shown = ", ".join(f"{name}={getattr(row, name)}, not {getattr(queue, name)}" for name in limits)
-            yield f"queue {queue.name!r} is not as DURABLE['QUEUES'] says: it has {shown}"
+            yield f"queue {queue.name!r} differs from DURABLE['QUEUES']: it has {shown}"
     known = {DEFAULT_QUEUE, *rows, *(queue.name for queue in declared)}
     for function in workflows:
         name = function.options.queue
         if name is not None and name not in known and routing.holds_queue(using, name):
             yield (
-                f"workflow {function.name!r} is for the queue {function.options.queue!r}, which does not "
-                "exist: its runs would wait; declare it in DURABLE['QUEUES']"
+                f"workflow {function.name!r} uses the queue {name!r}, which does not exist, so its runs "
+                "would wait. Declare the queue in DURABLE['QUEUES']"
             )
 
 
-def _declared_in(using: str) -> list[Queue]:
+def _get_declared(using: str) -> list[Queue]:
     return [queue for queue in declared_queues() if routing.holds_queue(using, queue.name)]
 
 
@@ -106,47 +106,49 @@ def _write(rows: models.QuerySet[Any], declared: list[Queue]) -> None:
         left.update(code_owned=False)
 
 
-def _declared(name: str, limits: Mapping[str, Any]) -> Queue:
-    place = f"DURABLE['QUEUES'][{quoted(name)}]"
+def _build_queue(name: str, limits: Mapping[str, Any]) -> Queue:
+    setting = f"DURABLE['QUEUES'][{quoted(name)}]"
     if not isinstance(limits, Mapping):
-        raise ImproperlyConfigured(f"{place} must be a dict of limits; it is {quoted(limits)}")
-    queue = Queue(name=name, **{limit: _value(place, limit, value) for limit, value in limits.items()})
+        raise ImproperlyConfigured(f"{setting} must be a dict of limits, got {quoted(limits)}")
+    queue = Queue(
+        name=name, **{limit: _convert_limit(setting, limit, value) for limit, value in limits.items()}
+    )
     try:
         check_identifier("queue name", name)
         queue.full_clean(validate_unique=False, validate_constraints=False)
     except ValidationError as error:
-        raise ImproperlyConfigured(f"{place}: {_in_one_line(error)}") from None
+        raise ImproperlyConfigured(f"{setting}: {_format_errors(error)}") from None
     except InvalidIdentifier as error:
-        raise ImproperlyConfigured(f"{place}: {error}") from None
+        raise ImproperlyConfigured(f"{setting}: {error}") from None
     return queue
 
 
-def _value(place: str, limit: str, value: object) -> Any:
+def _convert_limit(setting: str, limit: str, value: object) -> Any:
     if limit not in DECLARABLE_FIELDS:
         hint = suggestion(limit if isinstance(limit, str) else "", DECLARABLE_FIELDS, "limits")
-        raise ImproperlyConfigured(f"{place} has no limit {quoted(limit)}{hint}")
+        raise ImproperlyConfigured(f"{setting} has no limit {quoted(limit)}{hint}")
     try:
-        return to_field_type(f"{place}[{limit!r}]", DECLARABLE_FIELDS[limit], value)
-    except InvalidOption as fault:
-        raise ImproperlyConfigured(str(fault)) from None
+        return to_field_type(f"{setting}[{limit!r}]", DECLARABLE_FIELDS[limit], value)
+    except InvalidOption as error:
+        raise ImproperlyConfigured(str(error)) from None
 
 
-def _in_one_line(error: ValidationError) -> str:
+def _format_errors(error: ValidationError) -> str:
     return " ".join(f"{field}: {' '.join(messages)}" for field, messages in error.message_dict.items())
 
 
 def register() -> None:
-    post_save.connect(_note, sender=WorkflowStatus, dispatch_uid="django_durable.loaded_runs")
+    post_save.connect(_on_run_saved, sender=WorkflowStatus, dispatch_uid="django_durable.loaded_runs")
 
 
-def _note(raw: bool, using: str, **_: Any) -> None:
+def _on_run_saved(raw: bool, using: str, **_: Any) -> None:
     """Call `take_over()` on commit if the run was loaded from a fixture (`raw`)."""
     connection = transaction.get_connection(using)
-    if raw and not any(isinstance(call, _FollowUp) for _, call, *_ in connection.run_on_commit):
-        transaction.on_commit(_FollowUp(take_over, using), using=using)
+    if raw and not any(isinstance(call, _TakeOver) for _, call, *_ in connection.run_on_commit):
+        transaction.on_commit(_TakeOver(take_over, using), using=using)
 
 
-class _FollowUp(partial[None]):
+class _TakeOver(partial[None]):
     """A commit callback with its own type, so that it is registered only once per transaction."""
 
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from django_durable.core.options import Options
 from django_durable.core.states import TRANSITIONS, sources
-from django_durable.core.validators import check_identifier
+from django_durable.core.validators import LARGEST_INTEGER, check_identifier, check_integer
 from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import run_in_transaction
@@ -33,8 +33,6 @@ from django_durable.payloads.errors import describe
 from django_durable.runs.ids import uuid7
 from django_durable.runs.tasks import send_finished_on_commit
 from django_durable.runs.waits import wake_waiters
-
-BEHIND_ALL = 2**31 - 1  # higher than any step number
 
 LONGEST_ACTIVITY_TEXT = 1_000
 
@@ -70,11 +68,7 @@ def _make_storable(value: object) -> object:
 
 def check_step(name: str, value: object) -> int:
     """Return the number of the first step to drop, or raise InvalidOption. None means to drop nothing."""
-    if value is None:
-        return BEHIND_ALL
-    if type(value) is not int or not 1 <= value < 2**31:
-        raise InvalidOption(f"{name} must be the number of a step, from 1; it is {value!r}")
-    return value
+    return LARGEST_INTEGER if value is None else check_integer(name, value)
 
 
 def storable_ids(ids: Sequence[str]) -> list[str]:
@@ -84,12 +78,12 @@ def storable_ids(ids: Sequence[str]) -> list[str]:
 def change_status(
     verb: str, ids: Sequence[str], params: Mapping[str, object], statement: str, *, using: str
 ) -> list[str]:
-    return [row[0] for row in changed_rows(verb, ids, params, statement, using=using)]
+    return [row[0] for row in change_runs(verb, ids, params, statement, using=using)]
 
 
 def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
     """Cancel the runs that have not ended, and wake their waiters. Call this in a transaction."""
-    rows = changed_rows(
+    rows = change_runs(
         "cancel", ids, {"error": error}, "update_cancelled", using=using, raises_if_refused=False
     )
     ended = [row[0] for row in rows]
@@ -99,7 +93,7 @@ def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
     return ended
 
 
-def changed_rows(
+def change_runs(
     verb: str,
     ids: Sequence[str],
     params: Mapping[str, object],
@@ -114,11 +108,11 @@ def changed_rows(
         if verb in TRANSITIONS:
             announce(verb, [row[0] for row in changed], using)
     if raises_if_refused and len(ids) == 1 and not changed:
-        raise refusal_of(verb, ids[0], using)
+        raise explain_refusal(verb, ids[0], using)
     return changed
 
 
-def refusal_of(verb: str, workflow_id: str, using: str) -> Exception:
+def explain_refusal(verb: str, workflow_id: str, using: str) -> Exception:
     rows = WorkflowStatus.objects.using(using).filter(pk=workflow_id)
     status = rows.values_list("status", flat=True).first() if statements.is_storable(workflow_id) else None
     return WorkflowNotFound(workflow_id) if status is None else TransitionRefused(verb, workflow_id, status)
@@ -134,16 +128,16 @@ def cancel(
     returned, but the caller must end it.
     """
     changed = _cancel(ids, reason, using, own)
-    met = set(ids)
-    while cascade and (found := _descendants(ids, using) - met):
-        met |= found
+    seen = set(ids)
+    while cascade and (found := _find_descendants(ids, using) - seen):
+        seen |= found
         changed += _cancel(sorted(found), reason or PARENT_CANCELLED, using, own)
     if len(ids) == 1 and not changed:
-        raise refusal_of("cancel", ids[0], using)
+        raise explain_refusal("cancel", ids[0], using)
     return list(dict.fromkeys(changed))
 
 
-def _descendants(ids: Sequence[str], using: str) -> set[str]:
+def _find_descendants(ids: Sequence[str], using: str) -> set[str]:
     """Return the unfinished descendants of these runs.
 
     A cancelled run cannot start children, so cancelling the result and repeating the call eventually finds
@@ -176,33 +170,33 @@ def fork(
     check_identifier("workflow id", new_id, optional=True)
     check_identifier("app version", app_version, optional=True)
     if new_id is not None and len(ids) != 1:
-        raise InvalidOption("new_id names one copy, so it needs one original")
+        raise InvalidOption("new_id can be used only when forking a single run")
     storable = storable_ids(ids)
     copies = [new_id or uuid7() for _ in storable]
     given = {"ids": storable, "copies": copies, "app_version": app_version, "step": first}
     originals = dict(zip(copies, storable, strict=True))
 
     def write() -> list[str]:
-        made = [copy for (copy,) in statements.fetch("insert_forks", given, using)]
+        created = [copy for (copy,) in statements.fetch("insert_forks", given, using)]
         record_activity(
-            {originals[copy]: {"event": "fork", "run": copy, "step": from_step} for copy in made}, using
+            {originals[copy]: {"event": "fork", "run": copy, "step": from_step} for copy in created}, using
         )
-        return made
+        return created
 
-    made = run_in_transaction(write, using)
-    if len(ids) == 1 and not made:
-        raise _refused_fork(ids[0], new_id, using)
+    created = run_in_transaction(write, using)
+    if len(ids) == 1 and not created:
+        raise _explain_failed_fork(ids[0], new_id, using)
     notify_workers(using)
-    return made
+    return created
 
 
 def delete(ids: Sequence[str], *, using: str) -> list[str]:
     """Delete ended runs and their related rows. Return the deleted ids."""
 
     def write() -> list[str]:
-        held = change_status("delete", ids, {}, "lock_ended_runs", using=using)
-        statements.change("delete_runs", {"ids": held}, using)
-        return held
+        locked = change_status("delete", ids, {}, "lock_ended_runs", using=using)
+        statements.change("delete_runs", {"ids": locked}, using)
+        return locked
 
     return run_in_transaction(write, using)
 
@@ -210,7 +204,7 @@ def delete(ids: Sequence[str], *, using: str) -> list[str]:
 def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
     """Change the start time of runs that have not started, to `run_at` or to `delay` from now."""
     if options.delay is None and options.run_at is None:
-        raise InvalidOption("give delay or run_at")
+        raise InvalidOption("pass either delay or run_at")
     times = {"delay": options.delay, "run_at": options.run_at}
     changed = run_in_transaction(
         lambda: change_status("postpone", ids, times, "update_start_time", using=using), using
@@ -241,7 +235,7 @@ def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, us
     return changed
 
 
-def _refused_fork(original: str, new_id: str | None, using: str) -> Exception:
+def _explain_failed_fork(original: str, new_id: str | None, using: str) -> Exception:
     exists = (
         statements.is_storable(original) and WorkflowStatus.objects.using(using).filter(pk=original).exists()
     )

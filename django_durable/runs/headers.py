@@ -25,8 +25,14 @@ from django_durable.exceptions.messages import quoted
 
 UNCHANGED = nullcontext()
 LANGUAGE_CODE = re.compile(r"[A-Za-z0-9_@-]{1,100}")
+UNKNOWN_ZONE = (
+    "The time zone %s of workflow %r is not installed on this machine, so the workflow runs in the default "
+    "time zone. Install the missing zones, for example with the tzdata package"
+)
 
-_has_defaults: ContextVar[bool] = ContextVar("durable_has_default_surroundings", default=False)
+logger = logging.getLogger("django_durable.surroundings")
+
+_has_defaults: ContextVar[bool] = ContextVar("durable_has_default_context", default=False)
 
 
 class ContextHook(Protocol):
@@ -50,10 +56,10 @@ def capture() -> dict[str, Any]:
     if language is not None and language != django_settings.LANGUAGE_CODE:
         headers["language"] = language
     default = timezone.get_default_timezone()
-    if zone is not default and _stored_zone(zone) != _stored_zone(default):
-        headers["timezone"] = _stored_zone(zone)
+    if zone is not default and _dump_zone(zone) != _dump_zone(default):
+        headers["timezone"] = _dump_zone(zone)
     for path in settings().context:
-        value = _hook(path).capture()
+        value = _load_hook(path).capture()
         if value is not None:
             headers[path] = value
     return headers
@@ -90,27 +96,19 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
             stack.enter_context(translation.override(_load_language(given.get("language"))))
         if not has_defaults or "timezone" in given:
             # None selects the default zone. The override also undoes any zone that the body activates.
-            stack.enter_context(timezone.override(_loaded_zone(given.get("timezone"), workflow_id)))
+            stack.enter_context(timezone.override(_load_zone(given.get("timezone"), workflow_id)))
         if tenants.is_installed():
             stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
         for path in settings().context if given else ():
             if path in given:
-                stack.enter_context(_hook(path).restored(given[path]))
+                stack.enter_context(_load_hook(path).restored(given[path]))
         yield
 
 
 @lru_cache(maxsize=32)
-def _hook(path: str) -> ContextHook:
+def _load_hook(path: str) -> ContextHook:
     hook: ContextHook = import_string(path)()
     return hook
-
-
-UNKNOWN = (
-    "the time zone %s, in which workflow %r was enqueued, is not known here, so its body runs in the default "
-    "one; install the time zones that the other machines have, for example with the package tzdata"
-)
-
-logger = logging.getLogger("django_durable.surroundings")
 
 
 def _load_language(stored: Any) -> str:
@@ -122,8 +120,8 @@ def _load_language(stored: Any) -> str:
     return str(stored if is_code else django_settings.LANGUAGE_CODE)
 
 
-def _stored_zone(zone: tzinfo) -> Any:
-    """Serialize a time zone for `_loaded_zone`."""
+def _dump_zone(zone: tzinfo) -> Any:
+    """Serialize a time zone for `_load_zone`."""
     name = getattr(zone, "key", None) or getattr(zone, "zone", None)  # zoneinfo and pytz, respectively
     if name is not None:
         return name
@@ -133,17 +131,17 @@ def _stored_zone(zone: tzinfo) -> Any:
     return {"offset": offset.total_seconds(), "name": zone.tzname(None) or ""}
 
 
-def _loaded_zone(given: Any, workflow_id: str) -> tzinfo | None:
+def _load_zone(given: Any, workflow_id: str) -> tzinfo | None:
     """Deserialize a time zone. Log a warning and return None if this machine doesn't know it."""
     if given is None:
         return None
     try:
-        return _fixed(**given) if isinstance(given, dict) else ZoneInfo(given)
+        return _build_fixed_zone(**given) if isinstance(given, dict) else ZoneInfo(given)
     except (LookupError, OSError, TypeError, ValueError):
-        logger.warning(UNKNOWN, quoted(given), workflow_id, extra={"event": "unknown_zone"})
+        logger.warning(UNKNOWN_ZONE, quoted(given), workflow_id, extra={"event": "unknown_zone"})
         return None
 
 
-def _fixed(offset: float, name: str) -> tzinfo:
+def _build_fixed_zone(offset: float, name: str) -> tzinfo:
     length = timedelta(seconds=offset)
     return fixed(length, name) if name else fixed(length)

@@ -24,14 +24,14 @@ from django_durable.models.transitions import announce
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.errors import beside, root_cause
 from django_durable.runs.checkpoints import FailureOrigin
-from django_durable.runs.commands import changed_rows, check_step, record_activity, storable_ids
+from django_durable.runs.commands import change_runs, check_step, record_activity, storable_ids
 from django_durable.runs.enqueue import with_call_hash
 
 RUNS_A_STATEMENT = 1000
 DROPPED_STEPS = (
-    "The retry of run %s drops the records of calls that succeeded after the failure: %s. Their effects "
-    "stay, and the steps before the failure are not repeated. If these calls undid one of those steps, the "
-    "run continues without its effect: retry the failing step itself, and raise Fail after compensating"
+    "The retry of run %s discards steps that succeeded after the failure: %s. Their effects remain, and the "
+    "steps before the failure are not repeated. If the discarded steps undid an earlier one, the run "
+    "continues without its effect. Instead, retry the failing step itself, and raise Fail after compensating"
 )
 
 logger = logging.getLogger("django_durable.outcomes")
@@ -52,7 +52,9 @@ def go_on(origins: Origins, using: str, *, delay: timedelta | None = None, is_re
     """
     while origins:
         rows = [
-            row for part in _parts(origins) for row in statements.fetch("delete_history", _cuts(part), using)
+            row
+            for part in _split(origins)
+            for row in statements.fetch("delete_history", _build_params(part), using)
         ]
         for workflow_id, names in rows:
             if names is not None and not is_rewind:
@@ -62,14 +64,14 @@ def go_on(origins: Origins, using: str, *, delay: timedelta | None = None, is_re
         is_rewind = False  # Descendants are always retried, even during a rewind.
 
 
-def _parts(origins: Origins) -> Iterator[Origins]:
+def _split(origins: Origins) -> Iterator[Origins]:
     """Split the runs into batches that stay cheap even if PostgreSQL has no statistics."""
     left = iter(origins.items())
     while part := dict(islice(left, RUNS_A_STATEMENT)):
         yield part
 
 
-def _cuts(origins: Origins) -> dict[str, object]:
+def _build_params(origins: Origins) -> dict[str, object]:
     failed = [(run, step) for run, origin in origins.items() if origin for step in origin.steps]
     return {
         "ids": list(origins),
@@ -85,12 +87,12 @@ def _enqueue_again(children: list[str], delay: timedelta | None, using: str) -> 
     params = {"ids": children, "queue": None, "of_parents": True, "sources": sources("retry")}
     rows = statements.fetch("update_enqueued_again", params, using)
     errors = _record_restarts("retry", rows, using)
-    going_on = list(errors)
-    announce("retry", going_on, using)
+    retried = list(errors)
+    announce("retry", retried, using)
     if delay is not None and rows:
-        later = {"ids": going_on, "delay": delay, "run_at": None, "sources": sources("postpone")}
+        later = {"ids": retried, "delay": delay, "run_at": None, "sources": sources("postpone")}
         statements.fetch("update_start_time", later, using)
-        announce("postpone", going_on, using)
+        announce("postpone", retried, using)
     return {workflow_id: origin_in(error) for workflow_id, error in errors.items()}
 
 
@@ -159,7 +161,7 @@ def _requeue(verb: str, ids: Sequence[str], queue: str | None, using: str) -> di
     """Enqueue runs again. Return the changed ids, each with its previous error."""
     params = {"queue": queue, "of_parents": False}
     changed = _record_restarts(
-        verb, changed_rows(verb, ids, params, "update_enqueued_again", using=using), using
+        verb, change_runs(verb, ids, params, "update_enqueued_again", using=using), using
     )
     statements.fetch("update_delayed_until_free", {"ids": list(changed)}, using)
     notify_workers(using)

@@ -11,8 +11,8 @@ from typing import Any, Protocol, TypeVar
 from django.utils.timezone import get_default_timezone_name
 
 from django_durable.core.cron import times_of
-from django_durable.core.options import Options, duration
-from django_durable.core.validators import check_identifier
+from django_durable.core.options import Options
+from django_durable.core.validators import check_identifier, check_optional_duration
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.registry import Call, WorkflowDeclaration, workflows
@@ -102,11 +102,11 @@ def schedule(
                 target=starts,
                 source=source,
                 cron=cron,
-                every=duration("every", every),
+                every=check_optional_duration("every", every),
                 timezone=get_default_timezone_name() if timezone is None else timezone,
                 call=call,
                 catch_up=catch_up,
-                jitter=duration("jitter", jitter),
+                jitter=check_optional_duration("jitter", jitter),
             )
         )
         return target

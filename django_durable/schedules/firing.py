@@ -18,7 +18,8 @@ from itertools import islice
 from typing import Any, NamedTuple
 
 from django_durable.core.cron import Times, between, latest, times_of
-from django_durable.core.options import Options, duration
+from django_durable.core.options import Options
+from django_durable.core.validators import check_optional_duration
 from django_durable.database import statements
 from django_durable.database.errors import is_connection_lost, is_read_only
 from django_durable.database.retry import transaction
@@ -190,7 +191,7 @@ def _extend_expiry(row: DueSchedule, run: ScheduledRun) -> timedelta | None:
     """Return `expires_in` plus the run's remaining jitter delay, or None if it has no expiry or no jitter."""
     if run.starts_at is None:
         return None
-    expires_in = duration("expires_in", _read_options(row.options).expires_in)
+    expires_in = check_optional_duration("expires_in", _read_options(row.options).expires_in)
     return None if expires_in is None else expires_in + max(run.starts_at - row.now, timedelta())
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 from functools import reduce
@@ -14,6 +15,7 @@ from django.db.models.functions import TruncDay, TruncHour
 
 from django_durable.core.options import Options
 from django_durable.core.states import Status
+from django_durable.core.validators import check_aware_datetime, check_boolean, check_integer, invalid
 from django_durable.database import statements
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted
@@ -21,19 +23,19 @@ from django_durable.models import WorkflowStatus
 from django_durable.workflows.calls.handle import Handle, each_of, ids_of
 
 HEAVY = ("input", "output", "error", "headers")
-PARTS_OF_TIME = {
+TIME_GROUPS = {
     f"{instant}_{part}": truncate(f"{instant}_at")
     for instant in ("created", "started", "completed")
     for part, truncate in (("hour", TruncHour), ("day", TruncDay))
 }
 GROUPS = (
     *("status", "queue", "name", "app_version", "partition_key", "limit_key", "priority", "executor_id"),
-    *PARTS_OF_TIME,
+    *TIME_GROUPS,
 )
 
 Counts = dict[Any, int]
 LARGEST_NUMBER = 10**18  # the largest offset or limit; well within PostgreSQL's range
-Texts = str | Collection[str] | None
+Strings = str | Collection[str] | None
 ChosenIds = str | Handle | Collection[str | Handle] | None
 
 
@@ -45,18 +47,18 @@ class Filters:
     """
 
     ids: ChosenIds = None
-    id_prefix: Texts = None
-    status: Texts = None
-    queue: Texts = None
-    name: Texts = None
-    app_version: Texts = None
-    executor: Texts = None
-    partition_key: Texts = None
-    limit_key: Texts = None
+    id_prefix: Strings = None
+    status: Strings = None
+    queue: Strings = None
+    name: Strings = None
+    app_version: Strings = None
+    executor: Strings = None
+    partition_key: Strings = None
+    limit_key: Strings = None
     deduplication_id: str | None = None
     parent: ChosenIds = None
     forked_from: ChosenIds = None
-    schedule: Texts = None
+    schedule: Strings = None
     has_parent: bool | None = None
     is_fork: bool | None = None  # forked from another run
     is_debounced: bool | None = None
@@ -73,52 +75,31 @@ class Filters:
 
     def __post_init__(self) -> None:
         for name in (*COLUMNS, "id_prefix"):
-            object.__setattr__(self, name, _texts(name, getattr(self, name)))
-        for name in (f"{instant}_{side}" for instant in INSTANTS for side in ("after", "before")):
-            _check_instant(name, getattr(self, name))
-        for name in ("offset", "limit"):
-            _check_count(name, getattr(self, name), optional=name == "limit")
-        for name in (*KINDS, "newest_first"):
-            _check_choice(name, getattr(self, name), optional=name in KINDS)
+            object.__setattr__(self, name, _check_strings(name, getattr(self, name)))
+        for name in (f"{event}_{side}" for event in TIMESTAMPS for side in ("after", "before")):
+            if getattr(self, name) is not None:
+                check_aware_datetime(name, getattr(self, name))
+        for name in KINDS:
+            if getattr(self, name) is not None:
+                check_boolean(name, getattr(self, name))
+        check_boolean("newest_first", self.newest_first)
+        check_integer("offset", self.offset, 0, LARGEST_NUMBER)
+        if self.limit is not None:
+            check_integer("limit", self.limit, 0, LARGEST_NUMBER)
         Options(attributes=self.attributes or {})
         for status in self.status or ():
             if status not in set(Status):
-                raise InvalidOption(f"there is no status {status!r}; there are {', '.join(sorted(Status))}")
+                raise InvalidOption(f"unknown status {status!r}; choose from {', '.join(sorted(Status))}")
 
 
-def _texts(name: str, value: Any) -> tuple[str, ...] | None:
+def _check_strings(name: str, value: Any) -> tuple[str, ...] | None:
     if value is None:
         return None
-    try:
-        return tuple(ids_of(value) if name in OF_RUNS else [_text(each) for each in each_of(name, value)])
-    except (InvalidIdentifier, TypeError):
-        kinds = "a text or a handle" if name in OF_RUNS else "a text"
-        raise InvalidOption(f"{name} must be {kinds}, or several in a list; it is {quoted(value)}") from None
-
-
-def _text(value: object) -> str:
-    if not isinstance(value, str):
-        raise TypeError
-    return value
-
-
-def _check_instant(name: str, value: object) -> None:
-    if value is None:
-        return
-    if not isinstance(value, datetime):
-        raise InvalidOption(f"{name} must be a datetime; it is {quoted(value)}")
-    if value.utcoffset() is None:
-        raise InvalidOption(f"{name} must be an aware datetime; {quoted(value)} is naive")
-
-
-def _check_count(name: str, value: object, *, optional: bool) -> None:
-    if not (optional and value is None) and (type(value) is not int or not 0 <= value <= LARGEST_NUMBER):
-        raise InvalidOption(f"{name} must be a whole number from 0 to 10**18; it is {quoted(value)}")
-
-
-def _check_choice(name: str, value: object, *, optional: bool) -> None:
-    if not (isinstance(value, bool) or (optional and value is None)):
-        raise InvalidOption(f"{name} must be True or False; it is {quoted(value)}")
+    with suppress(InvalidIdentifier, TypeError):
+        values = tuple(ids_of(value) if name in RUN_FILTERS else each_of(name, value))
+        if all(isinstance(each, str) for each in values):
+            return values
+    raise invalid(name, f"a string{' or a handle' * (name in RUN_FILTERS)}, or a list of them", value)
 
 
 COLUMNS = {
@@ -135,13 +116,13 @@ COLUMNS = {
     "forked_from": "forked_from",
     "schedule": "schedule_name",
 }
-OF_RUNS = ("ids", "parent", "forked_from")
+RUN_FILTERS = ("ids", "parent", "forked_from")
 KINDS = {
     "has_parent": Q(parent__isnull=False),
     "is_fork": Q(forked_from__isnull=False),
     "is_debounced": Q(headers__has_key="bounces"),
 }
-INSTANTS = {"created": "created_at", "started": "started_at", "completed": "completed_at"}
+TIMESTAMPS = {"created": "created_at", "started": "started_at", "completed": "completed_at"}
 
 
 def find(filters: Filters, using: str) -> list[WorkflowStatus]:
@@ -153,11 +134,11 @@ def find(filters: Filters, using: str) -> list[WorkflowStatus]:
 def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:
     """Count runs per group. A key is a value if `by` has one column, and a tuple if it has several."""
     if not by:
-        raise InvalidOption(f"name what to count by: one or more of {', '.join(GROUPS)}")
+        raise InvalidOption(f"specify what to count by: one or more of {', '.join(GROUPS)}")
     for column in by:
         if column not in GROUPS:
-            raise InvalidOption(f"cannot count by {quoted(column)}; only by {', '.join(GROUPS)}")
-    times = {name: PARTS_OF_TIME[name] for name in by if name in PARTS_OF_TIME}
+            raise InvalidOption(f"cannot count by {quoted(column)}; choose from {', '.join(GROUPS)}")
+    times = {name: TIME_GROUPS[name] for name in by if name in TIME_GROUPS}
     runs = fitting(filters, using).order_by().annotate(**times)
     rows = runs.values_list(*by).annotate(runs=Count("*"))
     return {row[0] if len(by) == 1 else row[:-1]: row[-1] for row in rows}
@@ -169,7 +150,7 @@ def fitting(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
         value = getattr(filters, name)
         if value is not None:
             runs = runs.filter(**{f"{column}__in": _storable(value)})
-    for name, column in INSTANTS.items():
+    for name, column in TIMESTAMPS.items():
         after, before = getattr(filters, f"{name}_after"), getattr(filters, f"{name}_before")
         runs = runs.filter(**{f"{column}__gte": after}) if after is not None else runs
         runs = runs.filter(**{f"{column}__lt": before}) if before is not None else runs
@@ -187,6 +168,6 @@ def fitting(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
     return runs
 
 
-def _storable(texts: Collection[str]) -> list[str]:
+def _storable(strings: Collection[str]) -> list[str]:
     """Drop the strings that PostgreSQL cannot store, because no row can match them."""
-    return [text for text in texts if statements.is_storable(text)]
+    return list(filter(statements.is_storable, strings))

@@ -84,10 +84,10 @@ def test_what_was_edited_in_the_default_queue_stays(declare):
         ({"mail": {"concurrency": 2, "worker_concurrency": 3}}, "cannot be above the concurrency (2)"),
         ({"mail": {"fair": 1}}, "['fair']"),
         ({"mail": {"fair": None}}, "['fair']"),
-        ({"mail": {"rate_limit": 5, "rate_period": 1e20}}, "finite"),
+        ({"mail": {"rate_limit": 5, "rate_period": 1e20}}, "36525 days"),
         (
             {"mail": {"rate_limit": 5, "rate_period": 10**20}},
-            "finite",
+            "36525 days",
         ),
         ({"mail": {"rate_limit": 5, "rate_period": -1}}, "36525"),
         (
@@ -104,10 +104,10 @@ def test_what_was_edited_in_the_default_queue_stays(declare):
         ),
         (
             {"mail": {"concurrency": 1, "worker_concurrency": 10**5000}},
-            "['worker_concurrency'] must be a whole",
+            "['worker_concurrency'] must be an integer",
         ),
         ({"mail": 10**5000}, "type int"),
-        ({"mail": {10**5000: 1}}, "has no limit of type int"),
+        ({"mail": {10**5000: 1}}, "of type int"),
         ({"mail": 5}, "dict"),
         ({" ": {}}, "queue name"),
         ({7: {}}, "queue name"),

@@ -141,7 +141,7 @@ def test_an_argument_that_cannot_be_stored_is_a_text_and_reported():
 
 
 def test_an_argument_that_cannot_even_be_shown_is_reported_by_its_type():
-    assert again(ValueError(local_and_quiet())).args == ("of type Local",)
+    assert again(ValueError(local_and_quiet())).args == ("a value of type Local",)
 
 
 def test_an_attribute_that_cannot_be_stored_is_absent_and_reported():

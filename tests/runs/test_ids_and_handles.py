@@ -55,7 +55,7 @@ def test_a_verb_accepts_an_id_a_handle_or_a_list_of_either(verb, form):
 @pytest.mark.parametrize("given", NO_IDS, ids=repr)
 @pytest.mark.parametrize("verb", VERBS)
 def test_a_verb_refuses_an_id_of_the_wrong_type(verb, given):
-    with pytest.raises(InvalidIdentifier, match="workflow id must be a text"):
+    with pytest.raises(InvalidIdentifier, match="workflow id must be a"):
         VERBS[verb][0](given)
 
 

@@ -124,7 +124,7 @@ def test_a_workflow_starts_its_tasks_once_however_often_it_runs(jobs):
         ({"limit_key": "{acount_id}"}, "'acount_id', which is not an argument"),
         ({"limit_key": "{"}, "is not a valid template"),
         ({"partition_key": 7}, "partition_key must be a string"),
-        ({"max_attempts": 0}, "max_attempts must be a whole number"),
+        ({"max_attempts": 0}, "max_attempts must be an integer"),
         ({"timeout": "soon"}, "timeout must be a timedelta"),
         ({"expires_in": -1}, "expires_in must"),
         ({"backoff": "often"}, "backoff"),
