@@ -135,7 +135,7 @@ class LocalExecutor(Job):
         if execution.due is not None:
             with self._lock:
                 self._deadlines[execution] = execution.due + CLOCK_MARGIN
-            self._job_thread.wake()
+            self.wake()
         try:
             with routing.DatabaseScope(self.using):
                 Runner(recorder, self.using).execute(execution)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-import math
 import socket
 import threading
 import time
@@ -116,10 +115,16 @@ class Job:
     """Work that a `JobThread` does periodically."""
 
     name = "job"
+    thread: JobThread | None = None
 
     def tick(self) -> float:
         """Do one unit of work. Return the seconds until the next tick, or infinity to wait for a wake-up."""
         raise NotImplementedError
+
+    def wake(self) -> None:
+        """Ask for a tick now. This is thread-safe, and does nothing until a thread has taken the job."""
+        if self.thread is not None:
+            self.thread.wake(self)
 
     def finish(self) -> None:
         """Clean up when the thread stops. An error is logged and does not block the shutdown."""
@@ -154,7 +159,7 @@ class JobThread:
         using: str,
         outages: OutageLog | None = None,
         longest_pause: float = BACKOFF.longest,
-        interrupt: Callable[[], None] | None = None,
+        interrupt: Callable[[], None] = lambda: None,
         shares_connection: bool = False,
         on_outage: Callable[[], None] = lambda: None,
     ) -> None:
@@ -163,6 +168,8 @@ class JobThread:
         self.rounds = 0
         self._backoff = BACKOFF._replace(longest=min(longest_pause, BACKOFF.longest))
         self._timers = [JobTimer(job) for job in jobs]
+        for job in jobs:
+            job.thread = self
         self._outages = outages or OutageLog()
         self._interrupt = interrupt
         self._shares_connection = shares_connection
@@ -170,7 +177,7 @@ class JobThread:
         self._wakeup = Wakeup()
         self._lock = threading.Lock()
         self._thread: threading.Thread | None = None
-        self._stopping = False
+        self.is_stopping = False
         self._ticking_since: float | None = None
         self._connection: BaseDatabaseWrapper | None = None
 
@@ -178,42 +185,40 @@ class JobThread:
         while True:
             with self._lock:
                 thread = self._thread
-                if thread is None or not thread.is_alive() or thread is threading.current_thread():
-                    self._begin(thread)
-                    return
-                if not self._stopping:
+                if thread is None or not thread.is_alive():
+                    for timer in self._timers:
+                        timer.due, timer.woken = 0.0, False
+                    self.rounds, self.is_stopping = 0, False
+                    thread = self._thread = threading.Thread(target=self._run, name=f"durable-{self.name}")
+                    thread.start()
+                if not self.is_stopping:
                     return
             thread.join()
 
     def stop(self, timeout: float | None = None) -> bool:
         """Stop after the current tick. Return False if that takes longer than `timeout` seconds."""
         self.ask_to_stop()
-        thread = self._thread
-        if thread is None or thread is threading.current_thread():
-            return True
-        thread.join(timeout)
-        return not thread.is_alive()
+        if (thread := self._thread) is not None:
+            thread.join(timeout)
+        return thread is None or not thread.is_alive()
 
     def ask_to_stop(self) -> None:
         with self._lock:
-            self._stopping = True
-        self._interrupt_sleep()
+            self.is_stopping = True
+        self.wake()
 
     def wake(self, job: Job | None = None) -> None:
         """Wake one job, or all jobs."""
         for timer in self._timers:
             if job is None or timer.job is job:
                 timer.woken = True
-        self._interrupt_sleep()
+        self._wakeup.set()
+        self._interrupt()
 
     @property
     def is_alive(self) -> bool:
         thread = self._thread
         return thread is not None and thread.is_alive()
-
-    @property
-    def is_stopping(self) -> bool:
-        return self._stopping
 
     @property
     def stuck_for(self) -> float:
@@ -235,34 +240,22 @@ class JobThread:
         if raw is not None:
             cut(raw)
 
-    def _begin(self, ended: threading.Thread | None) -> None:
-        self._stopping = False
-        if ended is threading.current_thread():
-            return
-        for timer in self._timers:
-            timer.due, timer.woken = 0.0, False
-        self.rounds = 0
-        self._thread = threading.Thread(target=self._run, name=f"durable-{self.name}")
-        self._thread.start()
-
-    def _interrupt_sleep(self) -> None:
-        self._wakeup.set()
-        if self._interrupt is not None:
-            self._interrupt()
-
     def _run(self) -> None:
         self._connection = connections[self.using]
         try:
-            while not self._stopping:
+            while not self.is_stopping:
                 self._round()
-                if not self._stopping:
-                    self._wakeup.wait(self._next_due_in())
+                now = time.monotonic()
+                if not self.is_stopping:
+                    self._wakeup.wait(
+                        min(now if each.is_due(now) else each.due for each in self._timers) - now
+                    )
         finally:
             self._finish()
 
     def _round(self) -> None:
         for timer in self._timers:
-            if self._stopping:
+            if self.is_stopping:
                 return
             if timer.is_due(time.monotonic()):
                 self._tick(timer)
@@ -283,12 +276,6 @@ class JobThread:
                 self._outages.ended(timer, self.using)
         self._ticking_since = None
         timer.due = time.monotonic() + due_in
-
-    def _next_due_in(self) -> float:
-        now = time.monotonic()
-        return min(
-            (0.0 if timer.is_due(now) else timer.due - now for timer in self._timers), default=math.inf
-        )
 
     def _handle_error(self, timer: JobTimer, error: BaseException) -> float:
         """Log the error of a job, and return the seconds until its retry."""
