@@ -20,6 +20,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 from django.db.transaction import atomic
 
+from django_durable import compat
 from django_durable.core.retry import Backoff
 from django_durable.database import statements
 from django_durable.database.errors import (
@@ -64,7 +65,7 @@ def transaction(using: str, *, durable: bool = False) -> Iterator[None]:
     connection.ensure_connection()
     raw = connection.connection
     previous = raw.isolation_level
-    with connection.wrap_database_errors:  # The driver raises here if the connection is lost.
+    with compat.wrap_database_errors(connection):  # The driver raises here if the connection is lost.
         raw.isolation_level = connection.Database.IsolationLevel.READ_COMMITTED  # type: ignore[attr-defined]
     try:
         with atomic(using, durable=durable):
@@ -283,7 +284,7 @@ def _is_from_another_server(error: BaseException, connection: BaseDatabaseWrappe
     pgconn = getattr(error.__cause__, "pgconn", None)
     if pgconn is None:
         return False
-    ours = connection.get_connection_params()
+    ours = compat.get_connection_params(connection)
     tried = {"host": pgconn.host, "port": pgconn.port, "dbname": pgconn.db}
     return any(
         # A parameter may be a comma-separated list, for several hosts.

@@ -12,6 +12,7 @@ from django.db import IntegrityError, models, transaction
 from django.db.models import Q
 from django.db.models.functions import Coalesce
 
+from django_durable import compat
 from django_durable.core.durations import LONGEST_DURATION
 from django_durable.core.validators import check_boolean, check_duration, check_integer, check_number
 from django_durable.database import routing
@@ -50,7 +51,7 @@ class PinnedQuerySet(models.QuerySet[M]):
 
     @property
     def db(self) -> str:
-        return self._db or routing.pinned() or super().db  # type: ignore[attr-defined]
+        return compat.get_explicit_database(self) or routing.pinned() or super().db
 
 
 class SettableQuerySet(PinnedQuerySet[M]):
@@ -74,7 +75,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
     @property
     def here(self) -> Self:
         """This queryset on the package's current database, unless `using()` chose another."""
-        return self if self._db else self.using(routing.current())  # type: ignore[attr-defined]
+        return self if compat.get_explicit_database(self) else self.using(routing.current())
 
     def upsert(self, key: str, given: Mapping[str, Any]) -> M:
         """Create or update the row with this key, writing only the given columns."""

@@ -10,6 +10,7 @@ from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from django_durable import compat
 from django_durable.core.templates import refuse_in_templates
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing
@@ -47,7 +48,7 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
     def for_queue(self, name: str) -> QueueQuerySet:
         """Return this queryset on the queue's database, unless the caller has chosen a database."""
         check_identifier("queue name", name)
-        return self.using(self._db or routing.pinned() or routing.for_enqueue(name))  # type: ignore[attr-defined]
+        return self.using(compat.get_explicit_database(self) or routing.pinned() or routing.for_enqueue(name))
 
     def set(self, name: str, /, **limits: Any) -> Queue:
         """Create a queue, or update the given limits and options. Pass None to remove a limit.

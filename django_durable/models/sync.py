@@ -18,6 +18,7 @@ from django.core.exceptions import ImproperlyConfigured, ValidationError
 from django.db import connections, models, router, transaction
 from django.db.models.signals import post_save
 
+from django_durable import compat
 from django_durable.conf import settings
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing, statements
@@ -144,7 +145,7 @@ def register() -> None:
 def _on_run_saved(raw: bool, using: str, **_: Any) -> None:
     """Call `take_over()` on commit if the run was loaded from a fixture (`raw`)."""
     connection = transaction.get_connection(using)
-    if raw and not any(isinstance(call, _TakeOver) for _, call, *_ in connection.run_on_commit):
+    if raw and not compat.has_commit_hook(connection, _TakeOver):
         transaction.on_commit(_TakeOver(take_over, using), using=using)
 
 
