@@ -123,7 +123,7 @@ def test_an_async_body_may_not_list_or_count_runs_outside_a_step(drain, door):
 
     run = lists.enqueue()
     drain()
-    assert "call it in a step" in run.result()
+    assert "in a step" in run.result()
 
 
 def test_a_blocking_call_in_an_async_body_raises_an_error_that_names_its_async_twin(drain, other):

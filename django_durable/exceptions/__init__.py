@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from django_durable.exceptions.control_flow import *  # noqa: F403
 from django_durable.exceptions.errors import *  # noqa: F403
-from django_durable.exceptions.usage import *  # noqa: F403
 
 for _error in list(globals().values()):
     if isinstance(_error, type) and issubclass(_error, BaseException):

@@ -64,8 +64,8 @@ class PayloadTooLarge(DurableError, ValueError):
 
     def __init__(self, where: str, size: int, limit: int) -> None:
         super().__init__(
-            f"{where}: {size} bytes are above the limit of {limit}; store it elsewhere and pass a key, "
-            "or raise DURABLE['MAX_PAYLOAD']"
+            f"{where}: {size} bytes exceed the limit of {limit}. Store the data elsewhere and pass a key, "
+            "or increase DURABLE['MAX_PAYLOAD']."
         )
         self.where = where
         self.size = size
@@ -85,8 +85,8 @@ class UnknownSerialization(DurableError, LookupError):
 
     def __init__(self, tag: str, known: Sequence[str]) -> None:
         super().__init__(
-            f"a payload was written by the serializer {tag!r}, and this process reads {', '.join(known)}; "
-            "set DURABLE['SERIALIZER'] to the one that wrote it"
+            f"a payload was written by the serializer {tag!r}, but this process can only read "
+            f"{', '.join(known)}. Set DURABLE['SERIALIZER'] to the serializer that wrote it."
         )
         self.tag = tag
         self.known = tuple(known)
@@ -96,7 +96,7 @@ class ReferenceLost(DurableError, LookupError):
     """A payload refers to a row that no longer exists."""
 
     def __init__(self, label: str, key: object) -> None:
-        super().__init__(f"the {label} {key!r} that a payload refers to does not exist any more")
+        super().__init__(f"a payload refers to {label} {key!r}, which no longer exists")
         self.label = label
         self.key = key
 
@@ -112,8 +112,8 @@ class UnknownWorkflow(DurableError, LookupError):
         hint = did_you_mean(meant) or "."
         super().__init__(
             f"no workflow named {shown(name)} is registered in this process{hint} If it is new, restart the "
-            f"process. If it was renamed, declare the new one with aliases=[{shown(name)}]. Otherwise put "
-            "its app into INSTALLED_APPS and the function into workflows.py or tasks.py"
+            f"process. If it was renamed, declare it with aliases=[{shown(name)}]. Otherwise, check that "
+            "its app is in INSTALLED_APPS and that it is defined in workflows.py or tasks.py."
         )
         self.name = name
 
@@ -131,8 +131,8 @@ class ConflictingWorkflow(DurableError):
 
     def __init__(self, workflow_id: str, existing: str, wanted: str) -> None:
         super().__init__(
-            f"workflow id {shown(workflow_id)} already belongs to a run of {shown(existing)}, "
-            f"so it cannot name a run of {shown(wanted)}; choose another id"
+            f"workflow id {shown(workflow_id)} already belongs to a run of {shown(existing)}. "
+            f"Choose another id for this run of {shown(wanted)}."
         )
         self.workflow_id = workflow_id
 
@@ -141,9 +141,7 @@ class WorkflowIDInUse(DurableError):
     """The id is taken, and the caller asked for a new run."""
 
     def __init__(self, workflow_id: str) -> None:
-        super().__init__(
-            f"workflow id {shown(workflow_id)} is already in use and on_conflict='reject' was asked for"
-        )
+        super().__init__(f"workflow id {shown(workflow_id)} is already in use (on_conflict='reject')")
         self.workflow_id = workflow_id
 
 
@@ -164,7 +162,7 @@ class TransitionRefused(DurableError):
     """The run's status does not allow the requested change."""
 
     def __init__(self, verb: str, workflow_id: str, status: str) -> None:
-        super().__init__(f"cannot {verb} workflow {shown(workflow_id)}: it is {status}")
+        super().__init__(f"cannot {verb} run {shown(workflow_id)}: its status is {status}")
         self.verb = verb
         self.workflow_id = workflow_id
         self.status = status
@@ -177,8 +175,8 @@ class Refused(DurableError):
     """
 
     def __init__(self, workflow_id: str, verb: str) -> None:
-        what = "the outcome" if verb == "settle" else f"the {verb}"
-        super().__init__(f"a receiver of 'transition' refused {what} of workflow {shown(workflow_id)}")
+        what = "outcome" if verb == "settle" else verb
+        super().__init__(f"a receiver of 'transition' refused the {what} of workflow {shown(workflow_id)}")
         self.workflow_id = workflow_id
         self.verb = verb
 
@@ -190,7 +188,7 @@ class ResultTimeout(DurableError, TimeoutError):
     """The run did not end within the timeout. The run itself is not affected."""
 
     def __init__(self, workflow_id: str, timeout: float) -> None:
-        super().__init__(f"workflow {shown(workflow_id)} has no result after {timeout:g} s; it goes on")
+        super().__init__(f"workflow {shown(workflow_id)} did not finish within {timeout:g} s")
         self.workflow_id = workflow_id
 
 
@@ -199,12 +197,12 @@ class UnexpectedStep(DurableError):
 
     def __init__(self, workflow: str, number: int, recorded: str, called: str) -> None:
         super().__init__(
-            f"workflow {workflow!r} called step {called!r} as number {number}, where its history holds "
-            f"{recorded!r}; a workflow body must make the same durable calls in the same order on every run. "
-            "If its code was changed while the run was under way, put the old code back, retry the run, and "
-            "make the change behind patch(). Otherwise the body depends on something that differs from run "
-            "to run: the clock, a random number, or a row, which a model instance among its arguments reads "
-            "anew; read that in a step"
+            f"workflow {workflow!r} called {called!r} as step {number}, but its history has {recorded!r}. "
+            "A workflow must make the same durable calls in the same order in every replay. If its code "
+            "changed while the run was in progress, restore the old code, retry the run, and make the change "
+            "with patch(). Otherwise, it depends on a value that varies, such as the time, a random number "
+            "or a database row. A model instance in the arguments is fetched again in each replay. Read such "
+            "values in a step."
         )
         self.workflow = workflow
         self.number = int(number)  # An int subclass would be stored by its import path.
@@ -218,9 +216,9 @@ class CallLeftBehind(UnexpectedStep):
     def __init__(self, workflow: str, number: int, recorded: str, key: str) -> None:
         DurableError.__init__(
             self,
-            f"workflow {workflow!r} has gone past {recorded!r}, which its history holds as number {number}, "
-            f"without making that call again (it was made as {key!r}). Was the code changed while this run "
-            "was under way? Put the old code back, or keep it behind patch(), and retry the run",
+            f"workflow {workflow!r} skipped {recorded!r}, step {number} in its history (key {key!r}). "
+            "If its code changed while the run was in progress, restore the old code or keep it behind "
+            "patch(), and retry the run.",
         )
         self.workflow = workflow
         self.number = int(number)  # An int subclass would be stored by its import path.
@@ -254,7 +252,7 @@ class StepTimeout(DurableError, TimeoutError):
     """An attempt of a step or an isolated task exceeded its timeout."""
 
     def __init__(self, step: str, seconds: float, kind: str = "step") -> None:
-        super().__init__(f"{kind} {step!r} took longer than {seconds:g} s")
+        super().__init__(f"{kind} {step!r} timed out after {seconds:g} s")
         self.step = step
 
 
@@ -289,8 +287,8 @@ class WorkflowParked(DurableError):
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"workflow {shown(workflow_id)} was parked after too many claims that never ended; "
-            "look at what kills its worker, then resume it"
+            f"workflow {shown(workflow_id)} was parked because its worker crashed too many times. "
+            "Find the cause, then resume it."
         )
         self.workflow_id = workflow_id
 
@@ -299,9 +297,7 @@ class StreamClosed(DurableError):
     """A value was written to a closed stream."""
 
     def __init__(self, workflow_id: str, key: str) -> None:
-        super().__init__(
-            f"stream {key!r} of workflow {shown(workflow_id)} is closed; nothing can follow its end"
-        )
+        super().__init__(f"cannot write to the closed stream {key!r} of workflow {shown(workflow_id)}")
         self.workflow_id = workflow_id
         self.key = key
 
@@ -310,7 +306,7 @@ class StepOutOfMemory(DurableError, MemoryError):
     """An isolated step or task exceeded `max_memory`, and its process was stopped."""
 
     def __init__(self, step: str, megabytes: int, kind: str = "step") -> None:
-        super().__init__(f"{kind} {step!r} needed more memory than its {megabytes} MB")
+        super().__init__(f"{kind} {step!r} exceeded its memory limit of {megabytes} MB")
         self.step = step
         self.megabytes = megabytes
 
@@ -322,3 +318,128 @@ class StepProcessDied(DurableError):
         super().__init__(f"the process of {kind} {step!r} exited unexpectedly with exit code {exit_code}")
         self.step = step
         self.exit_code = exit_code
+
+
+# Calls made in the wrong place: outside a workflow, on another thread or in a transaction.
+
+
+class OutsideWorkflow(DurableError, RuntimeError):
+    """A call that needs a running workflow was made outside one."""
+
+    def __init__(self, call: str, place: str = "the body of a running workflow", instead: str = "") -> None:
+        super().__init__(f"{call} can only be called from {place}{'; ' if instead else ''}{instead}")
+
+
+class InsideWorkflow(DurableError, RuntimeError):
+    """A workflow body made an unrecorded call, which could return something else in a replay."""
+
+    def __init__(self, call: str) -> None:
+        super().__init__(
+            f"{call} cannot be called from a workflow body, because its result is not recorded and could "
+            "differ in a replay. Call it in a step."
+        )
+
+
+class AwaitNeeded(DurableError, RuntimeError):
+    """A blocking durable call was made in an async body or view."""
+
+    def __init__(self, call: str, instead: str) -> None:
+        super().__init__(f"{call} would block the event loop. Use `await {instead}` instead.")
+
+
+class AsyncBodyNeeded(DurableError, RuntimeError):
+    """A sync body awaited a long wait, or made durable calls from several asyncio tasks."""
+
+    def __init__(
+        self,
+        why: str = "an awaited call has to suspend the run",
+        instead: str = "use the blocking version of the call, or make the body async",
+    ) -> None:
+        super().__init__(f"{why}, but the workflow is not an async def; {instead}")
+
+
+class AnotherThread(DurableError, RuntimeError):
+    """A durable call was made from a thread other than the body's."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(
+            f"a durable call of workflow {workflow_id!r} was made on another thread, so a replay could not "
+            "reproduce the order of its calls. Use threads inside a step, or make the workflow an async def "
+            "and use asyncio.gather(). To call async code from a sync workflow, use async_to_sync()."
+        )
+        self.workflow_id = workflow_id
+
+
+class UnorderedTask(DurableError, RuntimeError):
+    """A durable call came from a task that asyncio.as_completed started in an unpredictable order."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(
+            f"asyncio.as_completed started a coroutine of workflow {workflow_id!r} that makes durable calls. "
+            "It starts coroutines in an arbitrary order, which a replay cannot reproduce. Create the tasks "
+            "first: asyncio.as_completed([asyncio.create_task(branch) for branch in branches])"
+        )
+        self.workflow_id = workflow_id
+
+
+class UncountedTask(DurableError, RuntimeError):
+    """A durable call was made in a task that the event loop's task factory did not create."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(
+            f"workflow {workflow_id!r} made a durable call in a task that was created by asyncio.Task() or "
+            "by another task factory, so a replay cannot identify the call. Use asyncio.create_task(), "
+            "gather() or a TaskGroup. A custom task factory must call the factory that it replaces."
+        )
+        self.workflow_id = workflow_id
+
+
+class TooManyBranches(DurableError, RuntimeError):
+    """Two durable calls of an async body got the same number."""
+
+    def __init__(self, workflow_id: str, number: int) -> None:
+        super().__init__(
+            f"two calls of workflow {workflow_id!r} got the same step number {number}, because it makes too "
+            "many calls in nested tasks. Move some of them into child workflows."
+        )
+        self.workflow_id = workflow_id
+        self.number = int(number)  # An int subclass would be stored by its import path.
+
+
+class InsideTransaction(DurableError, RuntimeError):
+    """A call that needs its own transaction was made inside atomic()."""
+
+    def __init__(self, call: str, why: str = "its locks and counts would use an old snapshot") -> None:
+        super().__init__(f"{call} needs a transaction of its own, so it cannot run inside atomic(): {why}")
+
+
+class WaitInTransaction(InsideTransaction):
+    """Code inside a transaction tried to wait for runs that have not ended."""
+
+    def __init__(self, call: str) -> None:
+        super().__init__(
+            call,
+            "a run that this transaction enqueued is invisible to workers until the commit. In a test, call "
+            "django_durable.testing.drain() first. In a view with ATOMIC_REQUESTS, pass the id to the page "
+            "and fetch the result in a later request.",
+        )
+
+
+class TransactionLeftOpen(DurableError, RuntimeError):
+    """A blocking call in an async body began a transaction and did not end it."""
+
+    def __init__(self, alias: str) -> None:
+        super().__init__(
+            f"a call in an async body left a transaction open on database {alias!r}. It was rolled back, "
+            "because other runs share the connection. Put the whole transaction in one function, and call "
+            "that as a step or with sync_to_async()."
+        )
+        self.alias = alias
+
+
+class WrongDatabase(DurableError, RuntimeError):
+    """A call that works within one database was given a queue that belongs to another."""
+
+    def __init__(self, queue: str, routed_to: str, using: str, advice: str) -> None:
+        super().__init__(f"Queue {queue!r} is in the database {routed_to!r}, not in {using!r}. {advice}")
+        self.queue = queue

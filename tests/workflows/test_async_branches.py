@@ -293,7 +293,7 @@ def test_coroutines_that_are_started_in_no_order_are_refused_with_what_to_do(dra
     run = body.enqueue()
     drain()
     assert turns.hits == []
-    with pytest.raises(UnorderedTask, match="make tasks first"):
+    with pytest.raises(UnorderedTask, match="create_task"):
         run.result()
 
 

@@ -227,7 +227,7 @@ def test_an_async_attempt_that_takes_too_long_is_really_cancelled(drain):
 
     run = body.enqueue()
     drain()
-    assert "took longer than 0.02 s" in run.result()
+    assert "timed out after 0.02 s" in run.result()
     assert ended == [1]
 
 

@@ -302,7 +302,7 @@ def test_runs_that_older_releases_began_find_what_their_tasks_recorded(deployed,
 def test_control_replay_reports_a_task_that_is_no_longer_started(deployed):
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: only_these(other("a"), one("b")))
     replay = control.replay(run)
-    assert "was made as '/one.2:1'" in replay.divergence
+    assert "'/one.2:1'" in replay.divergence
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: one_task_more(one("a"), one("b")))
     replay = control.replay(run)
     assert (replay.fits, replay.replayed, "durable.recv" in replay.stopped_at) == (True, 3, True)

@@ -121,7 +121,7 @@ def test_it_is_ended_with_its_own_processes_when_its_time_is_over(tmp_path, monk
     monkeypatch.setattr(
         asyncio.BaseEventLoop, "time", lambda loop: time.monotonic() if pids.read_text() else began
     )
-    with pytest.raises(StepTimeout, match="took longer"):
+    with pytest.raises(StepTimeout, match="timed out"):
         goes_on(str(pids))
     for pid in pids.read_text().split():
         until(lambda pid=pid: not is_running(pid))
@@ -138,7 +138,7 @@ def is_running(pid):
 
 def test_it_is_ended_when_it_needs_more_memory_than_it_may():
     assert takes(10) == 10 << 20
-    with pytest.raises(StepOutOfMemory, match="more memory than its 400 MB"):
+    with pytest.raises(StepOutOfMemory, match="400 MB"):
         takes(500)
 
 

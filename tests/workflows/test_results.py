@@ -152,7 +152,7 @@ class TestWaiting:
     @pytest.mark.parametrize("timeout", [0, 0.02, timedelta(milliseconds=20)])
     def test_a_result_timeout_raises_and_leaves_the_run_unchanged(self, timeout):
         run = echo.enqueue(1)
-        with pytest.raises(ResultTimeout, match="goes on"):
+        with pytest.raises(ResultTimeout, match="did not finish"):
             run.result(timeout=timeout)
         with pytest.raises(TimeoutError):
             run.result(timeout=timeout)

@@ -46,7 +46,7 @@ def test_calls_in_tasks_of_another_factory_are_refused(drain, factory):
     run = racing.enqueue()
     drain()
     assert run.status == Status.ERROR
-    with pytest.raises(UncountedTask, match="start it with asyncio"):
+    with pytest.raises(UncountedTask, match="create_task"):
         run.result()
 
 
