@@ -12,7 +12,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.signals import setting_changed
 
 from django_durable.core.states import FINAL, Status
-from django_durable.core.validators import check_identifier
+from django_durable.core.validators import check_identifier, is_number
 from django_durable.exceptions import InvalidIdentifier
 from django_durable.exceptions.messages import suggestion
 
@@ -24,9 +24,7 @@ FINAL_STATUSES = tuple(status.value for status in Status if status in FINAL)
 
 
 def _is_seconds(value: object, least: float) -> bool:
-    return (
-        isinstance(value, int | float) and not isinstance(value, bool) and least <= value <= LONGEST_SECONDS
-    )
+    return is_number(value) and least <= value <= LONGEST_SECONDS
 
 
 def _is_count(value: object) -> bool:

@@ -19,10 +19,19 @@ from functools import cache
 from types import TracebackType
 from typing import Any, NamedTuple, TextIO
 
-from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
+from django_durable.core.run import (
+    Cancelled,
+    Completed,
+    Deferred,
+    Failed,
+    NoLongerOwned,
+    Parked,
+    Wait,
+    Waiting,
+)
 from django_durable.exceptions import WorkflowFailed
 from django_durable.exceptions.messages import CONTROLS, escape_controls, escape_controls_in_json
-from django_durable.exceptions.tracebacks import leave_out_package, line_of, show_traceback
+from django_durable.exceptions.tracebacks import leave_out_package, locate_error, show_traceback, walk_chain
 from django_durable.instrumentation import Span, subscribe
 from django_durable.payloads import errors as recorded_errors
 from django_durable.payloads.classes import type_name
@@ -31,7 +40,7 @@ from django_durable.workflows.runtime.context import enclosing_workflow, step_he
 
 LEVELS = {0: logging.WARNING, 1: logging.INFO}
 # Other libraries log at DEBUG only with -v 3.
-OF_OTHERS = {0: logging.WARNING, 1: logging.INFO, 2: logging.INFO}
+ROOT_LEVELS = {0: logging.WARNING, 1: logging.INFO, 2: logging.INFO}
 # The most characters of an error message that a log line shows. The traceback has the full message.
 LONGEST_REASON = 200
 PLAIN = frozenset(vars(logging.makeLogRecord({}))) | {"message", "asctime", "taskName"}
@@ -41,7 +50,7 @@ CONTINUED = "\n  | "
 # its children.
 LOGGERS = (
     *("admin", "bodies", "enqueue", "maintenance", "metrics", "outages", "outcomes", "result", "schedules"),
-    *("send", "start", "surroundings", "tasks", "worker"),
+    *("send", "start", "surroundings", "tasks", "testing", "worker"),
 )
 
 package = logging.getLogger("django_durable")
@@ -71,7 +80,7 @@ def configure(verbosity: int | None, style: str | None, stream: TextIO | None = 
     elif package.level == logging.NOTSET and (is_silent or style is not None):
         package.setLevel(logging.INFO)
     if is_silent:
-        everything.setLevel(OF_OTHERS.get(1 if verbosity is None else verbosity, logging.DEBUG))
+        everything.setLevel(ROOT_LEVELS.get(1 if verbosity is None else verbosity, logging.DEBUG))
     if is_silent or style is not None:
         for logger in (package, everything):
             logger.handlers = [handler for handler in logger.handlers if not _is_console(handler)]
@@ -127,7 +136,7 @@ def _escape(record: logging.LogRecord) -> bool:
             is_multiline = not _is_own(record) or (bool(record.args) and "\n" in f"{record.msg}")
             record.msg = escape_controls(message, newline=CONTINUED if is_multiline else "\\n")
             record.args = ()
-        if record.exc_info and _has_controls(record.exc_info[1]):
+        if record.exc_info and any(CONTROLS.search(_get_own_text(e)) for e in walk_chain(record.exc_info[1])):
             text = logging.Formatter().formatException(record.exc_info)
             # Formatters reuse exc_text instead of formatting the traceback again.
             record.exc_text = CONTINUED[1:] + escape_controls(text, newline=CONTINUED)
@@ -138,63 +147,49 @@ def _is_own(record: logging.LogRecord) -> bool:
     return record.name.partition(".")[0] == package.name
 
 
-def _has_controls(error: BaseException | None) -> bool:
-    """Return whether a traceback would show control characters or line breaks that come from an error."""
-    waiting, seen = [error], set()
-    while waiting:
-        each = waiting.pop()
-        if each is not None and id(each) not in seen:
-            seen.add(id(each))
-            if CONTROLS.search(_own_text(each)):
-                return True
-            waiting += [each.__cause__, each.__context__]
-            waiting += each.exceptions if isinstance(each, BaseExceptionGroup) else ()
-    return False
-
-
-def _own_text(error: BaseException) -> str:
+def _get_own_text(error: BaseException) -> str:
     """Return the parts of a traceback that come from the error itself and not from source code."""
     where = (error.filename, error.text, error.msg) if isinstance(error, SyntaxError) else ()
     notes = getattr(error, "__notes__", None)
     parts = (*where, *(notes if isinstance(notes, list | tuple) else ()))
     texts = [part for part in parts if isinstance(part, str)]
-    return "".join([type_name(type(error)), recorded_errors.text_of(error), *texts])
+    return "".join([type_name(type(error)), recorded_errors.safe_str(error), *texts])
 
 
 def log(span: Span) -> None:
     """Log a span, if its level is enabled."""
-    logger = _logger_of(span.name)
+    logger = _get_logger(span.name)
     describe = LINES.get(span.name)
     if describe is None and not logger.isEnabledFor(logging.DEBUG):
         return
     if isinstance(span.facts.get("outcome"), (Completed, Waiting)) and not logger.isEnabledFor(logging.INFO):
         return  # These are the most frequent lines, so don't build them unless they will be logged.
-    line = (describe or _any)(span)
+    line = (describe or _describe_span)(span)
     extra = {"event": span.name, "seconds": span.seconds, **line.extra}
     logger.log(line.level, line.message, extra=extra, exc_info=line.error)
 
 
 @cache
-def _logger_of(event: str) -> logging.Logger:
+def _get_logger(event: str) -> logging.Logger:
     logger = package.getChild(event.partition(".")[0])
     logger.addFilter(_escape)
     return logger
 
 
-def _any(span: Span) -> LogLine:
+def _describe_span(span: Span) -> LogLine:
     facts = ", ".join(f"{key}={value}" for key, value in span.facts.items())
-    return LogLine(logging.DEBUG, f"{span.name}: {facts}", _safe(span.facts))
+    return LogLine(logging.DEBUG, f"{span.name}: {facts}", _rename_reserved(span.facts))
 
 
-def _workflow(span: Span) -> LogLine:
+def _describe_run(span: Span) -> LogLine:
     facts, outcome = span.facts, span.facts.get("outcome")
-    level, word, more = _outcome(outcome)
+    level, word, more = _describe_outcome(outcome)
     error = None
     if isinstance(outcome, Failed):
-        error = _error_info(outcome, facts["workflow"], facts["id"])
-        more = _reason(outcome.error, outcome.cause, facts["workflow"])
+        error = _build_exc_info(outcome, facts["workflow"], facts["id"])
+        more = _describe_error(outcome.error, outcome.cause, facts["workflow"])
     elif isinstance(outcome, Deferred) and outcome.failures:
-        more += f": {_reason(outcome.error or '', outcome.cause, facts['workflow'])}"
+        more += f": {_describe_error(outcome.error or '', outcome.cause, facts['workflow'])}"
     elif outcome is None and span.error is not None:
         error = (type(span.error), span.error, span.error.__traceback__)
     run = {"workflow_id": facts["id"], "workflow": facts["workflow"], "queue": facts["queue"]}
@@ -202,7 +197,7 @@ def _workflow(span: Span) -> LogLine:
     return LogLine(level, f"{what}, {span.seconds * 1000:.0f} ms", {**run, "outcome": word}, error)
 
 
-def _outcome(outcome: object) -> tuple[int, str, str]:
+def _describe_outcome(outcome: object) -> tuple[int, str, str]:
     """Return the log level, the label and the explanation of an outcome."""
     match outcome:
         case Completed():
@@ -213,25 +208,33 @@ def _outcome(outcome: object) -> tuple[int, str, str]:
             reason = f"{getattr(recorded_errors.restore(error), 'reason', '')}"[:200]
             return logging.WARNING if reason == "deadline" else logging.INFO, "cancelled", reason
         case Parked():
-            why = "it was claimed too often without an end; look at what kills its worker"
-            return logging.ERROR, "parked", why
+            return logging.ERROR, "parked", "its worker crashed too many times"
         case Deferred(seconds=seconds, failures=0):
             return logging.INFO, "deferred", f"due in {seconds:.1f} s"
         case Deferred(seconds=seconds):
             return logging.WARNING, "to be retried", f"due in {seconds:.1f} s"
-        case Waiting():
-            return logging.INFO, "waits in the table", ""
+        case Waiting(wait):
+            return logging.INFO, "suspended", _describe_wait(wait)
         case NoLongerOwned():
-            why = "it was cancelled or taken over while it ran here, so this outcome is not written"
+            why = "it was cancelled or taken over by another worker, so this outcome is discarded"
             return logging.INFO, "superseded", why
-    return logging.ERROR, "broke off", "it is tried again"
+    return logging.ERROR, "interrupted", "it will be retried"
 
 
-def _step_failed(span: Span) -> LogLine:
+def _describe_wait(wait: Wait) -> str:
+    awaited = [f"a message on topic {topic!r}" if topic else "a message" for topic in wait.mailboxes]
+    awaited += [f"event {key!r} of run {run}" for run, key in wait.events]
+    if wait.runs:
+        awaited.append(f"run {wait.runs[0]}" if len(wait.runs) == 1 else f"{len(wait.runs)} runs")
+    until = f" until {wait.until.isoformat(timespec='seconds')}" if wait.until else ""
+    return f"waiting for {' or '.join(awaited)}{until}" if awaited else f"sleeping{until}"
+
+
+def _describe_failed_step(span: Span) -> LogLine:
     facts, error = span.facts, span.error or Exception()
     workflow, attempt, most = facts.get("workflow", ""), facts["attempt"], facts["max_attempts"]
     where = f" of {workflow} {facts['id']}" if workflow else ""
-    reason = _reason(recorded_errors.describe(error) if redacts() else "", error, workflow)
+    reason = _describe_error(recorded_errors.describe(error) if redacts() else "", error, workflow)
     then = "" if facts["next_in"] is None else f"; next attempt in {facts['next_in']:.1f} s"
     extra = {"step": facts["step"], "attempt": attempt}
     extra |= {"workflow_id": facts["id"], "workflow": workflow} if workflow else {}
@@ -239,19 +242,19 @@ def _step_failed(span: Span) -> LogLine:
     return LogLine(logging.WARNING, message, extra)
 
 
-def _reason(recorded: str, error: BaseException | None, workflow: str) -> str:
+def _describe_error(recorded: str, error: BaseException | None, workflow: str) -> str:
     """Describe an error in one line: `ValueError: no stock, at shop/workflows.py:12 in reserve`."""
     if recorded:
         kind, message, _ = redacted_failure(recorded_errors.summary(recorded), workflow)
     else:
-        kind, message = type_name(type(error)), recorded_errors.text_of(error or Exception())
+        kind, message = type_name(type(error)), recorded_errors.safe_str(error or Exception())
     first = (message.splitlines() or [""])[0]
     first = first if len(first) <= LONGEST_REASON else f"{first[:LONGEST_REASON]}…"
-    where = "" if error is None else line_of(error)
+    where = "" if error is None else locate_error(error)
     return f"{kind}{': ' if first else ''}{first}{', at ' if where else ''}{where}"
 
 
-def _error_info(outcome: Failed, workflow: str, run: str) -> ErrorInfo:
+def _build_exc_info(outcome: Failed, workflow: str, run: str) -> ErrorInfo:
     """Build the `exc_info` of a failed run, for the log and for error trackers."""
     cause = outcome.cause
     error = recorded_errors.restore(outcome.error) if cause is None else cause
@@ -265,39 +268,41 @@ def _error_info(outcome: Failed, workflow: str, run: str) -> ErrorInfo:
     return type(error), error, cause.__traceback__
 
 
-def _unknown(span: Span) -> LogLine:
+def _describe_unknown(span: Span) -> LogLine:
     facts = span.facts
     extra = {"workflow_id": facts["id"], "workflow": facts["workflow"]}
-    message = f"{facts['workflow']} {facts['id']} is left to others: {facts['problem']}"
+    message = f"{facts['workflow']} {facts['id']} is left for other workers: {facts['problem']}"
     return LogLine(logging.WARNING, message, extra)
 
 
-def _recovery(span: Span) -> LogLine:
+def _describe_recovery(span: Span) -> LogLine:
     lost, returned, parked = len(span.facts["executors"]), span.facts["returned"], span.facts["parked"]
     message = f"workers lost: {lost}; their runs: {returned} queued again, {parked} parked"
-    return LogLine(logging.WARNING, message, _safe(span.facts))
+    return LogLine(logging.WARNING, message, _rename_reserved(span.facts))
 
 
-def _deadlines(span: Span) -> LogLine:
+def _describe_deadlines(span: Span) -> LogLine:
     message = f"{span.facts['timed_out']} runs passed their deadline, {span.facts['expired']} expired"
-    return LogLine(logging.INFO, message, _safe(span.facts))
+    return LogLine(logging.INFO, message, _rename_reserved(span.facts))
 
 
-def _prune(span: Span) -> LogLine:
-    return LogLine(logging.INFO, f"pruned {sum(span.facts['runs'].values())} workflows", _safe(span.facts))
+def _describe_pruning(span: Span) -> LogLine:
+    return LogLine(
+        logging.INFO, f"pruned {sum(span.facts['runs'].values())} runs", _rename_reserved(span.facts)
+    )
 
 
 LINES: Mapping[str, Callable[[Span], LogLine]] = {
-    "workflow": _workflow,
-    "workflow.unknown": _unknown,
-    "step.failed": _step_failed,
-    "recovery": _recovery,
-    "deadlines": _deadlines,
-    "prune": _prune,
+    "workflow": _describe_run,
+    "workflow.unknown": _describe_unknown,
+    "step.failed": _describe_failed_step,
+    "recovery": _describe_recovery,
+    "deadlines": _describe_deadlines,
+    "prune": _describe_pruning,
 }
 
 
-def _safe(facts: Mapping[str, Any]) -> dict[str, Any]:
+def _rename_reserved(facts: Mapping[str, Any]) -> dict[str, Any]:
     """Append an underscore to keys that would clash with attributes of LogRecord."""
     return {f"{key}_" if key in PLAIN else key: value for key, value in facts.items()}
 
@@ -346,13 +351,13 @@ class JSONLines(logging.Formatter):
     """Formats a record as one line of JSON: at (UTC), level, logger, message and extra attributes."""
 
     def format(self, record: logging.LogRecord) -> str:
-        beside = {key: value for key, value in vars(record).items() if key not in PLAIN and value != ""}
+        extra = {key: value for key, value in vars(record).items() if key not in PLAIN and value != ""}
         line = {
             "at": datetime.fromtimestamp(record.created, UTC).isoformat(timespec="milliseconds"),
             "level": record.levelname,
             "logger": record.name,
             "message": record.getMessage(),
-            **beside,
+            **extra,
         }
         if record.exc_info:
             line["traceback"] = self.formatException(record.exc_info)

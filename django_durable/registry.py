@@ -19,12 +19,7 @@ from django_durable.core.validators import (
     fill_templates,
     is_template,
 )
-from django_durable.exceptions.errors import (
-    DuplicateDeclaration,
-    InvalidIdentifier,
-    InvalidOption,
-    UnknownWorkflow,
-)
+from django_durable.exceptions import DuplicateDeclaration, InvalidIdentifier, InvalidOption, UnknownWorkflow
 from django_durable.exceptions.messages import closest, quoted
 
 Call = tuple[tuple[Any, ...], dict[str, Any]]  # the args and kwargs of a call
@@ -41,7 +36,7 @@ def get_signature(function: Callable[..., Any]) -> inspect.Signature:
 
 
 @lru_cache(maxsize=1024)
-def _misfit(function: Callable[..., Any], count: int, names: tuple[str, ...]) -> str:
+def _explain_mismatch(function: Callable[..., Any], count: int, names: tuple[str, ...]) -> str:
     """Return why the function cannot take `count` positional arguments and these keywords, or else ""."""
     try:
         get_signature(function).bind(*range(count), **dict.fromkeys(names))
@@ -51,7 +46,7 @@ def _misfit(function: Callable[..., Any], count: int, names: tuple[str, ...]) ->
 
 
 @lru_cache(maxsize=1024)
-def _positional(function: Callable[..., Any]) -> tuple[str, ...]:
+def _get_positional_names(function: Callable[..., Any]) -> tuple[str, ...]:
     """Return the names of the positional parameters, in order."""
     return tuple(
         each.name for each in get_signature(function).parameters.values() if each.kind in BY_POSITION
@@ -60,7 +55,7 @@ def _positional(function: Callable[..., Any]) -> tuple[str, ...]:
 
 KEY = "idempotency_key"
 MAX_MEGABYTES = 1 << 40
-OURS = "durable."  # the prefix of the names that the package records itself
+RESERVED_PREFIX = "durable."  # the prefix of the names that the package records itself
 BY_POSITION = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
 KEYS = ("limit_key", "partition_key")  # options that may be templates, filled from the arguments
 
@@ -70,8 +65,8 @@ def refuse_declared(function: object, decorator: str) -> None:
     declared = getattr(function, "declaration", None)
     if isinstance(declared, StepDeclaration | WorkflowDeclaration) and not inspect.isfunction(function):
         raise TypeError(
-            f"@{decorator} takes a plain function, and {quoted(function)} is declared already: "
-            "give all options to one decorator, or call it in a function of its own"
+            f"@{decorator} expects a plain function, but {quoted(function)} is already a step or workflow. "
+            "Pass all options to one decorator, or call it from another function."
         )
 
 
@@ -81,8 +76,8 @@ def path_of(function: object, decorator: str) -> str:
     if callable(function) and not isinstance(function, type) and all(type(part) is str for part in where):
         return ".".join(map(str, where))
     raise TypeError(
-        f"@{decorator} takes a function, which {quoted(function)} is not; options are given by their names, "
-        f'as in @{decorator}(name="…"), and a partial or a callable object is called by a function'
+        f"@{decorator} expects a function, got {quoted(function)}. Pass options as keywords, as in "
+        f'@{decorator}(name="…"). To use a partial or a callable object, wrap it in a function.'
     )
 
 
@@ -93,8 +88,8 @@ def path_of_workflow(function: Callable[..., Any]) -> str:
     is_in_class = "." in name.rpartition("<locals>.")[2]
     if is_in_class and next(iter(get_signature(function).parameters), "") in ("self", "cls"):
         raise TypeError(
-            f"@workflow takes a function, and {name} is a method, which no worker could call: move it out "
-            "of the class, and pass what it needs of the instance as arguments, such as its primary key"
+            f"{name} is a method, and a worker has no instance to call it on. To use @workflow, move it out "
+            "of the class and pass the data that it needs, such as the primary key, as arguments."
         )
     return path
 
@@ -102,24 +97,21 @@ def path_of_workflow(function: Callable[..., Any]) -> str:
 def several(name: str, given: Iterable[str]) -> tuple[str, ...]:
     """Convert to a tuple. Raise InvalidOption for a single string, which would be split into characters."""
     if isinstance(given, str):
-        raise InvalidOption(f"{name} must be several texts, as in [{quoted(given)}]; it is one text")
+        raise InvalidOption(f"{name} must be a list of strings, such as [{quoted(given)}], got a string")
     return tuple(given)
 
 
 def _check_name(kind: str, name: str) -> None:
     check_identifier(kind, name)
-    if name.startswith(OURS):
+    if name.startswith(RESERVED_PREFIX):
         raise InvalidIdentifier(
-            kind,
-            f"must not begin with {OURS!r}, which the package uses for its own steps; it is {quoted(name)}",
+            kind, f"must not begin with the reserved prefix {RESERVED_PREFIX!r}, got {quoted(name)}"
         )
 
 
 def _check_body(what: str, function: Callable[..., Any]) -> None:
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
-        raise InvalidOption(
-            f"{what} yields, so calling it would run nothing of it: return a list, or write to a stream"
-        )
+        raise InvalidOption(f"{what} must not be a generator. Return a list, or write to a stream.")
 
 
 class Limits(NamedTuple):
@@ -180,7 +172,7 @@ class StepDeclaration:
         object.__setattr__(self, "soft_timeout", limits.soft_timeout)
         if self.atomic and self.is_async:
             raise InvalidOption(
-                f"step {self.name!r} is async, and Django has no async transactions: make it a plain def"
+                f"{self.title} is atomic and cannot be async, because Django has no async transactions"
             )
         self._check_isolation()
         if self.isolated:
@@ -189,9 +181,9 @@ class StepDeclaration:
     def _check_isolation(self) -> None:
         """Check that an isolated step can be imported and run by a process with its own connection."""
         if self.isolated and (self.atomic or self.is_async):
-            raise InvalidOption(f"{self.title} is isolated, so it must be a plain def without atomic=True")
+            raise InvalidOption(f"{self.title} is isolated, so it cannot be async or atomic")
         if self.isolated and "<locals>" in self.function.__qualname__:
-            raise InvalidOption(f"{self.title} is isolated, so it must be a function of a module")
+            raise InvalidOption(f"{self.title} is isolated, so it must be defined at module level")
 
     @property
     def needs_idempotency_key(self) -> bool:
@@ -203,7 +195,7 @@ class StepDeclaration:
         """Return whether the step takes an idempotency key that this call does not pass."""
         if not self.wants_idempotency_key or KEY in kwargs:
             return False
-        return KEY not in _positional(self.function)[: len(args)]
+        return KEY not in _get_positional_names(self.function)[: len(args)]
 
 
 def _seconds(name: str, given: timedelta | float | None) -> float | None:
@@ -250,7 +242,7 @@ class WorkflowDeclaration:
     @property
     def parameters(self) -> tuple[str, ...]:
         """The names of the positional parameters, in order."""
-        return _positional(self.function)
+        return _get_positional_names(self.function)
 
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
         """Map each parameter to its argument or default. Raise TypeError if the arguments don't match."""
@@ -260,13 +252,13 @@ class WorkflowDeclaration:
 
     def check_call(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> None:
         """Raise TypeError for wrong arguments now, in the caller, rather than later in a worker."""
-        if misfit := _misfit(self.function, len(args), tuple(kwargs)):
+        if mismatch := _explain_mismatch(self.function, len(args), tuple(kwargs)):
             raise TypeError(
                 f"workflow {self.name!r} cannot be called with these arguments: "
-                f"{misfit}{self._misplaced(kwargs)}"
+                f"{mismatch}{self._suggest_using(kwargs)}"
             )
 
-    def _misplaced(self, kwargs: Mapping[str, Any]) -> str:
+    def _suggest_using(self, kwargs: Mapping[str, Any]) -> str:
         """Return a hint about `using()` if the call passes options as arguments."""
         options = [
             name for name in kwargs if name in NAMES and name not in get_signature(self.function).parameters
@@ -274,7 +266,7 @@ class WorkflowDeclaration:
         if not options:
             return ""
         shown = ", ".join(f"{name}=…" for name in options)
-        return f"; options of a run go through using(), as in .using({shown}).enqueue(…)"
+        return f". Pass options to using(), as in .using({shown}).enqueue(…)"
 
 
 class Registry:
@@ -291,7 +283,7 @@ class Registry:
     def add(self, declaration: WorkflowDeclaration) -> None:
         names = (declaration.name, *declaration.aliases)
         for name in names:
-            self._refuse_other_owner(name, declaration)
+            self._check_duplicate(name, declaration)
         for name in names:
             self._declared[name] = declaration
 
@@ -321,12 +313,12 @@ class Registry:
     def __iter__(self) -> Iterator[WorkflowDeclaration]:
         return iter({id(declaration): declaration for declaration in self._declared.values()}.values())
 
-    def _refuse_other_owner(self, name: str, declaration: WorkflowDeclaration) -> None:
+    def _check_duplicate(self, name: str, declaration: WorkflowDeclaration) -> None:
         owner = self._declared.get(name)
         if owner is not None and owner.origin != declaration.origin:
             raise DuplicateDeclaration(
-                f"two workflow functions claim the name {name!r}: {owner.origin} and {declaration.origin}; "
-                "give one of them another name= or remove the alias"
+                f"two workflows have the name {name!r}: {owner.origin} and {declaration.origin}. "
+                "Rename one with name=, or remove the alias."
             )
 
 

@@ -97,7 +97,7 @@ def test_an_empty_alias_is_refused():
 
 
 def test_aliases_given_as_a_single_string_are_refused():
-    with pytest.raises(InvalidOption, match="aliases must be several texts"):
+    with pytest.raises(InvalidOption, match="aliases must be a list"):
         durable_workflow(name="w", aliases="old.path")(takes)
 
 
@@ -109,13 +109,13 @@ class Callable:
 @pytest.mark.parametrize("given", ["name", partial(takes, 1), Callable(), Callable, 5])
 def test_a_decorator_refuses_anything_but_a_function_and_shows_how_to_pass_options(given):
     for declare in (durable_workflow, durable_workflow(name="named"), durable_step):
-        with pytest.raises(TypeError, match=r"@(workflow|step) takes a function, .*name="):
+        with pytest.raises(TypeError, match=r"@(workflow|step) expects a function, .*name="):
             declare(given)
 
 
 def test_a_step_that_is_given_a_name_may_be_any_callable():
     assert durable_step(name="named")(partial(takes, 1)).name == "named"
-    with pytest.raises(TypeError, match="@step takes a function"):
+    with pytest.raises(TypeError, match="@step expects a function"):
         durable_step(name="named")("name")
 
 
@@ -130,13 +130,13 @@ async def numbers_later():
 @pytest.mark.parametrize("declare", [workflow, step])
 @pytest.mark.parametrize("function", [numbers, numbers_later])
 def test_a_body_that_yields_is_refused(declare, function):
-    with pytest.raises(InvalidOption, match=r"(workflow 'w'|step 's') yields"):
+    with pytest.raises(InvalidOption, match=r"(workflow 'w'|step 's') must not be a generator"):
         declare(function)
 
 
 @pytest.mark.parametrize("decorator", [durable_workflow, durable_step])
 def test_names_of_the_packages_own_records_are_refused(decorator):
-    with pytest.raises(InvalidIdentifier, match=r"must not begin with 'durable\.'"):
+    with pytest.raises(InvalidIdentifier, match=r"reserved prefix 'durable\.'"):
         decorator(name="durable.sleep")(takes)
     assert workflow(takes, aliases=("durable.formerly",)).aliases == ("durable.formerly",)
 

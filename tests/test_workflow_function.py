@@ -79,5 +79,5 @@ def test_a_wrapped_step_is_a_function_like_any_other(declare):
 @pytest.mark.parametrize("outer", [step, step(max_attempts=5), workflow, workflow(queue="mail")])
 def test_a_function_that_is_already_a_step_or_workflow_cannot_be_declared_again(declare, outer):
     for inner in (step(lambda: 1), declare(lambda: 1)):
-        with pytest.raises(TypeError, match="declared already"):
+        with pytest.raises(TypeError, match="already a step"):
             outer(inner)

@@ -37,14 +37,14 @@ OTHER_NAMES = {
     "tries": "max_attempts",
     "wait": "delay",
 }
-OF_LIMITS = "a queue or a limit_key has the limits: DURABLE['QUEUES'], Limit.objects.set()"
+LIMITS_HINT = "set limits on a queue in DURABLE['QUEUES'], or on a limit_key with Limit.objects.set()"
 ELSEWHERE = {  # options that are configured somewhere else
-    "concurrency": OF_LIMITS,
-    "cron": "@schedule(cron=…) starts a workflow by the clock",
-    "max_running": OF_LIMITS,
-    "rate_limit": OF_LIMITS,
+    "concurrency": LIMITS_HINT,
+    "cron": "use @schedule(cron=…) to run a workflow on a schedule",
+    "max_running": LIMITS_HINT,
+    "rate_limit": LIMITS_HINT,
 }
-OF_ATTEMPTS = "; it counts the first call, so 3 retries are max_attempts=4"
+ATTEMPTS_HINT = " It includes the first attempt, so 3 retries means max_attempts=4."
 
 
 def excerpt(text: str, limit: int) -> str:
@@ -53,7 +53,7 @@ def excerpt(text: str, limit: int) -> str:
     if len(text) <= limit:
         return text
     half = limit // 2
-    return f"{text[:half]}\n… {len(text) - 2 * half} characters left out …\n{text[-half:]}"
+    return f"{text[:half]}\n… {len(text) - 2 * half} characters omitted …\n{text[-half:]}"
 
 
 def legible(text: str) -> str:
@@ -108,7 +108,7 @@ def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
         return f"; {ELSEWHERE[name]}"
     if not close:
         return f"; known {kind}: {', '.join(known)}"
-    return did_you_mean(close) + (OF_ATTEMPTS if meant == close == "max_attempts" else "")
+    return did_you_mean(close) + (ATTEMPTS_HINT if meant == close == "max_attempts" else "")
 
 
 def refuse_unknown(decorator: str, given: Mapping[str, Any], known: Collection[str]) -> None:

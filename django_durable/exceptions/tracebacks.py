@@ -76,7 +76,7 @@ def _walk_traceback(error: BaseException) -> Iterator[TracebackType]:
         entry = entry.tb_next
 
 
-def line_of(error: BaseException) -> str:
+def locate_error(error: BaseException) -> str:
     """Locate the innermost frame, preferably in the project's code: `shop/workflows.py:12 in charge`."""
     found = own = ""
     for entry in _walk_traceback(error):

@@ -173,7 +173,7 @@ class _Description:
             # This must be the first key, because SQL statements expect it there.
             "type": get_class_path(type(error)),
             **own,
-            "message": self.text(vars(error).get(RECORDED_MESSAGE) or text_of(error), MESSAGE),
+            "message": self.text(vars(error).get(RECORDED_MESSAGE) or safe_str(error), MESSAGE),
             "notes": [self.text(note, MESSAGE) for note in _get_notes(error)],
             "suppress": error.__suppress_context__,
             "cause": self._serialize_relative(error.__cause__, depth),
@@ -298,7 +298,7 @@ def _build_error_list(rows: Any) -> list[ValidationError]:
     return [ValidationError(*row) for row in rows]
 
 
-def text_of(error: BaseException) -> str:
+def safe_str(error: BaseException) -> str:
     """Return str(error), or a placeholder that names the exception which str() raised."""
     try:
         return str(error)
@@ -333,7 +333,7 @@ def _minimal_record(error: BaseException, fault: Exception) -> str:
     """Return a minimal record for an error whose attributes raise when they are inspected."""
     data = {
         "type": get_class_path(type(error)),
-        "message": legible(excerpt(text_of(error), MESSAGE)),
+        "message": legible(excerpt(safe_str(error), MESSAGE)),
         "traceback": f"<describing this error raised {type_name(type(fault))}>",
     }
     return json.dumps(data)

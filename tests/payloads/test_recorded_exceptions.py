@@ -321,7 +321,7 @@ def test_a_message_of_ten_megabytes_loses_its_middle_and_keeps_its_type():
     text = describe(caught(ValueError("a" * 10**7 + "end")))
     assert len(text) < 2 * (MESSAGE + TRACEBACK)
     seen = summary(text)
-    assert "characters left out" in seen.message
+    assert "characters omitted" in seen.message
     assert seen.message.endswith("end")
     assert len(seen.traceback) < TRACEBACK + 100
     assert type(restore(text)) is ValueError

@@ -9,6 +9,7 @@ import subprocess
 import sys
 from argparse import ArgumentParser
 from contextlib import ExitStack
+from datetime import UTC, datetime
 from io import StringIO
 from pathlib import Path
 
@@ -16,7 +17,16 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from django_durable import logs, step, workflow
-from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked
+from django_durable.core.run import (
+    Cancelled,
+    Completed,
+    Deferred,
+    Failed,
+    NoLongerOwned,
+    Parked,
+    Wait,
+    Waiting,
+)
 from django_durable.instrumentation import Span, report
 from django_durable.payloads.errors import describe
 from django_durable.worker.options import add_arguments, build_child_arguments, build_options, get_child_file
@@ -203,6 +213,9 @@ ENDS = [
         "to be retried: due in 5.0 s: ValueError: x",
     ),
     (Deferred(5.0), "INFO", "deferred: due in 5.0 s"),
+    (Waiting(Wait(datetime(2027, 1, 1, tzinfo=UTC))), "INFO", "suspended: sleeping until 2027-01-01"),
+    (Waiting(Wait(mailboxes=("paid",))), "INFO", "suspended: waiting for a message on topic 'paid'"),
+    (Waiting(Wait(runs=("a", "b"))), "INFO", "suspended: waiting for 2 runs"),
     (NoLongerOwned(), "INFO", "superseded"),
 ]
 
@@ -273,7 +286,7 @@ def test_a_log_field_with_a_reserved_name_gets_a_trailing_underscore(lines):
             "1 parked",
         ),
         (Span("deadlines", {"timed_out": 1, "expired": 2}), "2 expired"),
-        (Span("prune", {"runs": {"SUCCESS": 3}, "starts": 0}), "pruned 3 workflows"),
+        (Span("prune", {"runs": {"SUCCESS": 3}, "starts": 0}), "pruned 3"),
         (
             Span("workflow.unknown", {"workflow": "w", "id": "i", "problem": "no code"}),
             ": no code",

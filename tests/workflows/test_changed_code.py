@@ -38,7 +38,7 @@ def test_another_step_than_the_recorded_one_ends_the_run_with_both_names(die_onc
     with pytest.raises(UnexpectedStep) as raised:
         run.result()
     told = str(raised.value)
-    assert all(part in told for part in ("'w'", "number 1", repr(one.name), repr(other.name)))
+    assert all(part in told for part in ("'w'", "step 1", repr(one.name), repr(other.name)))
 
 
 def test_a_model_argument_that_changed_before_a_replay_is_named_as_a_likely_cause(drain):
