@@ -24,9 +24,9 @@ from typing import (
 
 from django_durable.core.options import Options
 from django_durable.core.retry import RetryOn, RetryPolicy
-from django_durable.core.validators import MAX_BYTES, check_template
+from django_durable.core.validators import MAX_BYTES, check_boolean, check_template
 from django_durable.exceptions import InvalidOption
-from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.exceptions.messages import suggestion
 from django_durable.payloads.imports import find_loaded
 from django_durable.registry import Limits, WorkflowDeclaration, get_signature, schedulable_tasks, workflows
 from django_durable.tasks.contract import AnyTask, GenericTask, TaskResult, task_backends
@@ -189,8 +189,8 @@ def check_values(options: Mapping[str, Any]) -> None:
     """Raise InvalidOption if a task's options, or the defaults in the settings, have an invalid value."""
     Options().changed(**{name: options.get(name) for name in ("max_attempts", "expires_in", "timeout")})
     build_retry_policy(options.get("backoff"), options.get("retry_on"))
-    if not isinstance(isolated := options.get("isolated"), bool | None):
-        raise InvalidOption(f"isolated must be True or False, got {quoted(isolated)}")
+    if options.get("isolated") is not None:
+        check_boolean("isolated", options["isolated"])
 
 
 def get_limits(task: AnyTask) -> Limits | None:

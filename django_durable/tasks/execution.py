@@ -6,7 +6,7 @@ import asyncio
 import logging
 import sys
 import time
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from functools import partial
@@ -27,6 +27,7 @@ from django_durable.exceptions import ControlFlow
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
+from django_durable.payloads.errors import RECORDED_TRACEBACK
 from django_durable.payloads.imports import ImportRefused
 from django_durable.runs.headers import restored
 from django_durable.runs.tasks import BaseTaskDeclaration
@@ -98,6 +99,7 @@ class TaskDeclaration(BaseTaskDeclaration):
             if error is None:
                 _send(task_finished, result)
                 return
+            show_traceback(error, f"task {row.id}")
             traceback = error.__traceback__
             try:
                 raise error
@@ -159,7 +161,7 @@ def _wrap(task: AnyTask) -> Callable[..., Any]:
                 if attempt.target is None:
                     value = _call(task, attempt.result, args, kwargs)
                 else:
-                    value = drive(attempt.context, _wait_for(call_in_process(attempt.target, args, kwargs)))
+                    value = _call_isolated(attempt.context, attempt.target, args, kwargs)
         except BaseException as error:
             attempt.handle_error(error)
             raise
@@ -182,15 +184,33 @@ def _wrap_async(task: AnyTask) -> Callable[..., Any]:
         except asyncio.CancelledError:
             raise
         except BaseException as error:
+            traceback = error.__traceback__  # sync_to_async() adds its own frame to the current exception.
             await sync_to_async(attempt.handle_error)(error)
+            error.__traceback__ = traceback
             raise
         return _unwrap(value)
 
     return body
 
 
-def _wait_for(awaitable: Awaitable[Any]) -> Operation:
-    return (yield AwaitAttempt(awaitable))
+def _call_isolated(
+    context: WorkflowContext, target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]
+) -> Any:
+    """Wait for the task's process, which the worker's event loop kills if the run is cancelled or lost."""
+
+    async def call() -> tuple[Any, BaseException | None]:
+        try:
+            return await call_in_process(target, args, kwargs), None
+        except Exception as error:  # Returning the error keeps the loop's frames out of its traceback.
+            return None, error
+
+    def wait() -> Operation:
+        return (yield AwaitAttempt(call()))
+
+    value, error = drive(context, wait())
+    if error is not None:
+        raise error
+    return value
 
 
 def _call(task: AnyTask, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
@@ -296,11 +316,9 @@ class TaskAttempt:
         """Decide whether the task is retried after this error, and mark the error for `TaskRetries`."""
         if isinstance(error, ControlFlow) or is_outage(error, routing.current()):
             return
-        if self.target is not None:
-            show_traceback(error, "an isolated process")
         path = f"{type(error).__module__}.{type(error).__qualname__}"
-        task_error = TaskError(exception_class_path=path, traceback="".join(format_exception(error)))
-        self.result.errors.append(task_error)
+        traceback = vars(error).get(RECORDED_TRACEBACK) or "".join(format_exception(error))
+        self.result.errors.append(TaskError(exception_class_path=path, traceback=traceback))
         if (delay := self._get_retry_delay(error)) is not None:
             vars(error)[DELAY] = delay
 

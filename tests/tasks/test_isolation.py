@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import os
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 
-from django_durable import schedules
+from django_durable import schedules, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
-from django_durable.testing import drain, shift
+from django_durable.testing import drain, eager, shift
+from tests.workflows.test_isolated_steps import day_after
 
 contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
@@ -81,6 +82,17 @@ def test_tests_start_no_process_for_the_default_of_the_project(jobs, configure):
     result = jobs.get_pid.enqueue()
     drain()
     assert jobs.get_pid.get_result(result.id).return_value == os.getpid()
+
+
+@pytest.mark.django_db(transaction=True)
+def test_eager_mode_runs_isolated_tasks_and_steps_in_the_process_of_the_test(jobs):
+    @workflow
+    def body():
+        return day_after(date(2026, 2, 28))
+
+    with eager():
+        result, run = jobs.describe.enqueue(), body.enqueue()
+    assert jobs.describe.get_result(result.id).return_value[0] == run.result()[0] == os.getpid()
 
 
 def test_a_task_that_has_recorded_steps_continues_after_the_project_turns_on_isolation(jobs, configure):

@@ -19,6 +19,7 @@ import pytest
 from django.db import OperationalError, connection
 
 from django_durable import (
+    Snooze,
     Status,
     cancelled,
     control,
@@ -30,7 +31,13 @@ from django_durable import (
     workflow_id,
 )
 from django_durable.core.retry import Backoff
-from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
+from django_durable.exceptions import (
+    InvalidOption,
+    SoftTimeout,
+    StepOutOfMemory,
+    StepProcessDied,
+    StepTimeout,
+)
 from django_durable.models import WorkflowStatus
 from tests.lifecycle.workers import until
 from tests.still_clock import StillClock
@@ -134,6 +141,32 @@ def is_running(pid):
             return file.read().rpartition(")")[2].split()[0] != "Z"
     except (FileNotFoundError, ProcessLookupError):
         return False
+
+
+@step(isolated=True, soft_timeout=50, timeout=60)
+def stops_early():
+    try:
+        signal.setitimer(signal.ITIMER_REAL, 0.01)  # Bring the limit forward, now that it can be caught.
+        time.sleep(60)
+    except SoftTimeout:
+        return "partial"
+
+
+def test_a_step_may_catch_its_soft_timeout_and_return():
+    assert stops_early() == "partial"
+
+
+@step(isolated=True)
+def snoozes():
+    raise Snooze(3600)
+
+
+def test_it_can_snooze_its_run(run):
+    @workflow
+    def body():
+        snoozes()
+
+    assert run(body).status == Status.DELAYED
 
 
 def test_it_is_ended_when_it_needs_more_memory_than_it_may():

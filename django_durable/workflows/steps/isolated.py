@@ -76,7 +76,9 @@ async def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[st
     async with _wait_for_turn():
         result = await _retry_on_outage(target, pickled)
     if result.is_out_of_memory:
-        raise StepOutOfMemory(target.name, target.limits.max_memory or 0, target.kind)
+        if target.limits.max_memory is None:
+            raise MemoryError(f"{target.title} ran out of memory")
+        raise StepOutOfMemory(target.name, target.limits.max_memory, target.kind)
     if result.control_flow is not None:
         exception_class, arguments, attributes = result.control_flow
         exception = exception_class.__new__(exception_class, *arguments)
