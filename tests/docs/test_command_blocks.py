@@ -186,7 +186,9 @@ def test_the_commands_for_runs_print_what_their_page_shows(request):
 
     id_shown = "01a29a34-6ff5-7566-a24f-26cc1975a00b"
     Queue.objects.set("orders")
-    WorkflowFactory(id=id_shown, name="shop.fulfil", queue="orders", status=Status.ERROR)
+    WorkflowFactory(
+        id=id_shown, name="shop.fulfil", queue="orders", status=Status.ERROR, raised=ConnectionError()
+    )
     worker = BackgroundWorker(slots=1)  # for --wait
     worker.start()
     request.addfinalizer(worker.stop)

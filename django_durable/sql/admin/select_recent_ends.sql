@@ -2,7 +2,7 @@
 --   rides on   durable_settled
 --   locks      nothing
 --   returns    queue, time bucket (0 is the latest), ended runs, how many of them failed
-SELECT ended.queue, floor(extract(epoch FROM statement_timestamp() - ended.completed_at) / %(seconds)s)::int AS part,
+SELECT ended.queue, floor(date_part('epoch', statement_timestamp() - ended.completed_at) / %(seconds)s)::int AS part,
     count(*), count(*) FILTER (WHERE ended.status = 'ERROR')
 FROM (
     SELECT w.queue, w.status, w.completed_at
