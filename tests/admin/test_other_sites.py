@@ -39,8 +39,8 @@ def test_a_reader_of_german_gets_german(admin_client, settings):
     address = reverse("admin:durable_workflowstatus_change", args=[run.pk])
     with translation.override("en"):  # the middleware leaves its language to the thread
         html = admin_client.get(address, headers={"accept-language": "de"}).content.decode()
-    assert "Warum er nicht läuft" in html
-    assert "Kein Worker lebt." in html
+    assert "Handlungsbedarf" in html
+    assert "Kein Worker ist aktiv." in html
 
 
 @pytest.mark.django_db(transaction=True)
