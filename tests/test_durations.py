@@ -8,8 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from django_durable.core.durations import UNITS, in_words, read
-from django_durable.core.options import LONGEST_DURATION
+from django_durable.core.durations import LONGEST_DURATION, UNITS, in_words, read
 from django_durable.exceptions import InvalidOption
 
 
