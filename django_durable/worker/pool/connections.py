@@ -24,7 +24,8 @@ from django_durable.database.retry import is_connection_wanted, watch_connection
 from django_durable.database.sessions import changes_session
 from django_durable.database.tenants import has_tenants
 
-OWN_CHANGES = "'durable.before'"  # marks the package's own session changes, which it undoes itself
+# Matches the package's own queries, whose settings end with their transaction.
+OWN_QUERY = re.compile(r"EXECUTE durable_|'durable\.(?:before|sorting)'")
 TENANT_SWITCH = re.compile(r"SET search_path = [^;]+")
 IDLE = 30.0
 IDLE_CHECK_INTERVAL = 5.0  # seconds between an idle slot's checks for others that need its connection
@@ -148,7 +149,7 @@ def _watch_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool,
     connection, text = context["connection"], _as_string(sql)
     _mine.used.add(connection.alias)
     # django-tenants sets the search path again before the next run's first statement.
-    is_undone = OWN_CHANGES in text or (TENANT_SWITCH.fullmatch(text) and has_tenants(connection))
+    is_undone = OWN_QUERY.search(text) or (TENANT_SWITCH.fullmatch(text) and has_tenants(connection))
     if not is_undone and changes_session(text):
         _mine.changed.add(connection.alias)
     if connection.vendor == "postgresql":
