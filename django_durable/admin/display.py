@@ -23,7 +23,7 @@ from django.utils.timezone import is_aware, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.core.durations import in_words, is_written_as_length, read
+from django_durable.core.durations import in_words, looks_like_duration, read
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -166,7 +166,7 @@ class LengthField(forms.DurationField):
     def to_python(self, value: Any) -> timedelta | None:
         if value in self.empty_values or isinstance(value, timedelta):
             return super().to_python(value)
-        if is_written_as_length(str(value)):
+        if looks_like_duration(str(value)):
             return _read(str(value))  # Django would silently truncate the value to microseconds.
         try:
             return super().to_python(value)

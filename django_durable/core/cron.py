@@ -21,6 +21,7 @@ from cronsim import CronSim, CronSimError
 
 from django_durable.core.durations import LONGEST_DURATION, in_words
 from django_durable.core.run import EPOCH
+from django_durable.core.validators import invalid
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 
@@ -35,7 +36,7 @@ NICKNAMES = {
     "@yearly": "0 0 1 1 *",
     "@annually": "0 0 1 1 *",
 }
-MOST_OF_FIELD = {5: (60, 24, 31, 12, 7), 6: (60, 60, 24, 31, 12, 7)}  # the largest step of each field
+LARGEST_STEPS = {5: (60, 24, 31, 12, 7), 6: (60, 60, 24, 31, 12, 7)}  # the largest step of each field
 MACHINE_ZONES = ("localtime", "posixrules", "Factory")  # These differ from machine to machine.
 
 
@@ -63,7 +64,7 @@ class Cron:
     _parsed: CronSim = field(init=False, repr=False, compare=False)
 
     def __post_init__(self) -> None:
-        parsed = _parsed(self.expression)
+        parsed = _parse(self.expression)
         object.__setattr__(self, "_parsed", parsed)
         object.__setattr__(self, "zone", time_zone(self.timezone))
         is_every_hour = parsed.parts[2].startswith("*") and len(parsed.hours) == 24  # not `*/2`
@@ -77,7 +78,7 @@ class Cron:
             found = self._on_the_clock(wall)
             if found > instant:
                 return found
-        raise _never(self.expression)
+        raise _never_matches(self.expression)
 
     def in_words(self) -> str:
         zone = "" if self.follows_elapsed_time else f" ({self.timezone})"
@@ -113,7 +114,7 @@ class Cron:
                 found = wall.replace(tzinfo=self.zone, fold=fold).astimezone(UTC)
                 if found > instant and self._shows(found, wall):
                     return found
-        raise _never(self.expression)
+        raise _never_matches(self.expression)
 
     def _shows(self, instant: datetime, wall: datetime) -> bool:
         return instant.astimezone(self.zone).replace(tzinfo=None) == wall
@@ -139,9 +140,8 @@ class Every:
 
     def __post_init__(self) -> None:
         if not isinstance(self.length, timedelta) or not SECOND <= self.length <= LONGEST_DURATION:
-            raise InvalidOption(
-                f"every must be a timedelta from one second to {LONGEST_DURATION.days} days; "
-                f"it is {quoted(self.length)}"
+            raise invalid(
+                "every", f"a timedelta from one second to {LONGEST_DURATION.days} days", self.length
             )
 
     def after(self, instant: datetime) -> datetime:
@@ -194,16 +194,14 @@ def time_zone(name: object) -> ZoneInfo:
         except (LookupError, OSError, ValueError):
             pass
     raise InvalidOption(
-        f'there is no time zone {quoted(name)}; name one as "Europe/Berlin" or "UTC" '
-        "(if all are missing, install the package tzdata)"
+        f'there is no time zone {quoted(name)}; use a name such as "Europe/Berlin" or "UTC" '
+        "(if no zone is found, install the tzdata package)"
     )
 
 
-def _parsed(expression: object) -> CronSim:
+def _parse(expression: object) -> CronSim:
     if not isinstance(expression, str):
-        raise InvalidOption(
-            f"cron must be a text as in {quoted('0 9 * * mon-fri')}; it is {quoted(expression)}"
-        )
+        raise invalid("cron", "a string such as '0 9 * * mon-fri'", expression)
     text = NICKNAMES.get(expression.strip().lower(), expression)
     try:
         _check_steps(text.split())
@@ -212,17 +210,17 @@ def _parsed(expression: object) -> CronSim:
     except (CronSimError, ValueError) as error:  # int() rejects a number with thousands of digits.
         raise InvalidOption(f"the cron expression {quoted(expression)} cannot be read: {error}") from None
     except StopIteration:
-        raise _never(expression) from None
+        raise _never_matches(expression) from None
 
 
 def _check_steps(fields: list[str]) -> None:
     """Reject steps larger than their field: `*/90` in minutes would silently mean once an hour."""
-    for text, most in zip(fields, MOST_OF_FIELD.get(len(fields), ()), strict=False):
+    for text, most in zip(fields, LARGEST_STEPS.get(len(fields), ()), strict=False):
         for part in text.split(","):
             step = part.partition("/")[2]
             if step.isdecimal() and int(step) > most:
                 raise CronSimError(f"a step of {step} is longer than the field, which has {most}")
 
 
-def _never(expression: str) -> InvalidOption:
-    return InvalidOption(f"the cron expression {quoted(expression)} names a time that never comes")
+def _never_matches(expression: str) -> InvalidOption:
+    return InvalidOption(f"the cron expression {quoted(expression)} never matches")

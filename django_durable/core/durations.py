@@ -25,53 +25,43 @@ LARGEST_FIRST = (("d", UNITS["d"]), ("h", UNITS["h"]), ("min", UNITS["min"]))
 MICROSECOND = timedelta(microseconds=1)
 NUMBER = r"(\d+)(?:\.(\d+))?"
 PART = re.compile(rf"{NUMBER}\s*([a-z]*)", re.ASCII)
-LENGTH = re.compile(rf"{NUMBER}|(?:{NUMBER}\s*(?:{'|'.join(UNITS)})\s*)+", re.ASCII)
-MOST_DIGITS = 20  # on each side of the decimal point; no valid duration needs that many
+DURATION = re.compile(rf"{NUMBER}|(?:{NUMBER}\s*(?:{'|'.join(UNITS)})\s*)+", re.ASCII)
+MAX_DIGITS = 20  # on each side of the decimal point; no valid duration needs that many
 
 
 def read(text: str) -> timedelta:
     """Parse a duration to the microsecond, or raise InvalidOption. A bare number means seconds."""
-    if not is_written_as_length(text):
-        raise InvalidOption(f"{quoted(text)} is not a length of time; write 30s, 1m, 1h30m or 1d")
+    if not looks_like_duration(text):
+        raise InvalidOption(f"{quoted(text)} is not a duration; use a value such as 30s, 1m, 1h30m or 1d")
+    too_long = InvalidOption(f"{quoted(text)} is too long; the maximum is {LONGEST_DURATION.days} days")
+    too_precise = InvalidOption(f"{quoted(text)} is too precise; the smallest unit is microseconds")
     microseconds = Fraction(0)
-    for whole, fraction, unit in PART.findall(_said(text)):
+    for whole, fraction, unit in PART.findall(_normalize(text)):
         whole, fraction = whole.lstrip("0"), fraction.rstrip("0")
-        if len(whole) > MOST_DIGITS:
-            raise _too_long(text)
-        if len(fraction) > MOST_DIGITS:
-            raise _too_fine(text)
+        if max(len(whole), len(fraction)) > MAX_DIGITS:
+            raise too_long if len(whole) > MAX_DIGITS else too_precise
         microseconds += Fraction(f"0{whole}.{fraction}0") * (UNITS[unit or "s"] // MICROSECOND)
     if microseconds > LONGEST_DURATION // MICROSECOND:
-        raise _too_long(text)
+        raise too_long
     if microseconds.denominator != 1:
-        raise _too_fine(text)
+        raise too_precise
     return int(microseconds) * MICROSECOND
 
 
-def is_written_as_length(text: str) -> bool:
+def looks_like_duration(text: str) -> bool:
     """Return whether the string has the syntax of a duration. It may still be too long or too precise."""
-    return LENGTH.fullmatch(_said(text)) is not None
+    return DURATION.fullmatch(_normalize(text)) is not None
 
 
-def _said(text: str) -> str:
+def _normalize(text: str) -> str:
     return SPELLED_OUT_UNIT.sub(lambda unit: SPELLED_OUT.get(unit[1], unit[1]), text.strip().lower())
 
 
-def _too_long(text: str) -> InvalidOption:
-    return InvalidOption(
-        f"{quoted(text)} is too long; a length of time is {LONGEST_DURATION.days} days at most"
-    )
-
-
-def _too_fine(text: str) -> InvalidOption:
-    return InvalidOption(f"{quoted(text)} is not a whole number of microseconds, which is the smallest unit")
-
-
-def in_words(length: timedelta) -> str:
+def in_words(duration: timedelta) -> str:
     """Format a duration without rounding, largest unit first: `1 h 30 min`, `1.5 s`, `250 ms`."""
-    if timedelta(0) < length < UNITS["s"]:
-        return f"{length / UNITS['ms']:g} ms"
-    parts, left = [], length
+    if timedelta(0) < duration < UNITS["s"]:
+        return f"{duration / UNITS['ms']:g} ms"
+    parts, left = [], duration
     for name, unit in LARGEST_FIRST:
         count, left = divmod(left, unit)
         if count:

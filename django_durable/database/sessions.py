@@ -45,7 +45,7 @@ _TOKEN = re.compile(
 _COMMENT_MARK = re.compile(r"/\*|\*/")
 _HINTS = (";", "--", "/*")
 
-READ = "postgres"  # the only IntervalStyle that psycopg can parse
+INTERVAL_STYLE = "postgres"  # the only one that psycopg can parse
 
 
 def changes_session(sql: str) -> bool:
@@ -76,7 +76,7 @@ def _find_comment_end(sql: str, start: int) -> int:
 
 
 def register() -> None:
-    connection_created.connect(_write_intervals_plainly, dispatch_uid="django_durable.intervals")
+    connection_created.connect(_set_interval_style, dispatch_uid="django_durable.intervals")
 
 
 def abort_queries_on_disconnect(connection: Any, **_: object) -> None:
@@ -108,17 +108,13 @@ def cancel_queries() -> None:
             pass
 
 
-def _write_intervals_plainly(connection: Any, **_: object) -> None:
+def _set_interval_style(connection: Any, **_: object) -> None:
     """Set IntervalStyle if needed. The server reports it on connect, so the check needs no query."""
-    if connection.vendor != "postgresql" or _style(connection) in (READ, None):
+    if connection.vendor != "postgresql":
         return
-    if connection.alias in routing.aliases():
+    style = connection.connection.info.parameter_status("IntervalStyle")
+    if style not in (INTERVAL_STYLE, None) and connection.alias in routing.aliases():
         with connection.cursor() as cursor:
             cursor.execute(sql.load("set_interval_style"))
         if not connection.get_autocommit():
             connection.commit()  # Otherwise a rollback would undo the setting.
-
-
-def _style(connection: Any) -> str | None:
-    style: str | None = connection.connection.info.parameter_status("IntervalStyle")
-    return style

@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager, nullcontext, suppress
 from contextvars import Context, copy_context
 from functools import cache
 from typing import Any, NamedTuple, ParamSpec, TypeVar
@@ -149,11 +149,10 @@ def _replace_connections() -> None:
 @contextmanager
 def _carry_to_parent_thread() -> Iterator[None]:
     """Pass tenants to the blocking calls of async code outside a worker, as in `drain()` or `start()`."""
-    try:
+    parent = None
+    with suppress(RuntimeError):  # There is no event loop.
         loop, parent = asyncio.get_running_loop(), compat.get_parent_executor()
-    except RuntimeError:
-        parent = None
-    if parent is not None and compat.is_temporary_loop(loop):
-        loop.set_default_executor(TenantThreadPool())
+        if parent is not None and compat.is_temporary_loop(loop):
+            loop.set_default_executor(TenantThreadPool())
     with nullcontext() if parent is None else compat.replace_parent_executor(_ParentThread(parent)):
         yield

@@ -15,7 +15,7 @@ from django.db.models.lookups import In
 from django.utils import timezone
 from django.utils.dateparse import parse_datetime, parse_time
 
-from django_durable.core.durations import LARGEST_FIRST, is_written_as_length, read
+from django_durable.core.durations import LARGEST_FIRST, looks_like_duration, read
 from django_durable.core.options import Options
 from django_durable.core.states import LABELS, Status, sources
 from django_durable.database.statements import aware, is_storable
@@ -80,7 +80,7 @@ def parse_instant(text: str) -> datetime:
     or a time of day, which means its latest occurrence.
     """
     given = text.strip().removesuffix(" ago")
-    if is_written_as_length(given) and not DATE_LIKE.fullmatch(given):
+    if looks_like_duration(given) and not DATE_LIKE.fullmatch(given):
         return datetime.now(UTC) - parse_age(given)
     try:
         found = _parse_calendar_time(given)

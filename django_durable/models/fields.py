@@ -36,7 +36,7 @@ class Xid8Field(IntegerColumn):
 class TextsField(TextsColumn):
     """An array of strings (`text[]`)."""
 
-    description = "Texts"
+    description = "Array of strings"
 
     def db_type(self, connection: Any) -> str:
         return "text[]"

@@ -129,9 +129,9 @@ class Schedule(Settable):
 def _check_times(row: Schedule) -> None:
     """Check the cron expression or interval. Use UTC, so that an invalid zone is not reported here too."""
     if row.cron is None and row.interval is None:
-        raise InvalidOption("say when it runs: by a cron expression, or by an interval")
+        raise InvalidOption("a schedule needs a cron expression or an interval")
     if row.cron is not None and row.interval is not None:
-        raise InvalidOption("a cron expression and an interval exclude each other; give only one")
+        raise InvalidOption("a cron expression and an interval are mutually exclusive; set only one")
     times_of(row.cron, row.interval, "UTC")
 
 

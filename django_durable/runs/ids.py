@@ -36,16 +36,16 @@ _highest = [0]
 
 def uuid7() -> str:
     """Return a UUIDv7 greater than all earlier ones of this process, even if the clock is set back."""
-    return _with_one_stamp(1)[0]
+    return _generate_batch(1)[0]
 
 
 def uuid7s(total: int) -> list[str]:
     """Return ascending UUIDv7s. Up to 100 share a timestamp, and are ordered by their 62 random bits."""
     sizes = (min(left, IDS_PER_STAMP) for left in range(total, 0, -IDS_PER_STAMP))
-    return [each for size in sizes for each in _with_one_stamp(size)]
+    return [each for size in sizes for each in _generate_batch(size)]
 
 
-def _with_one_stamp(size: int) -> list[str]:
+def _generate_batch(size: int) -> list[str]:
     stamp = f"{_next_stamp():015x}"
     start = f"{stamp[:8]}-{stamp[8:12]}-7{stamp[12:]}-"
     randoms = os.urandom(8 * size).hex(" ", 8).split()
@@ -68,33 +68,33 @@ TIMES_PER_QUERY = 100
 
 def own_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) -> str:
     """Build a child's id, `parent-number[.time][-index]`. A parent id that is too long is hashed."""
-    starter, number = parent
+    parent_id, number = parent
     tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{index}" if index else "")
-    if len(starter.encode()) + len(tail) <= MAX_BYTES:
-        return f"{starter}{tail}"
-    return f"{sha256(starter.encode()).hexdigest()}{tail}"
+    if len(parent_id.encode()) + len(tail) <= MAX_BYTES:
+        return f"{parent_id}{tail}"
+    return f"{sha256(parent_id.encode()).hexdigest()}{tail}"
 
 
 def free_ids(parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1) -> list[str]:
     """Return an id for each index, using the lowest suffix from `time` upward that makes them all free."""
     while True:
         ids = [own_id(parent, index, time=time) for index in indexes]
-        if not _taken(ids, using):
+        if not _find_taken(ids, using):
             return ids
-        time = _next_time(parent, indexes[0], time, using)
+        time = _find_free_time(parent, indexes[0], time, using)
 
 
-def _next_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
+def _find_free_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
     """Return the next `time` whose first id is free, checking many in each query."""
     for start in count(time + 1, TIMES_PER_QUERY):
         ids = {own_id(parent, first, time=each): each for each in range(start, start + TIMES_PER_QUERY)}
-        free = [ids[each] for each in ids.keys() - _taken(list(ids), using)]
+        free = [ids[each] for each in ids.keys() - _find_taken(list(ids), using)]
         if free:
             return min(free)
     raise AssertionError("unreachable")
 
 
-def _taken(ids: Sequence[str], using: str) -> set[str]:
+def _find_taken(ids: Sequence[str], using: str) -> set[str]:
     runs = WorkflowStatus.objects.using(using)
     found: set[str] = set()
     for start in range(0, len(ids), IDS_PER_QUERY):

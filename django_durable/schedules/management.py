@@ -15,7 +15,7 @@ from django.db.models import QuerySet
 from django.utils.timezone import get_default_timezone_name
 
 from django_durable.core.cron import between, time_zone
-from django_durable.core.options import duration
+from django_durable.core.validators import check_aware_datetime, check_optional_duration
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidOption, InvalidSchedule, UnknownWorkflow
@@ -73,13 +73,13 @@ def set_schedule(
         if workflow is not None or args is not None or kwargs is not None:
             _set_call(row, workflow, args, kwargs)
         if cron is not None or every is not None:
-            interval = duration("every", every)
+            interval = check_optional_duration("every", every)
             row.origin = row.origin if interval == row.interval else None
             row.cron, row.interval = cron, interval
         for column, value in {
             "zone": timezone,
             "catch_up": catch_up and check_catch_up(catch_up),
-            "jitter": duration("jitter", jitter),
+            "jitter": check_optional_duration("jitter", jitter),
         }.items():
             if value is not None:
                 setattr(row, column, value)
@@ -181,9 +181,8 @@ def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator
 
 def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
     """Return the occurrences in a range. Raise InvalidOption unless the whole range is in the past."""
-    for what, instant in (("start", start), ("end", end)):
-        if not isinstance(instant, datetime) or instant.utcoffset() is None:
-            raise InvalidOption(f"{what} must be an aware datetime, got {quoted(instant)}")
+    check_aware_datetime("start", start)
+    check_aware_datetime("end", end)
     if not start < end <= datetime.now(UTC):
         raise InvalidOption("the start of a backfill must be before its end, and the end must be in the past")
     return between(row.times, start, end)

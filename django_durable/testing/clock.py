@@ -9,7 +9,7 @@ from datetime import timedelta
 from django.conf import settings as django_settings
 from django.test import override_settings
 
-from django_durable.core.options import given_duration
+from django_durable.core.validators import check_duration
 from django_durable.database import routing, statements
 from django_durable.workflows.runtime.driver import call_hooks
 
@@ -22,7 +22,7 @@ def shift(by: timedelta | float) -> None:
     `now()` moves forward in the runs that exist. Workers' leases are not affected, so a claimed run stays
     claimed.
     """
-    length = given_duration("by", by)
+    length = check_duration("by", by)
     for statement in ("update_run_times", "update_step_times", "update_start_times"):
         for using in routing.visible():
             statements.change(statement, {"by": length, "timers": TIMERS}, using)

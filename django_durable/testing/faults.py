@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any, Literal
 
+from django_durable.core.validators import check_integer
 from django_durable.decorators import Step
 from django_durable.exceptions import InvalidOption, Superseded
 from django_durable.exceptions.messages import quoted
@@ -59,8 +60,7 @@ def _build_crash() -> Error | None:
 
 @contextmanager
 def _inject_fault(name: str, when: str, times: int, error: Callable[[], Error | None]) -> Iterator[Hits]:
-    if type(times) is not int or times < 1:
-        raise InvalidOption(f"times must be a positive integer, got {quoted(times)}")
+    check_integer("times", times)
     hits, ran = Hits(), dict[str, None]()
 
     def interrupt(context: StepContext, moment: str) -> None:

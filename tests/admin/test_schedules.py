@@ -69,8 +69,8 @@ def test_a_schedule_can_be_edited(admin_client):
     ("wrong", "told"),
     [
         ({"cron": "every day"}, "every day"),
-        ({"cron": ""}, "say when it runs"),
-        ({"interval": "1h"}, "exclude each other"),
+        ({"cron": ""}, "needs a cron expression"),
+        ({"interval": "1h"}, "mutually exclusive"),
         ({"zone": "Europe/Bonn"}, "Europe/Bonn"),
         ({"workflow": "os.system"}, "os.system"),
         ({"arguments": '{"other": 1}'}, "missing a required argument"),

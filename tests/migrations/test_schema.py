@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 from django.db import IntegrityError, connection
 
-from django_durable.core.options import LATEST, LONGEST_DURATION
+from django_durable.core.durations import LONGEST_DURATION
+from django_durable.core.options import LATEST
 from django_durable import Status
 from django_durable.models import Message, RateStart, StepOutput, WorkflowStatus
 from django_durable.testing import drain

@@ -38,7 +38,7 @@ class Branches:
 
     def started(self, task: asyncio.Task[Any], scope: TaskScope) -> None:
         self.tasks[task] = scope
-        task.add_done_callback(self._ended)
+        task.add_done_callback(self._on_task_done)
 
     def note_call(self) -> None:
         """Mark the current task as awaiting a durable call, which another task may have created."""
@@ -50,7 +50,7 @@ class Branches:
         """Return the unfinished tasks that have made or awaited a durable call."""
         return {task for task, scope in self.tasks.items() if scope.has_called and not task.done()}
 
-    def _ended(self, task: asyncio.Task[Any]) -> None:
+    def _on_task_done(self, task: asyncio.Task[Any]) -> None:
         self.was_one_cancelled = self.was_one_cancelled or task.cancelled()
         self.tasks.pop(task, None)
 
@@ -88,7 +88,7 @@ class Caller:
 
     first: int
     last: int
-    beside: set[asyncio.Task[object]] = field(default_factory=set)
+    overlapping: set[asyncio.Task[object]] = field(default_factory=set)
     is_calling: bool = False
 
 
@@ -120,11 +120,11 @@ class SyncBodyTasks:
         others = [(each, other) for each, other in self._callers.items() if each is not task]
         if caller is None:
             caller = self._callers[task] = Caller(now, now)
-        elif any(each in caller.beside or other.last > caller.first for each, other in others):
+        elif any(each in caller.overlapping or other.last > caller.first for each, other in others):
             raise AsyncBodyNeeded(WHY, INSTEAD)
         caller.last = now
         for each, other in others:
             if other.is_calling:
-                other.beside.add(task)
-                caller.beside.add(each)
+                other.overlapping.add(task)
+                caller.overlapping.add(each)
         return caller

@@ -49,7 +49,7 @@ class Branch:
             name = hashlib.sha256(name.encode()).hexdigest()
         return Branch(name, is_ordered=self.is_ordered and in_order, path=(*self.path, self.tasks))
 
-    def key_of(self, call: int) -> str:
+    def build_key(self, call: int) -> str:
         return f"{self.name}:{call}"
 
 
@@ -67,11 +67,11 @@ def number_of(path: tuple[int, ...], call: int) -> int:
 class OldNumbers:
     """Numbers the calls of a run that has tasks and began under an older release."""
 
-    def of(self, branch: Branch, call: int) -> StepNumber:
+    def peek(self, branch: Branch, call: int) -> StepNumber:
         return StepNumber(number_of(branch.path, call))
 
     def take(self, branch: Branch, call: int) -> StepNumber:
-        return self.of(branch, call)
+        return self.peek(branch, call)
 
     def left_behind(self, started: Mapping[str, Branch]) -> StoredCheckpoint | None:
         return None
@@ -84,15 +84,15 @@ class NumbersInOrder:
         self._history = history
         self._recorded = {row.key: abs(row.step) for row in history.values() if row.key is not None}
         self.highest = max(map(abs, history), default=0)
-        self.only_the_body_called = not self._recorded
+        self.has_only_body_calls = not self._recorded
 
-    def of(self, branch: Branch, call: int) -> StepNumber:
+    def peek(self, branch: Branch, call: int) -> StepNumber:
         """Return the call's recorded number, or the number that it would take now."""
-        if self.only_the_body_called and not branch.name:
+        if self.has_only_body_calls and not branch.name:
             return StepNumber(call)
-        key = branch.key_of(call)
+        key = branch.build_key(call)
         number = (
-            self._recorded.get(key) or self._of_the_body(branch, call) or self._before_its_timer(branch, call)
+            self._recorded.get(key) or self._find_unkeyed(branch, call) or self._find_by_timer(branch, call)
         )
         found = StepNumber(number or self.highest + 1)
         found.key = key
@@ -100,24 +100,24 @@ class NumbersInOrder:
 
     def take(self, branch: Branch, call: int) -> StepNumber:
         if branch.name:
-            self.only_the_body_called = False
-        number = StepNumber(call) if self.only_the_body_called else self.of(branch, call)
+            self.has_only_body_calls = False
+        number = StepNumber(call) if self.has_only_body_calls else self.peek(branch, call)
         if number > self.highest:
             self.highest = number
         return number
 
-    def _of_the_body(self, branch: Branch, call: int) -> int | None:
+    def _find_unkeyed(self, branch: Branch, call: int) -> int | None:
         """Find a call that the body made before it had branches. Such checkpoints have no key."""
         recorded = None if branch.name else self._history.get(call)
         return call if recorded is not None and recorded.key is None else None
 
-    def _before_its_timer(self, branch: Branch, call: int) -> int | None:
+    def _find_by_timer(self, branch: Branch, call: int) -> int | None:
         """Find an unfinished wait by its timer, which has the next number and is recorded first."""
-        timer = self._recorded.get(branch.key_of(call + 1))
-        is_there = (
+        timer = self._recorded.get(branch.build_key(call + 1))
+        has_timer = (
             timer is not None and timer in self._history and self._history[timer].name.endswith(".timer")
         )
-        return timer - 1 if timer is not None and is_there else None
+        return timer - 1 if timer is not None and has_timer else None
 
     def left_behind(self, started: Mapping[str, Branch]) -> StoredCheckpoint | None:
         """Return a checkpoint of a branch that this execution did not start, though its parent ran."""
@@ -149,7 +149,7 @@ class Numbering:
         self._numbers = OldNumbers() if in_order.highest >= FIRST else in_order
         # Maps step numbers to the order in which they were taken. It is None while only the body itself has
         # made calls.
-        self._order: dict[int, int] | None = None if in_order.only_the_body_called else {}
+        self._order: dict[int, int] | None = None if in_order.has_only_body_calls else {}
         self.noted: list[StepNumber] | None = None  # collects the numbers of the call that is beginning
 
     @property
@@ -160,7 +160,7 @@ class Numbering:
 
     @property
     def next(self) -> int:
-        return self._numbers.of(self.branch, self.branch.calls + 1)
+        return self._numbers.peek(self.branch, self.branch.calls + 1)
 
     @property
     def _scope(self) -> TaskScope | None:
@@ -183,7 +183,7 @@ class Numbering:
 
     def take(self) -> StepNumber:
         scope = self._scope
-        if scope is not None and scope.is_of_another_task():
+        if scope is not None and scope.belongs_to_another_task():
             raise UncountedTask(self.workflow_id)
         branch = self.body if scope is None else scope.branch
         if not branch.is_ordered:
@@ -234,7 +234,7 @@ class TaskScope:
     task: asyncio.Task[Any] | None = None
     has_called: bool = False
 
-    def is_of_another_task(self) -> bool:
+    def belongs_to_another_task(self) -> bool:
         """Return whether the caller is an untracked task that inherited this scope from another task."""
         task = current_task()
         self.task = self.task or task
@@ -249,7 +249,7 @@ def current_task() -> asyncio.Task[Any] | None:
         return None
 
 
-scope_here: ContextVar[TaskScope | None] = ContextVar("durable_place", default=None)
+scope_here: ContextVar[TaskScope | None] = ContextVar("durable_task_scope", default=None)
 
 
 @contextmanager

@@ -41,12 +41,12 @@ class ResultOrder:
         ended = sorted(filter(_has_ended, history.values()), key=lambda row: (row.completed_at, row.step))
         self._indexes = {row.step: index for index, row in enumerate(ended)}
         self._starts = {row.step for row in ended if row.name == STARTS and row.error is None}
-        self._left = dict.fromkeys(range(len(ended)))  # undelivered indexes, in order
+        self._undelivered = dict.fromkeys(range(len(ended)))  # in order
         self._numbering = numbering
         self._waiters: list[Waiter] = []
-        self._to_be_given_up: set[int] = set()
+        self._awaiting_cancel: set[int] = set()
         self._arrivals = count()
-        self._is_turning = False
+        self._is_delivery_scheduled = False
         self._skip_timer: asyncio.TimerHandle | None = None
 
     def has(self, number: int) -> bool:
@@ -65,16 +65,16 @@ class ResultOrder:
         return own
 
     def delivered(self, index: int) -> None:
-        self._left.pop(index, None)
+        self._undelivered.pop(index, None)
 
     @contextmanager
     def until_given_up(self, index: int) -> Iterator[None]:
         """Hold back later results, without a timeout, while a call waits to be cancelled again."""
-        self._to_be_given_up.add(index)
+        self._awaiting_cancel.add(index)
         try:
             yield
         finally:
-            self._to_be_given_up.discard(index)
+            self._awaiting_cancel.discard(index)
             self.delivered(index)
             self._schedule_delivery()
 
@@ -83,7 +83,7 @@ class ResultOrder:
         if not self._numbering.body.tasks:  # Without tasks, calls are sequential.
             self.delivered(index)
             return
-        if index >= LAST and not self._is_turning and not self._waiters and not self._left:
+        if index >= LAST and not self._is_delivery_scheduled and not self._waiters and not self._undelivered:
             self._schedule_delivery()
             return
         waiter = Waiter(index, next(self._arrivals), asyncio.get_running_loop().create_future())
@@ -95,30 +95,30 @@ class ResultOrder:
             self.delivered(index)
 
     @property
-    def _first_left(self) -> int:
-        return next(iter(self._left), LEAVING)
+    def _first_undelivered(self) -> int:
+        return next(iter(self._undelivered), LEAVING)
 
     def _schedule_delivery(self) -> None:
         if self._skip_timer is not None:
             self._skip_timer.cancel()
             self._skip_timer = None
-        if not self._is_turning:
-            self._is_turning = True
-            asyncio.get_running_loop().call_soon(self._go_round, TURNS)
+        if not self._is_delivery_scheduled:
+            self._is_delivery_scheduled = True
+            asyncio.get_running_loop().call_soon(self._deliver_after_turns, TURNS)
 
-    def _go_round(self, turns: int) -> None:
+    def _deliver_after_turns(self, turns: int) -> None:
         loop = asyncio.get_running_loop()
         if turns:
-            loop.call_soon(self._go_round, turns - 1)
+            loop.call_soon(self._deliver_after_turns, turns - 1)
             return
-        self._is_turning = False
+        self._is_delivery_scheduled = False
         while self._waiters and self._waiters[0].is_next.done():  # The waiter was cancelled.
             heappop(self._waiters)
         if not self._waiters:
             return
-        if self._first_left < self._waiters[0].order:
-            if self._first_left not in self._to_be_given_up:
-                self._skip_timer = loop.call_later(SKIP_AFTER, self._pass_over)
+        if self._first_undelivered < self._waiters[0].order:
+            if self._first_undelivered not in self._awaiting_cancel:
+                self._skip_timer = loop.call_later(SKIP_AFTER, self._skip_missing_calls)
             return
         first = heappop(self._waiters)
         first.is_next.set_result(None)
@@ -129,12 +129,12 @@ class ResultOrder:
             self._waiters.clear()
         self._schedule_delivery()
 
-    def _pass_over(self) -> None:
+    def _skip_missing_calls(self) -> None:
         """Skip recorded calls that the body does not repeat, for example after a code change."""
         self._skip_timer = None
         first = self._waiters[0].order
-        self._left = dict.fromkeys(
-            index for index in self._left if index >= first or index in self._to_be_given_up
+        self._undelivered = dict.fromkeys(
+            index for index in self._undelivered if index >= first or index in self._awaiting_cancel
         )
         self._schedule_delivery()
 

@@ -161,13 +161,12 @@ async def _drive_on_loop(call: StepCall) -> Any:
     """Run an unrecorded async step. It sends no queries of its own, so it needs no thread."""
     call.restart_clock()
     operation, answer = call.run(), None
-    while True:
-        try:
+    try:
+        while True:
             turn = operation.send(answer)
-        except StopIteration as end:
-            result = end.value
-            break
-        answer = await (turn.body if isinstance(turn, AwaitAttempt) else asyncio.sleep(turn.seconds))
+            answer = await (turn.body if isinstance(turn, AwaitAttempt) else asyncio.sleep(turn.seconds))
+    except StopIteration as end:
+        result = end.value
     if isinstance(result, Raised):
         raise result.error
     return result
