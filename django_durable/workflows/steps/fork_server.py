@@ -13,6 +13,7 @@ code.
 from __future__ import annotations
 
 import atexit
+import gc
 import os
 import pickle
 import signal
@@ -24,13 +25,16 @@ import traceback
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
+from importlib import import_module
 from multiprocessing import spawn
 from pathlib import Path
 from typing import Any
 
 import django
+from django.conf import settings
 from django.core.cache import caches
 from django.db import connections
+from django.utils import translation
 
 from django_durable import compat
 from django_durable.workflows.steps.process import main
@@ -43,6 +47,7 @@ UNGUARDED = (
     "The main module called isolated code while the fork server was importing it. "
     'Move its code under `if __name__ == "__main__":`.'
 )
+PRELOADED = ("django_durable.runs.", "django_durable.tasks.", "django_durable.workflows.")
 PR_SET_CHILD_SUBREAPER = 36  # from <linux/prctl.h>
 
 _is_loading = threading.Event()
@@ -88,8 +93,9 @@ class ForkServer:
 
 
 def _describe_this_process() -> dict[str, Any]:
-    """Return the input of `spawn.prepare()`. The main module may configure the settings or declare steps."""
+    """Return what the fork server has to load. The main module may configure settings or declare steps."""
     description: dict[str, Any] = {"sys_path": sys.path, "sys_argv": sys.argv}
+    description["modules"] = [name for name in sys.modules.copy() if name.startswith(PRELOADED)]
     module = sys.modules["__main__"]
     if spec := getattr(module, "__spec__", None):
         description["init_main_from_name"] = spec.name
@@ -123,6 +129,7 @@ def _load_project(parent: dict[str, Any]) -> None:
     spawn.prepare(parent)
     django.setup()
     _is_loading.clear()
+    _warm_up(parent["modules"])
     # An app may have connected in ready(), and all processes would share that socket.
     caches.close_all()
     for connection in connections.all(initialized_only=True):
@@ -132,6 +139,15 @@ def _load_project(parent: dict[str, Any]) -> None:
     for stream in (sys.stdout, sys.stderr):
         if hasattr(stream, "reconfigure"):
             stream.reconfigure(line_buffering=True)  # A process may be killed at any moment.
+
+
+def _warm_up(modules: list[str]) -> None:
+    """Load once what every process would otherwise load before it can call the code."""
+    for name in modules:
+        import_module(name)
+    with translation.override(settings.LANGUAGE_CODE):  # This reads the catalogs of all apps.
+        pass
+    gc.freeze()  # A collection in a forked process would copy the pages of all the objects that it visits.
 
 
 def _fork(function: Callable[[], None], *, closing: socket.socket) -> int:
