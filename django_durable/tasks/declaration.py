@@ -182,6 +182,8 @@ def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -
     for name in names:
         if name not in known:
             hint = suggestion(name, [each for each in known if each != "func"])
+            if name == "time_limit" and "isolated" in known:
+                hint += " To stop the task at that limit, also pass isolated=True."
             raise TypeError(f"{caller} has no option {name!r}{hint}")
 
 
