@@ -141,7 +141,7 @@ def check_transactions(**_: Any) -> list[CheckMessage]:
 def check_listen_alias(**_: Any) -> list[CheckMessage]:
     """Warn if the test runner would treat DURABLE['LISTEN_DATABASE'] as a separate database (W005)."""
     alias = settings().listen_database if not _catch(settings) else None
-    own = routing.current() if alias else None
+    own = routing.current_unchecked() if alias else None
     if alias in (None, own) or any(_check_alias(str(alias))):
         return []
     if (project.DATABASES[str(alias)].get("TEST") or {}).get("MIRROR"):

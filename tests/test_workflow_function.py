@@ -8,6 +8,8 @@ import inspect
 import pytest
 
 from django_durable import step, workflow
+from django_durable.core.options import NAMES
+from django_durable.decorators import UsingOptions
 
 
 def tagged(**attributes):
@@ -81,3 +83,7 @@ def test_a_function_that_is_already_a_step_or_workflow_cannot_be_declared_again(
     for inner in (step(lambda: 1), declare(lambda: 1)):
         with pytest.raises(TypeError, match="already a step"):
             outer(inner)
+
+
+def test_the_typed_options_of_using_are_those_that_it_accepts():
+    assert UsingOptions.__optional_keys__ == set(NAMES)

@@ -61,7 +61,6 @@ def transaction(using: str, *, durable: bool = False) -> Iterator[None]:
         with atomic(using, durable=durable):
             yield
         return
-    statements.require_postgresql(connection)
     connection.ensure_connection()
     raw = connection.connection
     previous = raw.isolation_level

@@ -10,9 +10,10 @@ from contextvars import ContextVar
 
 from django.apps import apps
 from django.core.exceptions import ImproperlyConfigured
-from django.db import models, router
+from django.db import connections, models, router
 
 from django_durable.conf import settings
+from django_durable.database.statements import require_postgresql
 from django_durable.exceptions import WrongDatabase
 
 NO_CHILDREN = (
@@ -60,7 +61,16 @@ def for_listening(using: str) -> str:
 
 
 def current() -> str:
-    """Return the database of the surrounding scope, or else the main one."""
+    """Return the database of the surrounding scope, or else the main one, which has to be PostgreSQL."""
+    alias = current_unchecked()
+    # Look at the setting first, because getting a connection is slow on an event loop.
+    if "postgresql" not in connections.settings.get(alias, {}).get("ENGINE", "postgresql"):
+        require_postgresql(connections[alias])
+    return alias
+
+
+def current_unchecked() -> str:
+    """Return the current database, whatever its vendor, for callers that don't use this app's tables."""
     scope = _scope.get()
     return main() if scope is None else scope.alias
 

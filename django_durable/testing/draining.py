@@ -83,7 +83,6 @@ class Drain:
 
     def __enter__(self) -> Drain:
         for using in self.databases:
-            statements.require_postgresql(connections[using])
             make_missing(using)
         _check_queue_names(self.queues, self.databases)
         self._token = is_draining.set(True)

@@ -30,11 +30,11 @@ settings.configure(
 )
 django.setup()
 from django.core.management import call_command
-from django_durable import schedule, send, step, workflow
+from django_durable import retrieve, schedule, send, step, workflow
 from django_durable.tasks import task
 from django_durable.testing import drain
 
-@step
+@step(atomic=True)
 def double(number):
     return 2 * number
 
@@ -49,7 +49,8 @@ def flow(): ...
 call_command("check")
 call_command("migrate", verbosity=0)
 print(job.enqueue(21).return_value)
-for call in (flow.enqueue, drain, lambda: send("id", 1), lambda: call_command("run_queues")):
+calls = [flow.enqueue, flow.start, drain, lambda: send("id", 1), lambda: retrieve("id")]
+for call in [*calls, lambda: call_command("run_queues")]:
     try:
         call()
     except Exception as error:
@@ -99,4 +100,5 @@ def test_on_sqlite_immediate_tasks_work_and_everything_else_asks_for_postgresql(
     assert done.returncode == 0, done.stderr
     _, value, *errors = done.stdout.splitlines()
     assert value == "42"
-    assert ["PostgreSQL" in error for error in errors] == [True] * 4, errors
+    assert errors == [errors[0]] * 6
+    assert "needs PostgreSQL" in errors[0]

@@ -102,7 +102,7 @@ class StepCall:
     def invoke(self) -> Any:
         """Call a sync step's function once."""
         if self.step.atomic:
-            with atomic(routing.current()), running_step(self.build_context()):
+            with atomic(routing.current_unchecked()), running_step(self.build_context()):
                 return self.function()
         with running_step(self.build_context()):
             return self.function()

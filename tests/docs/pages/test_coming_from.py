@@ -6,7 +6,8 @@ from unittest.mock import Mock
 import pytest
 
 from django_durable import control, workflow
-from django_durable.testing import assert_enqueued, drain, shift
+from django_durable.exceptions import SoftTimeout
+from django_durable.testing import assert_enqueued, drain, eager, shift
 
 
 @pytest.fixture
@@ -23,6 +24,15 @@ def test_a_ported_task_is_retried(page):
     drain()
     result.refresh()
     assert (result.status, page.crm.sync.call_count) == ("SUCCESSFUL", 2)
+
+
+def test_a_ported_task_gets_its_id_and_cleans_up_at_the_soft_limit(page):
+    page.crm.load.side_effect = SoftTimeout
+    with eager():
+        result = page.import_customers.enqueue("customers.csv")
+    page.crm.load.assert_called_once_with("customers.csv", job_id=result.id)
+    page.crm.mark_failed.assert_called_once_with("customers.csv")
+    assert result.status == "FAILED"
 
 
 def test_a_chord_continues_after_all_its_children(page):

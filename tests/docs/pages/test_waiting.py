@@ -4,6 +4,7 @@ from datetime import timedelta
 from unittest.mock import Mock
 
 import pytest
+from django.utils import timezone
 
 from django_durable import send
 from django_durable.testing import drain, shift
@@ -21,6 +22,17 @@ def test_a_run_sleeps_for_three_days(page, mailoutbox):
     shift(timedelta(days=3))
     drain()
     assert (run.status, len(mailoutbox)) == ("SUCCESS", 1)
+
+
+def test_a_run_sleeps_until_a_time(page, mailoutbox, monkeypatch):
+    monkeypatch.setattr("django_durable.api.draw_random", lambda: 0.5)
+    page.send_tips_at.enqueue("ada@example.org", timezone.now() + timedelta(days=1))
+    for delay in (timedelta(days=1), timedelta(minutes=5)):
+        drain()
+        assert mailoutbox == []
+        shift(delay)
+    drain()
+    assert len(mailoutbox) == 1
 
 
 def test_a_parent_gets_the_results_of_its_children(page):
