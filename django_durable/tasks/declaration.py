@@ -199,7 +199,7 @@ def get_limits(task: AnyTask) -> Limits | None:
     """Return the limits of each attempt if the task is isolated, or else None. May raise InvalidOption."""
     own = {name: value for name in ISOLATION if (value := getattr(task, name, None)) is not None}
     defaults = dict(task.get_backend().options)
-    isolated = own.get("isolated", defaults.get("isolated"))
+    isolated = bool(own.get("isolated", defaults.get("isolated")))
     if not isolated and not own:
         return None
     if "timeout" in own:  # The default soft timeout was chosen to go with the default timeout.
