@@ -103,7 +103,7 @@ def run(
     postgres: str,
     path: str | None,
 ) -> None:
-    """Print a Markdown table, and update it and the JSON file at `path` after each load."""
+    """Print a Markdown table, adding to it and to the JSON file at `path` after each load."""
     if unknown := [load for load in loads if load not in LOADS]:
         sys.exit(f"Unknown load {unknown[0]!r}. Choose from: {', '.join(LOADS)}.")
     loads = loads or list(LOADS)

@@ -239,10 +239,10 @@ def pickup(count: int) -> Result:
 
 
 def wake(count: int) -> Result:
-    """Measure how late runs continue whose sleeps end 10 ms apart."""
+    """Measure how late runs continue whose sleeps end 10 ms apart and are long enough to suspend them."""
     with start_workers(1):
-        runs = sleep_briefly.enqueue_many([((1.5 + number / 100,), {}) for number in range(count)])
-        rest(2 + count / 100)
+        runs = sleep_briefly.enqueue_many([((2.5 + number / 100,), {}) for number in range(count)])
+        rest(3 + count / 100)
         return measures.summarize_delays([run.result(60) for run in runs])
 
 
