@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -47,8 +48,6 @@ ENDED = {
     "statuses": ["SUCCESS"] * len(IDS),
     "outputs": ["1"] * len(IDS),
     "errors": [None] * len(IDS),
-    "steps": [1] * len(IDS),
-    "wakes_waiters": False,
 }
 CHECKPOINTS = {
     "ids": IDS,
@@ -84,6 +83,28 @@ ENQUEUED: dict[str, Any] = {
     "occurrences": [],
     "starts": [],
 }
+CHILD = {
+    **{column: ENQUEUED[column] for column in ("name", "queue", "priority", "max_attempts", "serialization")},
+    "input": "[]",
+    "parent": IDS[0],
+    "parent_step": 99,
+    "attributes": "{}",
+    "headers": "{}",
+}
+CALL = {**GIVEN_UP, "step": 99, "call_key": None, "output": "null", "record_serialization": "json"}
+MESSAGE = {"receivers": IDS, "topic": "t", "payload": "1", "serialization": "json", "idempotency_key": None}
+TOPICS = {"ids": [IDS[0], None], "topics": ["message t", "event other7 key"]}
+SUSPENDED = {
+    "ids": IDS,
+    "tokens": TOKENS,
+    "wakes": [NOW] * len(IDS),
+    "topics": [None] * len(IDS),
+    "several": [None] * len(IDS),
+    "waiters": IDS[:3],
+    "kinds": ["message", "event", "result"],
+    "runs": IDS[:3],
+    "keys": ["t", "key", None],
+}
 VALUE = {"value": "1", "serialization": "json"}
 SCHEDULABLE: dict[str, Any] = {"declared": [], "opened": ["benchmark"], "put_off": ["s1"]}
 
@@ -102,7 +123,6 @@ CLAIM = {
     ),
     "update_adopted": Wanted({"executor": ME, "ids": IDS, "tokens": TOKENS}, 9000, walks_graves=True),
     "lock_unstarted_run": Wanted({"id": IDS[0]}, 50),
-    "lock_executor_mark": Wanted({"ids": IDS, "tokens": TOKENS}, 200),
     "update_claimed_woken": Wanted({"slots": 20, **MINE}, sorts=True),
     "update_claimed_planned": Wanted({"ids": IDS, **MINE}, 900),
     "lock_planned_runs": Wanted({"ids": IDS, **MINE}, 200),
@@ -167,9 +187,14 @@ LINE = {
 }
 EXECUTION = {
     "update_outcomes": Wanted(ENDED, 900, sorts=True),
-    "update_outcomes_without_waiting": Wanted(ENDED, 900, sorts=True),
-    "insert_steps": Wanted(CHECKPOINTS, 900, sorts=True),
-    "insert_steps_without_waiting": Wanted(CHECKPOINTS, 900, sorts=True),
+    "insert_steps": Wanted(CHECKPOINTS, 900, inserts=True),
+    "lock_writers": Wanted({"ids": IDS, "tokens": TOKENS, "ends": [True] * len(IDS)}, 400),
+    "select_taken_ids": Wanted({"ids": IDS, "parents": IDS, "steps": [1] * len(IDS)}, 400),
+    "insert_children": Wanted({"runs": json.dumps([{**CHILD, "id": id} for id in COPIES])}, 900),
+    "update_replaced_step": Wanted(
+        {**CALL, **dict.fromkeys(("error", "child", "fingerprints")), "serialization": "json"}
+    ),
+    "update_suspended_step": Wanted({**CALL, "seq": 1}),
     "insert_failed_attempts": Wanted(
         {
             "id": IDS[0],
@@ -187,8 +212,6 @@ EXECUTION = {
     "delete_cancelled_call": Wanted(GIVEN_UP),
     "update_used_by_agents": Wanted({"id": IDS[0], "token": TOKEN, "usage": "{}"}),
     "lock_own_run": Wanted({"id": IDS[0], "token": TOKEN}, 20),
-    "lock_run_before_wait": Wanted({"id": IDS[0], "token": TOKEN}, 20),
-    "lock_free_runs": Wanted({"ids": IDS}, 200, sorts=True),
     "select_claim_tokens": Wanted({"ids": IDS}),
     "select_step": Wanted({"id": "ended7", "step": 1}, 20),
     "select_topics_of_messages": Wanted({"id": IDS[0]}, 20, sorts=True),
@@ -215,38 +238,22 @@ EXECUTION = {
 }
 WAITS = {
     "update_sleep_ended": Wanted({"id": IDS[0], "token": TOKEN, "step": 1, "until": 1.0}),
-    "update_suspended": Wanted(
-        {
-            "ids": IDS,
-            "tokens": TOKENS,
-            "wakes": [NOW] * len(IDS),
-            "topics": [None] * len(IDS),
-            "several": [None] * len(IDS),
-        },
-        900,
-        sorts=True,
-    ),
-    "update_awaited": Wanted({"runs": IDS}, 900, sorts=True),
-    "select_wait_is_over": Wanted(
-        {"id": "ended7", "mailboxes": ["t"], "publishers": ["ended7"], "keys": ["key"], "runs": IDS}, 200
-    ),
-    "update_woken_by_message": Wanted({"id": IDS[0], "topic": "t"}, 50),
-    "update_woken_by_result": Wanted({"ids": IDS}, 400, sorts=True),
-    "update_woken_by_event": Wanted({"topic": "event other7 key"}, sorts=True),
+    "lock_waits": Wanted(SUSPENDED, 900),
+    "update_suspended": Wanted(SUSPENDED, 900),
+    "update_woken_by_batch": Wanted({"writers": IDS[:2], **TOPICS}, 400),
+    "select_results": Wanted({"ids": IDS}, 200, sorts=True),
+    "select_event": Wanted({"workflow": IDS[0], "key": "key"}, 20),
+    "update_woken": Wanted({"ended": IDS, **TOPICS}, 400, sorts=True),
     "update_woken_now_due": Wanted({"batch": 100, "refused": []}, 500, sorts=True),
 }
 MAILBOX = {
-    "insert_message": Wanted(
-        {"workflow": IDS[0], "topic": "t", "payload": "1", "serialization": "json", "idempotency_key": None},
-        inserts=True,
-    ),
-    "insert_event": Wanted({"workflow": IDS[0], "key": "key", "step": 1, **VALUE}, inserts=True),
-    "insert_stream_value": Wanted({"workflow": "ended7", "key": "log", "step": 9, **VALUE, "closes": False}),
+    "insert_messages": Wanted(MESSAGE, 400, inserts=True),
+    "insert_sent_messages": Wanted({**CALL, **MESSAGE}, 600),
+    "lock_free_receivers": Wanted({"ids": IDS, "writers": IDS, "has_keys": [True, False] * 10}, 400),
+    "insert_event": Wanted({**CALL, "key": "key", **VALUE}, inserts=True),
+    "insert_stream_value": Wanted({**CALL, "id": "ended7", "key": "log", **VALUE, "closes": False}),
+    "update_message_received": Wanted({**CALL, "topic": "t"}),
     "select_stream": Wanted({"workflow": IDS[0], "key": "log", "position": 0, "batch": 100}, 50, sorts=True),
-    "update_message_received": Wanted(
-        {"id": IDS[0], "token": TOKEN, "topic": "t", "step": 5, "name": "durable.recv", "key": None}
-    ),
-    "lock_event_sender": Wanted({"workflow": IDS[0]}, 20),
     "lock_receivers": Wanted({"ids": IDS}, 200, sorts=True),
 }
 CONTROL = {

@@ -1,17 +1,22 @@
 """Real connections, each in a thread of its own, brought into the order that a test wants to see.
 
 Nothing waits for a time: a side that shall be blocked is proved to be so by PostgreSQL, which names the
-sessions that it waits for, before the other side lets go.
+sessions that it waits for, before the other side lets go. A writer never waits in the server, so it counts as
+blocked once it pauses before another attempt.
 """
 
 from __future__ import annotations
 
+import sys
+import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, TimeoutError, wait
 from contextlib import contextmanager
 from typing import Any, TypeVar
 
 from django.db import connection, connections, transaction
+
+from django_durable.runs.writer import Writer
 
 LONGEST = 30  # seconds until a side that hangs fails its test
 GLANCE = 0.002  # seconds between two looks at a side that is not blocked yet
@@ -25,6 +30,7 @@ class Side:
     def __init__(self) -> None:
         self._thread = ThreadPoolExecutor(1)
         self._atomic: transaction.Atomic | None = None
+        self._ident = self.do(threading.get_ident)
         self.pid: int = self.do(_own_pid)
 
     def start(self, call: Callable[..., T], *args: Any, **kwargs: Any) -> Future[T]:
@@ -37,7 +43,7 @@ class Side:
         """Begin a call, and return once it waits for a lock that another session holds."""
         future = self.start(call, *args, **kwargs)
         for _ in range(int(LONGEST / GLANCE)):
-            if _waits(self.pid):
+            if _waits(self.pid) or _backs_off(self._ident):
                 return future
             if wait([future], GLANCE).done:
                 raise AssertionError(
@@ -104,6 +110,11 @@ def _own_pid() -> int:
     connection.ensure_connection()
     pid: int = connection.connection.info.backend_pid
     return pid
+
+
+def _backs_off(thread: int) -> bool:
+    frame = sys._current_frames()[thread]
+    return frame.f_code is Writer.submit.__code__ and bool(frame.f_locals.get("attempts"))
 
 
 def _waits(pid: int) -> bool:

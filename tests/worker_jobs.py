@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Sequence
 from uuid import UUID
 
 from django.db.models import F
 
 from django_durable.claims.claimer import Claimer
-from django_durable.core.run import Outcome, Run
+from django_durable.core.run import Fence, NoLongerOwned, Outcome, Released, Run
 from django_durable.database.statements import ClockTimestamp
 from django_durable.maintenance.recovery import Recovery
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
 from django_durable.models import Executor, WorkflowStatus
-from django_durable.runs.results import DirectRecorder
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Ending, Receipt, Write
 from django_durable.schedules.firing import Scheduler
 from django_durable.workflows.runner import Runner
 from tests.factories import LEASE, ExecutorFactory
@@ -26,7 +28,25 @@ def claim_ready(slots: int = 10, queue: str = "default", *, executor: UUID | Non
 
 def execute_claimed(run: Run) -> Outcome:
     """Execute one claimed run, as `drain()` does."""
-    return Runner(DirectRecorder("default"), "default").run(run)
+    return Runner(Writer("default"), "default").run(run)
+
+
+def submit(writer: Writer, write: Write) -> Receipt:
+    receipt = Receipt(write)
+    writer.submit(receipt)
+    return receipt
+
+
+def release(runs: Sequence[Run], unstarted: Sequence[Run] = ()) -> set[str]:
+    """Release runs, as a stopping worker does; the ids of those that it still owned."""
+    receipts = [Receipt(Ending(run.fence, Released(run in unstarted))) for run in runs]
+    Writer("default").submit(*receipts)
+    return {receipt.fence.workflow_id for receipt in receipts if receipt.answer}
+
+
+def free_slot(fence: Fence) -> None:
+    """End an execution that has lost its run."""
+    submit(Writer("default"), Ending(fence, NoLongerOwned()))
 
 
 def enforce_deadlines() -> tuple[str, ...]:

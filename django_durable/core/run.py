@@ -179,8 +179,15 @@ class Waiting:
 
 
 @dataclass(frozen=True, slots=True)
+class Released:
+    """The worker returns the run to its old position in the queue, for example because it is stopping."""
+
+    is_unstarted: bool = True
+
+
+@dataclass(frozen=True, slots=True)
 class NoLongerOwned:
     """The execution was superseded and must not write anything."""
 
 
-Outcome = Completed | Failed | Cancelled | Parked | Deferred | Waiting | NoLongerOwned
+Outcome = Completed | Failed | Cancelled | Parked | Deferred | Waiting | Released | NoLongerOwned

@@ -43,7 +43,11 @@ UNSORTED = frozenset(
         "select_new_arrivals",
         "select_waiting_groups_and_priorities",
         "select_waiting_priorities",
-        "update_outcomes_without_waiting",
+        "lock_writers",
+        "update_woken_by_batch",
+        "update_outcomes",
+        "update_suspended",
+        "update_released",
         "select_next_due_times",
     }
 )

@@ -24,9 +24,10 @@ class Superseded(ControlFlow):
 class Suspended(ControlFlow):
     """The run leaves its worker and waits in the database for what `wait` describes."""
 
-    def __init__(self, wait: Wait) -> None:
+    def __init__(self, wait: Wait, *, is_written: bool = False) -> None:
         super().__init__(f"suspended: {wait}")
         self.wait = wait
+        self.is_written = is_written  # whether the run has already been suspended
 
 
 class DeadlinePassed(ControlFlow):

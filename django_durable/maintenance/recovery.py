@@ -15,16 +15,14 @@ from __future__ import annotations
 import logging
 import math
 import time
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from uuid import UUID
 
 from django.db import Error
 
-from django_durable.claims.rates import uncount_starts
 from django_durable.conf import settings
-from django_durable.core.run import Run
 from django_durable.core.states import PARKED
 from django_durable.database import statements
 from django_durable.database.errors import ErrorKind, classify_error
@@ -199,30 +197,3 @@ def requeue_runs_of(
 def forget(executor: UUID, using: str) -> bool:
     """Delete an executor's row. Return False, and keep the row, if it still owns a run."""
     return bool(statements.fetch("delete_worker", {"executor": executor}, using))
-
-
-def release(runs: Sequence[Run], using: str, unstarted: Collection[Run] = ()) -> set[str]:
-    """Requeue the runs without counting their claims; return the ids of those the worker still owned.
-
-    The starts of the `unstarted` runs no longer count toward rate limits either.
-    """
-    if not runs:
-        return set()
-    return skipping_refused_runs(lambda refused: _release(runs, refused, unstarted, using), using)
-
-
-def _release(
-    runs: Sequence[Run], refused: Collection[str], unstarted: Collection[Run], using: str
-) -> set[str]:
-    given = [run for run in runs if run.id not in refused]
-    uncount_starts([run.fence for run in unstarted if run.id not in refused], using)
-    params = {
-        "ids": [run.id for run in given],
-        "tokens": [run.token for run in given],
-        "unstarted": [run.id for run in unstarted],
-    }
-    released = {workflow_id for (workflow_id,) in statements.fetch("update_released", params, using)}
-    announce("release", released, using)
-    if released:
-        notify_workers(using)
-    return released

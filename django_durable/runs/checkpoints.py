@@ -1,20 +1,15 @@
-"""Defines checkpoints and the interface that writes them, and finds the checkpoints that a retry drops.
-
-A *recorder* writes checkpoints. For each one it returns a *receipt*, with which the caller can wait for the
-commit. `DirectRecorder` writes immediately on the caller's connection, whereas a worker's `ResultWriter`
-batches the writes of many slots.
-"""
+"""Defines checkpoints, and finds those that a retry drops."""
 
 from __future__ import annotations
 
 import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple, Protocol
+from typing import Any, NamedTuple
 from uuid import UUID
 
-from django_durable.core.run import Fence, Outcome, Run
-from django_durable.database.statements import plain_array, text_array, uuid_array
+from django_durable.core.run import Fence, Run
+from django_durable.database.statements import plain_array, text_array
 
 
 class StepNumber(int):
@@ -39,9 +34,6 @@ class StoredCheckpoint(NamedTuple):
     key: str | None = None
     fingerprints: str | None = None  # identifies the arguments of an enqueue
     later: Callable[[], StoredCheckpoint] | None = None  # loads the full row if a large output was left out
-
-
-Ended = Callable[[bool], None]
 
 
 class Checkpoint(NamedTuple):
@@ -91,12 +83,11 @@ class Checkpoint(NamedTuple):
         return len(self.output or "") + len(self.error or "")
 
 
-def step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
+def build_step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
     """Build the parameters of the statements that insert checkpoints."""
     column = dict(zip(Checkpoint._fields, zip(*checkpoints, strict=True), strict=True))
     return {
         "ids": text_array(column["workflow_id"]),
-        "tokens": uuid_array(column["token"]),
         "steps": plain_array(column["step"]),
         "names": text_array(column["name"]),
         "outputs": text_array(column["output"]),
@@ -108,37 +99,6 @@ def step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
         "fingerprints": text_array(column["fingerprints"]),
         "keys": text_array([checkpoint.key for checkpoint in checkpoints]),
     }
-
-
-class Ending(NamedTuple):
-    """How one execution ended."""
-
-    fence: Fence
-    outcome: Outcome
-
-
-class Receipt(Protocol):
-    """Lets the caller wait for the commit of a checkpoint."""
-
-    def wait(self) -> None:
-        """Wait for the commit; raise Superseded if this execution no longer owns the run."""
-
-    def then(self, function: Callable[[], object]) -> None:
-        """Call `function` once `wait` would not block. It may be called twice, and on any thread."""
-
-
-class Recorder(Protocol):
-    # Whether `hand_over` writes before it returns. If so, it must not be called on an event loop.
-    blocks: bool
-
-    def hand_over(self, checkpoint: Checkpoint) -> Receipt:
-        """Write the checkpoint, either immediately or in the background."""
-
-    def end(self, ending: Ending, then: Ended) -> None:
-        """Write the outcome, immediately or in the background, after the execution's checkpoints.
-
-        `then` is called with a boolean that says whether the execution still owned the run.
-        """
 
 
 class FailureOrigin(NamedTuple):
@@ -180,11 +140,11 @@ class SeenFailures:
 
     _met: dict[int, SeenFailure] = field(default_factory=dict)
 
-    def note(self, error: BaseException, steps: tuple[int, ...], reach: int) -> None:
+    def add(self, error: BaseException, steps: tuple[int, ...], reach: int) -> None:
         if steps:
             self._met[id(error)] = SeenFailure(error, steps, reach)
 
-    def origin_of(self, error: BaseException, calls: int) -> FailureOrigin | None:
+    def find_origin(self, error: BaseException, calls: int) -> FailureOrigin | None:
         """Return the steps that caused `error`.
 
         If these are unknown, fall back to the failures after the last successful step. Return None if there

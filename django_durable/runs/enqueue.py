@@ -268,6 +268,44 @@ def enqueue_children(
             continue
 
 
+def build_children(
+    name: str,
+    options: Options,
+    calls: Sequence[Call],
+    parent: tuple[str, int],
+    *,
+    restarts: int,
+    is_many: bool,
+) -> list[dict[str, Any]]:
+    """Return the columns of new children with their default ids, for a batch to insert."""
+    routing.for_enqueue(options.queue, from_body=True)
+    _warn_of_early_expiry(name, options)
+    shared = run_params(name, options, parent)
+    if not is_many:
+        return [{**shared, "id": own_id(parent, time=restarts + 1), "input": encoded(name, calls[0])}]
+    own = _build_columns(name, options, calls)
+    return [
+        {
+            **shared,
+            **{column.removesuffix("s"): values[index] for column, values in own.items()},
+            "id": own_id(parent, index + 1, time=restarts + 1),
+        }
+        for index in range(len(calls))
+    ]
+
+
+def _build_columns(name: str, options: Options, calls: Sequence[Call]) -> dict[str, Sequence[Any]]:
+    """Return the columns that differ between the runs of `enqueue_many`, apart from their ids."""
+    known = workflows.get(name) if name in workflows else None
+    names = known.parameters if known else ()
+    columns: dict[str, Sequence[Any]] = {"inputs": [serializer.encode_call(*call, names) for call in calls]}
+    if known and known.fills_keys:
+        own = [known.options_of(options, *call) for call in calls]
+        columns["limit_keys"] = [each.limit_key for each in own]
+        columns["partition_keys"] = [each.partition_key for each in own]
+    return columns
+
+
 def insert_many(
     name: str, options: Options, ids: list[str], calls: Sequence[Call], parent: Parent
 ) -> list[str]:
@@ -276,16 +314,7 @@ def insert_many(
     _warn_of_other_transaction(using)
     _warn_of_early_expiry(name, options)
     params = run_params(name, options, parent)
-    known = workflows.get(name) if name in workflows else None
-    names = known.parameters if known else ()
-    columns: dict[str, Sequence[Any]] = {
-        "ids": ids,
-        "inputs": [serializer.encode_call(*call, names) for call in calls],
-    }
-    if known and known.fills_keys:
-        own = [known.options_of(options, *call) for call in calls]
-        columns["limit_keys"] = [each.limit_key for each in own]
-        columns["partition_keys"] = [each.partition_key for each in own]
+    columns = {"ids": ids, **_build_columns(name, options, calls)}
     batches = list(batch_slices(list(map(len, columns["inputs"]))))
     with transaction.atomic(using=using, savepoint=False) if len(batches) > 1 else nullcontext():
         for batch in batches:
@@ -329,8 +358,12 @@ def _insert(
 
 def _announce(ids: list[str], params: dict[str, Any], *, queue_exists: bool) -> None:
     if not queue_exists:
-        logger.warning(NO_QUEUE, params["queue"])
+        warn_of_missing_queue(params["queue"])
     workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=params["name"], queue=params["queue"])
+
+
+def warn_of_missing_queue(queue: str) -> None:
+    logger.warning(NO_QUEUE, queue)
 
 
 def run_params(

@@ -28,7 +28,7 @@ from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, e
 from django_durable.models import Executor, Queue, StepOutput
 from django_durable.models.sync import make_missing
 from django_durable.runs.headers import restored
-from django_durable.runs.results import DirectRecorder
+from django_durable.runs.writer import Writer
 from django_durable.workflows.calls.results import RESULT
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.runtime.context import StepContext, interruptions
@@ -114,7 +114,7 @@ class Drain:
 
     def _drain_database(self, using: str) -> None:
         with _register_executor(using) as executor:
-            claimer, runner = Claimer(executor, using), Runner(DirectRecorder(using), using)
+            claimer, runner = Claimer(executor, using), Runner(Writer(using), using)
             while runs := _claim_ready(claimer, self.queues, using):
                 for run in runs:
                     copy_context().run(runner.run, run)  # Isolate context variables, as a worker does.

@@ -32,8 +32,8 @@ from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
 from django_durable.registry import Call
 from django_durable.runs import enqueue
-from django_durable.runs.checkpoints import Ending
-from django_durable.runs.results import DirectRecorder
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import Job, JobThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.workflows.calls.handle import Handle
@@ -131,17 +131,17 @@ class LocalExecutor(Job):
 
     def _execute(self, execution: Execution) -> None:
         """Execute the run. If the execution crashes, defer the run to a worker."""
-        recorder = DirectRecorder(self.using)
+        writer = Writer(self.using)
         if execution.due is not None:
             with self._lock:
                 self._deadlines[execution] = execution.due + CLOCK_MARGIN
             self.wake()
         try:
             with routing.DatabaseScope(self.using):
-                Runner(recorder, self.using).execute(execution)
+                Runner(writer, self.using).execute(execution)
         except BaseException:
             deferred = Deferred(DELAY_AFTER_CRASH, keeps_position=True)
-            recorder.end(Ending(execution.fence, deferred), lambda was_owned: None)
+            writer.end(Ending(execution.fence, deferred), lambda was_owned: None)
             raise
         finally:
             with self._lock:

@@ -48,7 +48,7 @@ from django_durable.worker.services.monitors import (
 )
 from django_durable.worker.services.poller import AdoptStrayRuns, Poller, WriteAndClaim
 from django_durable.worker.services.timing import ServedQueues
-from django_durable.worker.services.writer import Releaser, ResultWriter
+from django_durable.worker.services.writer import ResultWriter
 from django_durable.worker.signals import ExitStatus, StopRequests, fork_signals, log_stacks
 from django_durable.worker.startup import count_connections
 from django_durable.worker.wakeups import Wakeup
@@ -82,8 +82,9 @@ class WorkerThreads:
         self.using = options.using
         self.wakeup = wakeup
         self.listener = Listener(routing.for_listening(self.using), on_notice=self._noticed)
-        self.writer = ResultWriter(self.using, wake=self._wake_poller)
-        self.releaser: Releaser = Releaser(self.using, wake=lambda: self._wake("poller", self.releaser))
+        self.writer = ResultWriter(
+            self.using, self._wake_poller, lambda queue, ready: self.poller.expect_work(queue, ready)
+        )
         self.capacity_notices: CapacityNotices = CapacityNotices(
             self.using, wake=lambda: self._wake("poller", self.capacity_notices)
         )
@@ -91,7 +92,7 @@ class WorkerThreads:
         self.ownership = CheckOwnership(self.slots, self.using)
         self.heartbeat = self._heartbeat()
         self.served_queues = self._served_queues()
-        self.suspects = Suspects(self.using, lambda: self.slots.owned, self._suspects_turned_away)
+        self.suspects = Suspects(self.writer, lambda: self.slots.owned, lambda: self.maintenance_timer.wake())
         self.poller = Poller(
             self.served_queues,
             self.slots,
@@ -141,12 +142,12 @@ class WorkerThreads:
         # Maintenance keeps running, because it enforces the deadlines of the remaining runs.
         if "listener" in self.job_threads:
             self.job_threads["listener"].ask_to_stop()
-        self.releaser.hand_over(self.slots.close())
+        self.writer.release(self.slots.close())
 
     @property
     def is_drained(self) -> bool:
         """Whether all runs have ended, and everything is written."""
-        return self.slots.is_idle and not self.writer.backlog and not self.releaser.backlog
+        return self.slots.is_idle and not self.writer.backlog
 
     def finish(self, deadline: float) -> bool:
         """Release the remaining runs and stop all threads by the monotonic `deadline`.
@@ -155,10 +156,9 @@ class WorkerThreads:
         """
         left = self.slots.owned
         if left:
-            self.releaser.release_started(left)
+            self.writer.release(left, is_unstarted=False)
             self.slots.disown(left)
         self.writer.give_up_at(deadline)
-        self.releaser.give_up_at(deadline)
         ended = [
             thread.stop(max(0.0, deadline - time.monotonic()))
             for thread in reversed(self.job_threads.values())
@@ -169,7 +169,6 @@ class WorkerThreads:
         return Slots(
             self.options.slots,
             self.writer,
-            self.releaser,
             self.using,
             async_slots=self.options.async_slots,
             max_runs=self.options.max_tasks,
@@ -226,7 +225,6 @@ class WorkerThreads:
                 self.write_and_claim,
                 self.served_queues,
                 self.capacity_notices,
-                self.releaser,
                 self.stray_runs,
                 longest_pause=1.0,
             ),
@@ -267,11 +265,6 @@ class WorkerThreads:
         # queries twice a second while steps run, so unlike the others it never hits an idle timeout, which
         # may be the very limit that a step keeps exceeding.
         record_disruption(self.using)
-
-    def _suspects_turned_away(self) -> None:
-        self.maintenance_timer.wake()
-        # Some runs may not have been released: those whose rows were locked, or all of them after an error.
-        self.stray_runs.search_soon()
 
     def _claimed(self, runs: list[Run]) -> None:
         self.capacity_notices.note_claimed(runs)

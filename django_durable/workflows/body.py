@@ -88,12 +88,13 @@ class Body:
         """
         context = self.context
         if error is None:
+            context.await_children()
             refuse_to_end(context)
             if context.broken_by is not None:
                 raise context.broken_by
             return
         if not (isinstance(error, Suspended) and error.wait.is_sleep):
-            context.await_checkpoints()
+            context.await_writes()
         ending = context.broken_by or _unwrap_control_flow(error)
         if ending is not error:
             raise ending from None

@@ -29,10 +29,12 @@ from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, summary
 from django_durable.payloads.redaction import redacted_failure, redacts
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import Checkpoint, Ended, Ending, Receipt, StoredCheckpoint
+from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Receipt
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
-from django_durable.workflows.calls.results import EndedRun
+from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.replay.history import read_history
 from django_durable.workflows.replay.records import EndOfHistory
 from django_durable.workflows.runtime.context import WorkflowContext
@@ -53,7 +55,7 @@ def against(row: WorkflowStatus, end: End) -> str:
     """
     if row.status not in (Status.SUCCESS, Status.ERROR):
         return ""  # The run is still active, or it was ended from outside.
-    settled = EndedRun(row.id, row.status, row.output, row.error, row.serialization)
+    settled = RunResult(row.id, row.status, row.output, row.error, row.serialization)
     recorded = settled.failure(WorkflowCancelled)
     if recorded is not None and end.error is not None:
         same = summary(row.error or "").type in _types(end.error)
@@ -160,16 +162,13 @@ class ReplayContext(WorkflowContext):
         raise end
 
 
-class NoRecorder:
-    """A recorder that raises instead of writing."""
+class NoWriter(Writer):
+    """A writer that raises instead of writing."""
 
-    blocks = True
-
-    def hand_over(self, checkpoint: Checkpoint) -> Receipt:
-        raise EndOfHistory(checkpoint.step, checkpoint.name)
-
-    def end(self, ending: Ending, then: Ended) -> None:
-        raise AssertionError("a replay has no ending")
+    def submit(self, *receipts: Receipt) -> None:
+        write = receipts[0].write
+        assert isinstance(write, Checkpoint), "every other write follows a lookup that ends the replay"
+        raise EndOfHistory(write.step, write.name)
 
 
 def replay(workflow_id: str, using: str) -> Replay:
@@ -188,7 +187,7 @@ def replay(workflow_id: str, using: str) -> Replay:
         context = ReplayContext(
             _run(row),
             history,
-            NoRecorder(),
+            NoWriter(using),
             using,
             call_step,
             atomic_depth=depth(using),

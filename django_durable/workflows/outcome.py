@@ -13,6 +13,7 @@ import threading
 import time
 from collections import defaultdict
 from datetime import timedelta
+from functools import partial
 from typing import Any
 
 from django_durable.core.options import duration
@@ -24,7 +25,6 @@ from django_durable.core.run import (
     NoLongerOwned,
     Outcome,
     Run,
-    Wait,
     Waiting,
 )
 from django_durable.database.retry import is_outage, retry_on_outage, transaction, wait_for_database
@@ -51,9 +51,8 @@ from django_durable.payloads import serializer
 from django_durable.payloads.classes import type_name
 from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.checkpoints import FailureOrigin
-from django_durable.runs.ownership import lock_own_run
 from django_durable.runs.restart import go_on
-from django_durable.runs.waits import SuspendResult, suspend
+from django_durable.runs.writes import Change, ChildrenRejected, Ending, Evidence
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
@@ -91,16 +90,20 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
             error = unserializable
     if error is body.argument_error:
         return _reject_arguments(context, error)
-    if isinstance(error, Suspended):
-        mark_suspended(context)
-        return _suspend(run, error.wait, context.using)
     if isinstance(error, UnknownPatch):
         raise error
-    if isinstance(error, ContinuedAsNew):
-        return restart(run, error, context.using)
-    if context.lost_connections.wait(error):
+    if isinstance(error, ChildrenRejected):
         return None
-    return _handle_error(error, context, body.declaration)
+    try:
+        if isinstance(error, Suspended):
+            return _suspend(context, error)
+        if isinstance(error, ContinuedAsNew):
+            return restart(context, error)
+        if context.lost_connections.wait(error):
+            return None
+        return _handle_error(error, context, body.declaration)
+    except Superseded:
+        return NoLongerOwned()
 
 
 def _reject_arguments(context: WorkflowContext, error: BaseException) -> Outcome | None:
@@ -113,15 +116,15 @@ def _reject_arguments(context: WorkflowContext, error: BaseException) -> Outcome
     return None
 
 
-def _suspend(run: Run, wait: Wait, using: str) -> Outcome | None:
+def _suspend(context: WorkflowContext, suspended: Suspended) -> Outcome | None:
+    """Suspend the run. Return None if its wait turns out to be over."""
+    wait = suspended.wait
+    mark_suspended(context)
     if wait.is_sleep:
         return Waiting(wait)
-    match retry_on_outage(lambda: suspend(run.fence, wait, using), using):
-        case SuspendResult.HAS_COME:
-            return None
-        case SuspendResult.SUPERSEDED:
-            return NoLongerOwned()
-    retry_on_outage(lambda: warn_of_starvation(run, wait.runs, using), using)
+    if not (suspended.is_written or context.commit(Ending(context.fence, Waiting(wait)))):
+        return None
+    retry_on_outage(lambda: warn_of_starvation(context.run, wait.runs, context.using), context.using)
     return Waiting(wait, is_written=True)
 
 
@@ -142,7 +145,7 @@ def _handle_error(
     if isinstance(error, Snooze) and context.calls and context.numbering.last in context.history:
         warn_once(context.run, "snoozed_after_replay", SNOOZED_AFTER_REPLAY)
     if isinstance(outcome, Deferred) and outcome.failures and origin is not None:
-        return _retry(context, origin, outcome)
+        retry_on_outage(partial(_drop_steps, context, origin, outcome.seconds), context.using)
     return outcome
 
 
@@ -182,24 +185,14 @@ def _encode(error: BaseException, origin: FailureOrigin | None) -> str:
     return serializer.encode_error(error, None if origin is None else {"origin": origin.written()})
 
 
-def _retry(context: WorkflowContext, origin: FailureOrigin, retry: Deferred) -> Outcome:
+def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: float) -> None:
     """Drop the failed steps before the run is deferred.
 
     If the worker crashes in between, the steps are repeated, just as they would be by the retry.
     """
-    delay = timedelta(seconds=retry.seconds)
-    try:
-        retry_on_outage(lambda: _drop_steps(context, origin, delay), context.using)
-    except Superseded:
-        return NoLongerOwned()
-    return retry
-
-
-def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: timedelta) -> None:
-    with transaction(context.using):
-        server, _ = lock_own_run(context.fence, context.using)
-        go_on({context.run.id: origin}, context.using, delay=delay)
-    context.witnesses.confirm_deletion(server)
+    with context.writer.joining() as write, transaction(context.using):
+        write(Change(context.fence, evidence=Evidence.DELETION))
+        go_on({context.run.id: origin}, context.using, delay=timedelta(seconds=delay))
 
 
 class Deferrals:

@@ -43,9 +43,10 @@ from django_durable.instrumentation import Span, report
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import Ending, Recorder, StoredCheckpoint
-from django_durable.runs.ownership import track
+from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.runs.tasks import BaseTaskDeclaration, find_task, send_finished_for_row
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import ChildrenRejected, Ending
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.outcome import Deferrals, conclude
@@ -90,8 +91,6 @@ class Execution:
     ) -> None:
         self.run = run
         self.fence = run.fence
-        # Keep the witnesses alive for the outcome, which is written after the body has ended.
-        self.witnesses = track(self.fence)
         self.history = history if run.has_history else {}  # None if it hasn't been read yet
         self.due = None  # the run's deadline on this process's monotonic clock
         if run.deadline_us is not None:
@@ -152,10 +151,10 @@ class Execution:
 
 
 class Runner:
-    """Executes claimed runs; every write goes through `recorder`."""
+    """Executes claimed runs; every write goes through `writer`."""
 
-    def __init__(self, recorder: Recorder, using: str, await_on_loop: AwaitOnLoop | None = None) -> None:
-        self.recorder = recorder
+    def __init__(self, writer: Writer, using: str, await_on_loop: AwaitOnLoop | None = None) -> None:
+        self.writer = writer
         self.using = using
         self.deferrals = Deferrals()
         self._await_on_loop = await_on_loop
@@ -167,7 +166,7 @@ class Runner:
             return self.execute(Execution(run))
 
     def execute(self, execution: Execution) -> Outcome:
-        """Execute the run and hand its outcome to the recorder. Errors of the body are not raised.
+        """Execute the run and hand its outcome to the writer. Errors of the body are not raised.
 
         The run's database must be the current one.
         """
@@ -209,7 +208,8 @@ class Runner:
     def _call(self, execution: Execution) -> Outcome:
         """Call the body until it has an outcome.
 
-        It is called again after an outage, or if the wait for which it was suspended is already over.
+        It is called again after an outage, if the wait for which it was suspended is already over, or if the
+        ids that it gave its children are taken.
         """
         declaration = workflows.get(execution.run.name)
         watch_connection(self.using)
@@ -217,7 +217,7 @@ class Runner:
             return async_to_sync(self._acall)(execution)
         history = self._read_history(execution.run) if execution.history is None else execution.history
         # A worker's thread starts with no open atomic block, so it needn't be checked.
-        open_blocks = depth(self.using) if self.recorder.blocks else 0
+        open_blocks = depth(self.using) if self.writer.blocks else 0
         context = None
         while not execution.is_stopped:
             context = self._create_context(execution, history, context)
@@ -276,9 +276,12 @@ class Runner:
     def _create_context(
         self, execution: Execution, history: History, previous: WorkflowContext | None
     ) -> WorkflowContext:
-        context = WorkflowContext(execution.run, history, self.recorder, self.using, call_step, execution.due)
+        context = WorkflowContext(execution.run, history, self.writer, self.using, call_step, execution.due)
         if previous is not None:
+            self.writer.resume(execution.fence)
             context.lost_connections = previous.lost_connections
+            is_rejected = isinstance(previous.broken_by, ChildrenRejected)
+            context.batches_children = previous.batches_children and not is_rejected
         execution.context = context
         return context
 
@@ -294,20 +297,20 @@ class Runner:
         raise error
 
     def _end(self, execution: Execution, outcome: Outcome) -> Future[bool] | None:
-        """Hand the outcome to the recorder. Return a future for the write if `task_finished` must follow."""
+        """Hand the outcome to the writer. Return a future for the write if `task_finished` must follow."""
         execution.end()
         execution.outcome, ending = outcome, Ending(execution.fence, outcome)
         task = find_task(execution.run.name) if isinstance(outcome, FINAL) else None
         if isinstance(outcome, Waiting) and outcome.is_written:
             execution.written(True)
         elif task is None:
-            self.recorder.end(ending, execution.written)
+            self.writer.end(ending, execution.written)
         elif task.only_logs(execution.run, outcome):
-            self.recorder.end(ending, partial(_log_task_finished, task, execution))
+            self.writer.end(ending, partial(_log_task_finished, task, execution))
         else:
             written: Future[bool] = Future()
             written.set_running_or_notify_cancel()  # Now a waiter that is cancelled can't cancel the future.
-            self.recorder.end(ending, written.set_result)
+            self.writer.end(ending, written.set_result)
             return written
         return None
 

@@ -7,13 +7,15 @@ from django.db.models.functions import Now
 
 from django_durable import Status, control, recv, workflow
 from django_durable.claims.claimer import Claimer
+from django_durable.core.run import NoLongerOwned
 from django_durable.maintenance.recovery import Recovery, forget
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
-from django_durable.runs.ownership import free_places
+from django_durable.runs.writes import Ending
+from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, enforce_deadlines, queue_delayed
+from tests.worker_jobs import claim_ready, enforce_deadlines, free_slot, queue_delayed, submit
 
 LIMITS = {
     "concurrency": {"concurrency": 1},
@@ -54,7 +56,7 @@ def test_the_next_run_starts_once_the_body_has_ended(claim, end, limit):
     assert run.id == first.id
     end(first)
     assert (first.status, claim()) == (Status.CANCELLED, [])
-    assert free_places({run.fence}, "default") == set()
+    free_slot(run.fence)
     assert [run.id for run in claim()] == [second.id]
 
 
@@ -77,7 +79,7 @@ def test_the_next_run_starts_once_its_worker_is_lost(cancelled, claim):
 
 def test_a_worker_that_leaves_before_the_body_does_is_kept_on_record(cancelled):
     assert not forget(cancelled.executor, "default")
-    free_places({cancelled.fence}, "default")
+    free_slot(cancelled.fence)
     assert forget(cancelled.executor, "default")
 
 
@@ -85,7 +87,7 @@ def test_a_resumed_run_starts_only_after_its_previous_body_has_ended(cancelled, 
     control.resume(cancelled.id)
     assert queue_delayed().total() == 0
     assert claim() == []
-    free_places({cancelled.fence}, "default")
+    free_slot(cancelled.fence)
     assert queue_delayed() == {"default": 1}
     (again,) = claim()
     assert (again.id, again.token != cancelled.token) == (cancelled.id, True)
@@ -105,20 +107,20 @@ def test_a_run_that_is_cancelled_again_keeps_its_place(cancelled, claim):
     control.cancel(cancelled.id)
     echo.enqueue(2)
     assert claim() == []
-    free_places({cancelled.fence}, "default")
+    free_slot(cancelled.fence)
     assert len(claim()) == 1
 
 
 def test_a_cancelled_run_is_not_pruned_before_its_body_has_ended(cancelled):
     pruner = Pruner("default", {"CANCELLED": 0.0})
     assert pruner.run_once().total == 0
-    free_places({cancelled.fence}, "default")
+    free_slot(cancelled.fence)
     assert pruner.run_once().total == 1
 
 
 def test_the_end_of_another_execution_frees_nothing(cancelled, claim):
     echo.enqueue(2)
-    assert free_places({cancelled.fence._replace(token=ExecutorFactory.create().id)}, "default") == set()
+    free_slot(cancelled.fence._replace(token=ExecutorFactory.create().id))
     assert claim() == []
 
 
@@ -132,9 +134,13 @@ def test_a_row_that_another_transaction_holds_is_freed_later(transactional_db):
     try:
         other.begin()
         other.do(WorkflowStatus.objects.select_for_update().get, pk=run.id)
-        assert free_places({run.fence}, "default") == {run.fence}
+        writer = ResultWriter("default")
+        submit(writer, Ending(run.fence, NoLongerOwned()))
+        writer.tick()
+        assert writer.backlog == 1
         other.rollback()
-        assert free_places({run.fence}, "default") == set()
+        writer.finish()
+        assert WorkflowStatus.objects.get().claim_seq is None
     finally:
         other.close()
 

@@ -10,11 +10,10 @@ import pytest
 from django_durable import sleep, step, workflow
 from django_durable.claims.claimer import Claimer
 from django_durable.core.run import Run
-from django_durable.maintenance.recovery import release
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
-from django_durable.worker.services.writer import Releaser
+from django_durable.runs.writer import Writer
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, end_delays, execute_claimed
+from tests.worker_jobs import claim_ready, end_delays, execute_claimed, release
 
 pytestmark = pytest.mark.django_db(transaction=True)
 HOUR = timedelta(hours=1)
@@ -48,7 +47,7 @@ def test_runs_that_are_released_before_they_start_do_not_count_against_the_rate(
     ids = enqueued(5)
     taken = claimed(claimer)
     assert len(taken) == 3
-    release(taken[1:], "default", unstarted=taken[1:])
+    release(taken[1:], unstarted=taken[1:])
     assert RateStart.objects.count() == 1
     assert [run.id for run in claimed(claimer)] == ids[1:3]
     assert claimed(claimer) == []
@@ -56,12 +55,9 @@ def test_runs_that_are_released_before_they_start_do_not_count_against_the_rate(
 
 def test_runs_that_are_released_after_they_start_count_against_the_rate(claimer: Claimer) -> None:
     enqueued(5)
-    returns = Releaser("default")
     taken = claimed(claimer)
-    returns.hand_over(taken[2:])
-    returns.release_started(taken[:2])
-    returns.tick()
-    assert returns.released == 3
+    Writer("default").release(taken[2:])
+    Writer("default").release(taken[:2], is_unstarted=False)
     assert RateStart.objects.count() == 2
     assert len(claimed(claimer)) == 1
 
@@ -86,16 +82,16 @@ def test_a_release_does_not_take_back_the_start_of_another_run(claimer: Claimer)
     (first,) = claimed(claimer, 1)
     RateStart.objects.all().delete()
     claimed(claimer, 1)
-    release([first], "default", unstarted=[first])
+    release([first], unstarted=[first])
     assert RateStart.objects.count() == 1
 
 
 def test_a_release_by_a_superseded_execution_takes_back_no_start(claimer: Claimer) -> None:
     enqueued(1)
     mine = claimed(claimer)
-    release(mine, "default")
+    release(mine)
     claimed(claimer)
-    release(mine, "default", unstarted=mine)
+    release(mine, unstarted=mine)
     assert RateStart.objects.count() == 2
 
 
@@ -118,7 +114,7 @@ def test_the_release_of_a_woken_run_takes_back_no_start(drain) -> None:
     other = enqueued(1)
     runs = claim_ready()
     assert sorted(r.id for r in runs) == sorted([run.id, *other])
-    release(runs, "default", unstarted=[r for r in runs if r.id == run.id])
+    release(runs, unstarted=[r for r in runs if r.id == run.id])
     assert RateStart.objects.count() == 2
 
 

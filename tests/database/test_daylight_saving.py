@@ -13,8 +13,8 @@ from django_durable import control
 from django_durable.core.run import Deferred
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, WorkflowStatus
-from django_durable.runs.checkpoints import Ending
-from django_durable.runs.results import DirectRecorder
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Ending
 from django_durable.testing import shift
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
@@ -103,7 +103,7 @@ def test_a_deferral_counts_a_day_as_24_hours():
     run = echo.enqueue(1)
     (claimed,) = claim_ready(1)
     outcome = Deferred(AHEAD.total_seconds(), failures=1)
-    DirectRecorder("default").end(Ending(claimed.fence, outcome), lambda held: None)
+    Writer("default").end(Ending(claimed.fence, outcome), lambda held: None)
     assert due_in(run, AHEAD)
 
 

@@ -12,8 +12,9 @@ from django_durable.claims.identity import WorkerIdentity
 from django_durable.core.run import Completed, Fence
 from django_durable.database import statements
 from django_durable.database.statements import UNSORTED
-from django_durable.runs.checkpoints import Ending
-from django_durable.runs.results import settle_params
+from django_durable.runs.batch import Batch
+from django_durable.runs.ownership import Witnesses
+from django_durable.runs.writes import Ending, Receipt
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.testapp.workflows import echo
 
@@ -23,17 +24,20 @@ from tests.testapp.workflows import echo
 def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
     echo.enqueue_many([((1,), {})] * runs)
     endings = [Ending(Fence(f"run{number}", uuid4()), Completed("1")) for number in range(200)]
-    params = settle_params(endings, {}) | {"wakes_waiters": False}
+    plans = {}
     with connection.cursor() as cursor:
         cursor.execute("VACUUM (FULL, ANALYZE) durable_workflow_status")
-        with transaction.atomic():
-            cursor.execute(sql.load("set_plans_and_timeouts"))
-            if "update_outcomes_without_waiting" in UNSORTED:
-                cursor.execute(sql.load("set_sorts_forbidden"))
-            cursor.execute(f"EXPLAIN {sql.load('update_outcomes_without_waiting')}", params)
-            plan = "\n".join(line for (line,) in cursor.fetchall())
-    assert "durable_workflow_status_pkey" in plan, plan
-    assert "Tid Scan" in plan, plan
+        for name, params in Batch(list(map(Receipt, endings)), Witnesses()).statements:
+            with transaction.atomic():
+                cursor.execute(sql.load("set_plans_and_timeouts"))
+                if name in UNSORTED:
+                    cursor.execute(sql.load("set_sorts_forbidden"))
+                cursor.execute(f"EXPLAIN {sql.load(name)}", params)
+                plans[name] = "\n".join(line for (line,) in cursor.fetchall())
+    for plan in plans.values():
+        assert "durable_workflow_status_pkey" in plan, plan
+        assert "durable_newest" not in plan, plan
+    assert "Tid Scan" in plans["update_outcomes"]
 
 
 @pytest.mark.django_db(transaction=True)

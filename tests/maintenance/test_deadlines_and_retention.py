@@ -15,7 +15,6 @@ from django_durable.core.states import ACTIVE, FINAL
 from django_durable.database.retry import bounded_transaction
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.maintenance import retention as pruner
-from django_durable.maintenance.recovery import release
 from django_durable.maintenance.retention import Pruner
 from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import (
@@ -32,7 +31,7 @@ from django_durable.payloads.serializer import decode_error
 from django_durable.planner.limits import limit_bucket, partition_bucket, queue_bucket
 from tests.factories import LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
+from tests.worker_jobs import claim_ready, release
 
 DAY = 86_400.0
 
@@ -232,21 +231,21 @@ class TestRelease:
         echo.enqueue_many([((number,), {}) for number in range(3)])
         before = list(WorkflowStatus.objects.order_by("seq").values("id", "seq", "line", "claims", "attempt"))
         runs = claim_ready(2)
-        assert release(runs, "default") == {run.id for run in runs}
+        assert release(runs) == {run.id for run in runs}
         after = list(WorkflowStatus.objects.order_by("seq").values("id", "seq", "line", "claims", "attempt"))
         assert after == before
 
     def test_a_release_with_an_old_token_changes_nothing(self, db):
         echo.enqueue(1)
         (mine,) = claim_ready(1)
-        release([mine], "default")
+        release([mine])
         (theirs,) = claim_ready(1)
-        assert release([mine], "default") == set()
+        assert release([mine]) == set()
         assert WorkflowStatus.objects.get().claim_token == theirs.token
 
     def test_releasing_no_runs_makes_no_query(self, db, django_assert_num_queries):
         with django_assert_num_queries(0):
-            assert release([], "default") == set()
+            assert release([]) == set()
 
 
 def hang_everything_on(run: WorkflowStatus) -> None:

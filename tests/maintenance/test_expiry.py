@@ -8,13 +8,12 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import Snooze, Status, enqueue_by_name, sleep, step, workflow
-from django_durable.maintenance.recovery import release
 from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import WorkflowStatus
 from django_durable.testing import shift
 from tests.crashes import die
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all
+from tests.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all, release
 
 pytestmark = pytest.mark.django_db
 
@@ -89,11 +88,11 @@ def test_a_released_run_expires_only_if_it_has_no_checkpoint(db):
     run = body.using(expires_in=60).enqueue()
     (claimed,) = claim_ready()
     execute_claimed(claimed)
-    release([claimed], "default")
+    release([claimed])
     let_expire()
     assert run.status == Status.ENQUEUED
     fresh = echo.using(expires_in=60).enqueue(1)
-    release(claim_ready(slots=2)[1:], "default")
+    release(claim_ready(slots=2)[1:])
     let_expire()
     assert fresh.status == Status.CANCELLED
 

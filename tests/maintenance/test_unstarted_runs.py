@@ -7,10 +7,9 @@ from datetime import UTC, datetime
 import pytest
 
 from django_durable import Options, enqueue_by_name
-from django_durable.maintenance.recovery import release
 from django_durable.testing import drain
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
+from tests.worker_jobs import claim_ready, release
 
 pytestmark = pytest.mark.django_db
 
@@ -20,7 +19,7 @@ def test_only_a_run_that_is_released_unstarted_gets_its_deadline_and_version_bac
     started, unstarted = (echo.using(timeout=60, deadline=deadline).enqueue(1) for _ in range(2))
     settings.DURABLE = {"APP_VERSION": "1"}
     runs = claim_ready(2)
-    release(runs, "default", unstarted=runs[1:])
+    release(runs, unstarted=runs[1:])
     assert (started.record.deadline, started.record.app_version) == (runs[0].deadline, "1")
     assert (unstarted.record.deadline, unstarted.record.app_version) == (deadline, None)
 

@@ -18,7 +18,6 @@ from django_durable import Status, control, recv, workflow
 from django_durable.core.run import Deferred, Run, Wait, Waiting
 from django_durable.core.states import TRANSITIONS
 from django_durable.exceptions import Refused
-from django_durable.maintenance.recovery import release
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.factories import ExecutorFactory, WorkflowFactory
@@ -31,6 +30,7 @@ from tests.worker_jobs import (
     queue_delayed,
     queue_woken,
     recover_lost,
+    release,
 )
 
 __all__ = ["desk"]
@@ -92,7 +92,7 @@ def wakes(ids: list[str]) -> None:
 def releases(ids: list[str]) -> None:
     rows = WorkflowStatus.objects.filter(pk__in=ids).values_list("id", "claim_token")
     given: list[Any] = [SimpleNamespace(id=each, token=token) for each, token in rows]
-    release(given, "default")
+    release(given)
 
 
 Made = Callable[[], list[str]]
@@ -133,8 +133,8 @@ def test_a_suspend_and_a_defer_are_reported(desk, ear):
     transition.connect(ear)
     desk.end(sleeping, Waiting(Wait(until=None)))
     desk.end(deferred, Deferred(60.0, forgiven=1))
-    while desk.recorder.backlog:
-        desk.recorder.tick()
+    while desk.writer.backlog:
+        desk.writer.tick()
     assert sorted(ear.heard) == [
         ("defer", deferred.id, Status.DELAYED),
         ("suspend", sleeping.id, Status.WAITING),
@@ -189,12 +189,12 @@ def test_a_refused_suspend_or_defer_does_not_block_other_outcomes(desk, ear):
     desk.end(sleeping, Waiting(Wait(until=None)))
     desk.end(deferred, Deferred(60.0, forgiven=1))
     desk.end(other, Deferred(60.0, forgiven=1))
-    while desk.recorder.backlog > 2:
-        desk.recorder.tick()
+    while desk.writer.backlog > 2:
+        desk.writer.tick()
     assert statuses([other.id, sleeping.id, deferred.id]) == [Status.DELAYED, Status.PENDING, Status.PENDING]
     ear.refused = set()
-    while desk.recorder.backlog:
-        desk.recorder.tick()
+    while desk.writer.backlog:
+        desk.writer.tick()
     assert statuses([sleeping.id, deferred.id]) == [Status.WAITING, Status.DELAYED]
 
 

@@ -6,13 +6,14 @@ from typing import Any
 from uuid import UUID, uuid4
 
 from django_durable import control
-from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run
+from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Released, Run
 from django_durable.database import statements
 from django_durable.models import Queue, StepOutput, WorkflowStatus
-from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.runs.results import write_checkpoints, write_ending
+from django_durable.runs.checkpoints import Checkpoint
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Ending, Write
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
+from tests.worker_jobs import claim_ready, submit
 
 USING = "default"
 ANYBODY = {"version": None, "newest": True, "skipped": None}
@@ -44,19 +45,21 @@ def running(workflow_id: str = "w", queue: str = "default") -> Run:
     return run
 
 
+def write(write: Write) -> Any:
+    """Return the answer of a write, or False if the execution was superseded."""
+    return submit(Writer(USING), write).answer or False
+
+
 def end(run: Run, how: str) -> bool:
-    return write_ending(Ending(run.fence, ENDINGS[how]), USING)
+    return write(Ending(run.fence, ENDINGS[how]))
 
 
 def checkpoint(run: Run, step: int = 1) -> bool:
-    row = Checkpoint(run.id, run.token, step, "step", "1", None, "json")
-    return bool(write_checkpoints([row], USING))
+    return write(Checkpoint(run.id, run.token, step, "step", "1", None, "json"))
 
 
 def release(run: Run) -> bool:
-    return bool(
-        statements.fetch("update_released", {"ids": [run.id], "tokens": [run.token], "unstarted": []}, USING)
-    )
+    return write(Ending(run.fence, Released(is_unstarted=False)))
 
 
 def owner(run: Run) -> UUID:

@@ -14,29 +14,26 @@ from django.db import connections
 
 from django_durable import Status, set_event, sleep, step, workflow
 from django_durable.core.run import Completed, Outcome, Run
-from django_durable.database import statements
 from django_durable.exceptions import Superseded
 from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
-from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.runs.results import settle_params
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
 from tests.factories import ExecutorFactory
 from tests.faults import fault
 from tests.race import LONGEST
-from tests.races.executions import cancel, claim, running, status
+from tests.races.executions import cancel, claim, status
 from tests.races.test_recorder import lock
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
 
 class Slot:
-    """A thread that executes one run; the recorder writes when the test says so."""
+    """A thread that executes one run; the writer writes when the test says so."""
 
     def __init__(self) -> None:
-        self.recorder = ResultWriter("default")
+        self.writer = ResultWriter("default")
         self.told: list[bool] = []
         self.thread = ThreadPoolExecutor(1)
 
@@ -51,19 +48,19 @@ class Slot:
 
     def _execute(self, run: Run) -> Outcome:
         try:
-            return Runner(self.recorder, "default").execute(
+            return Runner(self.writer, "default").execute(
                 Execution(run, lambda _, held: self.told.append(held))
             )
         finally:
             connections.close_all()
 
     def tick_until(self, future: Future[Outcome]) -> Outcome:
-        while not future.done() or self.recorder.backlog:
-            self.recorder.tick()
+        while not future.done() or self.writer.backlog:
+            self.writer.tick()
         return future.result()
 
     def await_writes(self, count: int) -> None:
-        while self.recorder.backlog < count:
+        while self.writer.backlog < count:
             pass
 
 
@@ -71,15 +68,15 @@ class Slot:
 def slot() -> Iterator[Slot]:
     slot = Slot()
     yield slot
-    slot.recorder.finish()
+    slot.writer.finish()
     slot.thread.shutdown()
 
 
 @pytest.fixture
 def served(slot: Slot) -> Iterator[Slot]:
     """With a service that writes at once."""
-    job_thread = JobThread("recorder", slot.recorder, using="default")
-    slot.recorder.wake = lambda: job_thread.wake(slot.recorder)
+    job_thread = JobThread("writer", slot.writer, using="default")
+    slot.writer.wake = lambda: job_thread.wake(slot.writer)
     job_thread.start()
     yield slot
     assert job_thread.stop(LONGEST)
@@ -147,7 +144,7 @@ def test_the_last_checkpoint_and_the_outcome_are_one_transaction(slot, django_as
     assert future.result(LONGEST) == Completed('"done"')
     assert slot.told == []
     with django_assert_num_queries(1):
-        slot.recorder.tick()
+        slot.writer.tick()
     assert (slot.told, status(), steps()) == ([True], Status.SUCCESS, [1])
 
 
@@ -155,7 +152,7 @@ def test_an_execution_superseded_before_its_last_step_and_outcome_are_written_wr
     slot.begin(lambda: plain())
     slot.await_writes(2)
     take_over()
-    slot.recorder.tick()
+    slot.writer.tick()
     assert (slot.told, status(), steps()) == ([False], Status.PENDING, [])
 
 
@@ -163,7 +160,7 @@ def test_a_cancel_between_the_last_step_and_the_outcome_is_kept(slot):
     slot.begin(lambda: plain())
     slot.await_writes(2)
     cancel()
-    slot.recorder.tick()
+    slot.writer.tick()
     assert (slot.told, status(), steps()) == ([False], Status.CANCELLED, [])
 
 
@@ -198,29 +195,11 @@ def test_the_outcome_waits_with_the_checkpoint_for_a_row_that_is_locked(race, sl
     slot.begin(lambda: plain())
     slot.await_writes(2)
     with race.holding(lock, "w"):
-        slot.recorder.tick()
+        slot.writer.tick()
         assert (slot.told, steps()) == ([], [])
-    while slot.recorder.backlog:
-        slot.recorder.tick()
+    while slot.writer.backlog:
+        slot.writer.tick()
     assert (slot.told, status(), steps()) == ([True], Status.SUCCESS, [1])
-
-
-def test_an_outcome_whose_checkpoint_was_left_for_a_lock_is_not_written_without_it(transactional_db):
-    """The lock may be gone by the time of the second statement."""
-    run = running()
-    ending = Ending(run.fence, Completed("1"))
-
-    def settle(step: int) -> list[Any]:
-        params = settle_params([ending], {run.fence: step}) | {"wakes_waiters": False}
-        return statements.fetch("update_outcomes_without_waiting", params, "default")
-
-    assert settle(1) == []
-    assert status() == Status.PENDING
-    StepOutput.objects.create(
-        workflow_id=run.id, step=1, name="x", started_at=run.started_at, completed_at=run.started_at
-    )
-    assert len(settle(1)) == 1
-    assert status() == Status.SUCCESS
 
 
 def test_a_failed_step_is_recorded_before_a_retry_of_the_run_drops_it(served):
@@ -230,7 +209,7 @@ def test_a_failed_step_is_recorded_before_a_retry_of_the_run_drops_it(served):
 
     future = served.begin(body, max_attempts=2, backoff=lambda *_: 60.0)
     future.result(LONGEST)
-    while served.recorder.backlog:
+    while served.writer.backlog:
         pass
     assert (status(), steps()) == (Status.DELAYED, [1])
 
@@ -274,7 +253,7 @@ def test_a_checkpoint_is_written_after_an_outage_and_the_run_succeeds(served):
         future = served.begin(body)
         assert went_on.wait(LONGEST)
         assert future.result(LONGEST) == Completed("[1,2,3]")
-        while served.recorder.backlog:
+        while served.writer.backlog:
             pass
     assert (served.told, status(), steps()) == ([True], Status.SUCCESS, [1, 2, 3])
 
@@ -306,7 +285,7 @@ def test_a_branch_goes_on_while_the_checkpoint_of_another_is_in_flight(slot):
         began.set()
 
     async def behind() -> None:
-        while not slot.recorder.backlog:
+        while not slot.writer.backlog:
             await asyncio.sleep(0)
         await begin()
 
@@ -324,11 +303,12 @@ async def _steps() -> list[int]:
 
 
 def test_a_forked_process_exits_instead_of_waiting_for_an_unwritten_checkpoint(slot):
-    run = running()
-    receipt = slot.recorder.hand_over(Checkpoint(run.id, run.token, 1, "step", "1", None, "json"))
-    child = os.fork()
-    if child == 0:
-        receipt.wait()
-        os._exit(1)
-    assert os.waitpid(child, 0)[1] == 0
-    slot.recorder.tick()
+    def body() -> int:
+        plain()
+        child = os.fork()
+        if child == 0:
+            plain()
+            os._exit(1)
+        return os.waitpid(child, 0)[1]
+
+    assert slot.begin(body).result(LONGEST) == Completed("0")

@@ -13,7 +13,7 @@ from django.db import OperationalError, connection, connections
 from django_durable import Status, step, workflow
 from django_durable.core.run import Run
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.runs.results import DirectRecorder
+from django_durable.runs.writer import Writer
 from django_durable.workflows.runner import Runner
 from tests.faults import fault
 from tests.races.executions import claim, status
@@ -40,7 +40,7 @@ def execute() -> Execute:
 
 def _run(run: Run) -> None:
     try:
-        Runner(DirectRecorder("default"), "default").run(run)
+        Runner(Writer("default"), "default").run(run)
     finally:
         connections.close_all()
 

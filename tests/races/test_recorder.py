@@ -15,45 +15,47 @@ from django_durable import Status
 from django_durable.core.run import Completed, Deferred, Failed, Outcome, Run, Wait, Waiting
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.runs.checkpoints import Checkpoint, Ending
+from django_durable.runs.checkpoints import Checkpoint
+from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import JobThread
-from django_durable.worker.services.writer import Releaser, ResultWriter
+from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.race import LONGEST
 from tests.races.executions import running, status
+from tests.worker_jobs import submit
 
 SLEEP = Waiting(Wait(until=datetime.now(UTC) + timedelta(hours=1)))
 OUTCOMES: list[Outcome] = [Completed("1"), Failed("{}"), Deferred(60.0, failures=1), SLEEP]
 
 
 class Desk:
-    """A recorder on a connection of its own, which writes when it is told to."""
+    """A writer on a connection of its own, which writes when it is told to."""
 
     def __init__(self, race: Any) -> None:
         self.side = race.side()
-        self.recorder = ResultWriter("default")
+        self.writer = ResultWriter("default")
         self.told: list[tuple[str, bool]] = []
         self.slots = ThreadPoolExecutor(20)
 
     def checkpoint(self, run: Run, step: int = 1) -> Future[None]:
         row = Checkpoint(run.id, run.token, step, "step", "1", None, "json")
-        before = self.recorder.backlog
-        future = self.slots.submit(write, self.recorder, row)
-        while self.recorder.backlog == before and not future.done():
+        before = self.writer.backlog
+        future = self.slots.submit(write, self.writer, row)
+        while self.writer.backlog == before and not future.done():
             pass
         return future
 
     def end(self, run: Run, outcome: Outcome = OUTCOMES[0]) -> None:
-        self.recorder.end(Ending(run.fence, outcome), lambda held: self.told.append((run.id, held)))
+        self.writer.end(Ending(run.fence, outcome), lambda held: self.told.append((run.id, held)))
 
     def tick(self) -> float:
         """All that can be done now; returns how long it rests then."""
-        while not (rest := self.side.do(self.recorder.tick)):
+        while not (rest := self.side.do(self.writer.tick)):
             pass
         return rest
 
     def tick_until_all_is_written(self) -> None:
-        while self.recorder.backlog:
+        while self.writer.backlog:
             self.tick()
 
 
@@ -63,13 +65,13 @@ def desk(race: Any) -> Iterator[Desk]:
     yield desk
     for side in race.sides:
         side.close()
-    desk.recorder.finish()
+    desk.writer.finish()
     desk.slots.shutdown()
     race.sides.clear()
 
 
-def write(recorder: ResultWriter, checkpoint: Checkpoint) -> None:
-    recorder.hand_over(checkpoint).wait()
+def write(writer: ResultWriter, checkpoint: Checkpoint) -> None:
+    submit(writer, checkpoint).wait()
 
 
 def lock(workflow_id: str) -> None:
@@ -179,24 +181,24 @@ def test_a_finishing_writer_refuses_the_writes_whose_rows_stay_locked(race, desk
         waiting = desk.checkpoint(held)
         desk.end(late)
         desk.end(free)
-        desk.recorder.give_up_at(time.monotonic())
-        desk.side.do(desk.recorder.finish)
+        desk.writer.give_up_at(time.monotonic())
+        desk.side.do(desk.writer.finish)
         assert isinstance(waiting.exception(LONGEST), Superseded)
         assert desk.told == [("free", True), ("late", False)]
     assert status("late") == Status.PENDING
 
 
 def test_the_writer_thread_writes_unlocked_rows_first_and_locked_rows_later(race):
-    recorder = ResultWriter("default")
-    job_thread = JobThread("recorder", recorder, using="default")
-    recorder.wake = lambda: job_thread.wake(recorder)
+    writer = ResultWriter("default")
+    job_thread = JobThread("writer", writer, using="default")
+    writer.wake = lambda: job_thread.wake(writer)
     runs = [running(name) for name in "abc"]
     job_thread.start()
     with ThreadPoolExecutor(3) as slots:
         with race.holding(lock, "b"):
             futures = {
                 run.id: slots.submit(
-                    write, recorder, Checkpoint(run.id, run.token, 1, "step", "1", None, "json")
+                    write, writer, Checkpoint(run.id, run.token, 1, "step", "1", None, "json")
                 )
                 for run in runs
             }
@@ -208,22 +210,22 @@ def test_the_writer_thread_writes_unlocked_rows_first_and_locked_rows_later(race
 
 
 def test_a_run_to_release_whose_row_is_locked_holds_up_no_other(race):
-    side, returns = race.side(), Releaser("default")
+    side, returns = race.side(), ResultWriter("default")
     held, free = running("held"), running("free")
     with race.holding(lock, "held"):
-        returns.hand_over([held, free])
+        returns.release([held, free])
         assert 0 < side.do(returns.tick) < math.inf
         assert (status("free"), status("held")) == (Status.ENQUEUED, Status.PENDING)
-        assert (returns.released, returns.backlog) == (1, 1)
+        assert returns.backlog == 1
     side.do(returns.finish)
     assert status("held") == Status.ENQUEUED
 
 
 def test_a_run_to_release_whose_row_stays_locked_is_left_at_the_end(race):
-    side, returns = race.side(), Releaser("default")
+    side, returns = race.side(), ResultWriter("default")
     held = running("held")
     with race.holding(lock, "held"):
-        returns.hand_over([held])
+        returns.release([held])
         returns.give_up_at(time.monotonic())
         side.do(returns.finish)
     assert status("held") == Status.PENDING

@@ -9,7 +9,7 @@ import pytest
 from django_durable import Status, step, workflow
 from django_durable.core.run import NoLongerOwned
 from django_durable.models import StepOutput
-from django_durable.runs.results import DirectRecorder
+from django_durable.runs.writer import Writer
 from django_durable.workflows.runner import Runner
 from tests.races.executions import (
     ENDINGS,
@@ -145,4 +145,4 @@ def test_an_atomic_step_of_a_worker_that_was_overtaken_meanwhile_leaves_no_row(r
 
 
 def execute(run):
-    return Runner(DirectRecorder(USING), USING).run(run)
+    return Runner(Writer(USING), USING).run(run)

@@ -25,7 +25,7 @@ from django_durable import (
 from django_durable.core.run import Completed, NoLongerOwned
 from django_durable.models import Event, EventHistory, Message, Queue, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.runs import commands
-from django_durable.runs.results import DirectRecorder
+from django_durable.runs.writer import Writer
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.runtime.fencing import guarded
 from tests.factories import WorkflowFactory
@@ -125,7 +125,7 @@ def test_a_superseded_execution_changes_nothing(world, how, call):
     declared.using(id="zombie").enqueue()
     send("zombie", "for its successor", "waiting")
     (run,) = claim("zombies")
-    outcome = Runner(DirectRecorder(USING), USING).run(run)
+    outcome = Runner(Writer(USING), USING).run(run)
     assert isinstance(outcome, NoLongerOwned)
     assert everything() == seen[0]
 
@@ -147,7 +147,7 @@ def test_steps_that_change_each_others_runs_at_once_are_both_done(race):
     for own, other in (("a", "b"), ("b", "a")):
         declared.using(id=own).enqueue(own, other)
     runs = claim()
-    sides = [race.side().start(Runner(DirectRecorder(USING), USING).run, run) for run in runs]
+    sides = [race.side().start(Runner(Writer(USING), USING).run, run) for run in runs]
     outcomes = [side.result(60) for side in sides]
     assert all(isinstance(outcome, Completed) for outcome in outcomes)
     found = dict(WorkflowStatus.objects.filter(pk__in="ab").values_list("id", "attributes"))

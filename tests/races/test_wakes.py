@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 import pytest
-from django.db import transaction
 
 from django_durable import Status, send
-from django_durable.core.run import Wait
+from django_durable.core.run import Wait, Waiting
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.runs.ownership import lock_own_run
-from django_durable.runs.waits import SuspendResult, suspend
-from django_durable.workflows.calls import events
-from tests.races.executions import ENDINGS, USING, cancel, claim, end, owner, recover, running, status
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Change, Ending, Evidence
+from tests.races.executions import ENDINGS, USING, cancel, claim, end, owner, recover, running, status, write
 from tests.testapp.workflows import echo
+from tests.worker_jobs import submit
 
+EVENT = {"key": "key", "value": "1"}
 WAITS = {
     "message": Wait(mailboxes=("t",)),
+    "message from a body": Wait(mailboxes=("t",)),
     "event": Wait(events=(("other", "key"),)),
+    "event from a transaction": Wait(events=(("other", "key"),)),
     "run": Wait(runs=("other",)),
 }
 
@@ -25,17 +27,28 @@ def comes(kind, other):
     """What the waiter waits for."""
     if kind == "message":
         send("w", "hello", "t")
+    elif kind == "message from a body":
+        message = {"topic": "t", "payload": "1", "idempotency_key": None, "receivers": ["w"]}
+        assert write(change(other, "insert_sent_messages", message, topic="message t", receivers=["w"]))
     elif kind == "event":
-        publish(other)
+        assert write(change(other, "insert_event", EVENT, topic="event other key"))
+    elif kind == "event from a transaction":
+        with Writer(USING).joining() as join:
+            join(change(other, "insert_event", EVENT, topic="event other key"))
     else:
         assert end(other, "complete")
 
 
-def publish(run):
-    with transaction.atomic():
-        lock_own_run(run.fence, USING)
-        row = {"workflow": run.id, "key": "key", "value": "1", "serialization": "json"}
-        events._set(row, 1, USING)
+def change(run, statement, params, **wakes):
+    call = {"step": 1, "name": "call", "call_key": None, "output": "null", "record_serialization": "json"}
+    return Change(
+        run.fence, statement, {**call, **params, "serialization": "json"}, Evidence.CHECKPOINT, **wakes
+    )
+
+
+def suspend(run, wait):
+    receipt = submit(Writer(USING), Ending(run.fence, Waiting(wait)))
+    return "superseded" if receipt.error else "suspended" if receipt.answer else "over"
 
 
 @pytest.fixture
@@ -55,8 +68,8 @@ def is_woken():
 def test_a_run_does_not_suspend_if_what_it_waits_for_commits_meanwhile(race, two, kind):
     waiter, other = two
     with race.holding(comes, kind, other):
-        leaving = race.blocked(suspend, waiter.fence, WAITS[kind], USING)
-    assert leaving.result(30) is SuspendResult.HAS_COME
+        leaving = race.blocked(suspend, waiter, WAITS[kind])
+    assert leaving.result(30) == "over"
     assert status() == Status.PENDING
 
 
@@ -64,15 +77,15 @@ def test_a_run_does_not_suspend_if_what_it_waits_for_commits_meanwhile(race, two
 def test_a_run_suspends_if_what_it_waits_for_is_rolled_back(race, two, kind):
     waiter, other = two
     with race.holding(comes, kind, other, commits=False):
-        leaving = race.blocked(suspend, waiter.fence, WAITS[kind], USING)
-    assert leaving.result(30) is SuspendResult.WAITS
+        leaving = race.blocked(suspend, waiter, WAITS[kind])
+    assert leaving.result(30) == "suspended"
     assert not is_woken()
 
 
 @pytest.mark.parametrize("kind", WAITS)
 def test_an_arrival_during_a_suspend_waits_for_the_commit_and_wakes_the_run(race, two, kind):
     waiter, other = two
-    with race.holding(suspend, waiter.fence, WAITS[kind], USING):
+    with race.holding(suspend, waiter, WAITS[kind]):
         coming = race.blocked(comes, kind, other)
     coming.result(30)
     assert is_woken()
@@ -81,31 +94,31 @@ def test_an_arrival_during_a_suspend_waits_for_the_commit_and_wakes_the_run(race
 @pytest.mark.parametrize("kind", WAITS)
 def test_an_arrival_during_a_rolled_back_suspend_is_found_by_the_next_suspend(race, two, kind):
     waiter, other = two
-    with race.holding(suspend, waiter.fence, WAITS[kind], USING, commits=False):
+    with race.holding(suspend, waiter, WAITS[kind], commits=False):
         coming = race.blocked(comes, kind, other)
     coming.result(30)
     assert status() == Status.PENDING
-    assert suspend(waiter.fence, WAITS[kind], USING) is SuspendResult.HAS_COME
+    assert suspend(waiter, WAITS[kind]) == "over"
 
 
 @pytest.mark.parametrize("how", [how for how in ENDINGS if how != "defer"])
 def test_every_end_of_a_run_wakes_the_run_that_waits_for_it(race, two, how):
     waiter, other = two
-    assert suspend(waiter.fence, WAITS["run"], USING) is SuspendResult.WAITS
+    assert suspend(waiter, WAITS["run"]) == "suspended"
     assert end(other, how)
     assert is_woken()
 
 
 def test_a_cancel_from_outside_wakes_the_run_that_waits_for_the_cancelled_run(race, two):
     waiter, _ = two
-    suspend(waiter.fence, WAITS["run"], USING)
+    suspend(waiter, WAITS["run"])
     cancel("other")
     assert is_woken()
 
 
 def test_cancelling_a_run_wakes_a_waiter_that_is_just_suspending(race, two):
     waiter, _ = two
-    with race.holding(suspend, waiter.fence, WAITS["run"], USING):
+    with race.holding(suspend, waiter, WAITS["run"]):
         cancelling = race.blocked(cancel, "other")
     cancelling.result(30)
     assert is_woken()
@@ -114,15 +127,15 @@ def test_cancelling_a_run_wakes_a_waiter_that_is_just_suspending(race, two):
 def test_a_run_that_is_being_cancelled_cannot_suspend(race, two):
     waiter, _ = two
     with race.holding(cancel, "w"):
-        leaving = race.blocked(suspend, waiter.fence, WAITS["message"], USING)
-    assert leaving.result(30) is SuspendResult.SUPERSEDED
+        leaving = race.blocked(suspend, waiter, WAITS["message"])
+    assert leaving.result(30) == "superseded"
     assert status() == Status.CANCELLED
 
 
 def test_a_superseded_execution_cannot_suspend(race, two):
     waiter, _ = two
     recover(owner(waiter))
-    assert suspend(waiter.fence, WAITS["message"], USING) is SuspendResult.SUPERSEDED
+    assert suspend(waiter, WAITS["message"]) == "superseded"
     assert status() == Status.ENQUEUED
 
 
@@ -138,7 +151,7 @@ def test_a_message_that_is_being_sent_holds_up_no_checkpoint(race, two):
 def test_two_workers_never_claim_the_same_woken_run(race, two, limits):
     waiter, other = two
     Queue.objects.set("default", **limits)
-    suspend(waiter.fence, WAITS["run"], USING)
+    suspend(waiter, WAITS["run"])
     end(other, "complete")
     with race.holding(claim_woken):
         assert claim() == []

@@ -10,9 +10,11 @@ from django.db import transaction
 from django.db.models.functions import Now
 
 from django_durable.database import statements
+from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.runs.results import settle_waking, write_checkpoints
+from django_durable.runs.checkpoints import Checkpoint
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Ending, Receipt
 from tests.races.executions import (
     ENDINGS,
     USING,
@@ -69,7 +71,10 @@ def released(run):
 @transaction.atomic
 def atomic_step(run):
     Ledger.objects.create(run_id=run.id, step="a")
-    if not checkpoint(run):
+    try:
+        with Writer(USING).joining() as write:
+            write(Checkpoint(run.id, run.token, 1, "step", "1", None, "json"))
+    except Superseded:
         transaction.set_rollback(True)
         return False
     return True
@@ -116,8 +121,10 @@ def test_a_batch_refuses_only_the_writes_of_superseded_executions(race):
     runs = [running(name) for name in "abc"]
     cancel("b")
     rows = [Checkpoint(run.id, run.token, 1, "step", "1", None, "json") for run in runs]
-    assert len(write_checkpoints(rows, USING)) == 2
+    Writer(USING).submit(*map(Receipt, rows))
     assert set(StepOutput.objects.values_list("workflow_id", "step")) == {("a", 1), ("c", 1)}
     endings = [Ending(run.fence, ENDINGS["complete"]) for run in runs]
-    assert settle_waking(endings, "update_outcomes", USING) == {runs[0].fence, runs[2].fence}
+    receipts = list(map(Receipt, endings))
+    Writer(USING).submit(*receipts)
+    assert [receipt.error is None for receipt in receipts] == [True, False, True]
     assert [status(name) for name in "abc"] == ["SUCCESS", "CANCELLED", "SUCCESS"]

@@ -10,8 +10,8 @@ from django_durable.core.states import ACTIVE, FINAL, PARKED, TRANSITIONS, sourc
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs import restart
-from django_durable.runs.ownership import free_places
 from tests.factories import StepFactory, WorkflowFactory
+from tests.worker_jobs import free_slot
 
 pytestmark = pytest.mark.django_db
 
@@ -66,7 +66,7 @@ def test_a_cancelled_run_holds_nothing_any_more_once_its_body_has_ended(status):
     run = one(status, deduplication_id="k", limit_key="stripe")
     control.handle(run.id).cancel(reason="not wanted")
     if status == Status.PENDING:
-        free_places({Fence(run.id, columns_of(run.id)["cancelled_claim"])}, "default")
+        free_slot(Fence(run.id, columns_of(run.id)["cancelled_claim"]))
     row = columns_of(run.id)
     held = ("line", "group_line", "enqueued_xid", "claim_token", "executor_id", "claim_seq")
     also_held = ("deduplication_id", "delay_until", "wake_at", "wait_topic")

@@ -4,30 +4,28 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.runs import ownership
+from django_durable.database import statements
+from django_durable.runs.ownership import Witnesses
 from django_durable.worker.services import poller
 from django_durable.workflows.calls import events
-from django_durable.workflows.runtime import fencing
-from django_durable.workflows.runtime.context import enclosing_workflow, step_number
-from tests.mutants import in_every_statement, in_python, in_sql
+from django_durable.workflows.calls.base import build_change, write_unrecorded
+from django_durable.workflows.runtime.context import current
+from tests.mutants import in_python, in_sql
 
 
-class Untracked(dict):
-    def __setitem__(self, key, value) -> None:
-        pass
-
-
-def fenced_only_in_steps(do):
-    number = step_number() or enclosing_workflow().numbering.last
-    return fencing.guarded(lambda: do(number))
+def fenced_only_in_steps(context, statement, params, topic):
+    if current() is None:
+        return write_unrecorded(context, statement, params, topic)
+    params = build_change(context, context.numbering.last, None, statement, params).params
+    return statements.fetch(statement, {**params, "id": context.run.id}, context.using)
 
 
 MUTANTS = {
-    "hole": in_python(ownership, "_tracked", Untracked()),
+    "hole": in_python(Witnesses, "find", lambda *_: {}),
     "stays-pending": in_python(poller, "adopt_stray_runs", lambda *_: []),
-    "unfenced-progress": in_python(events, "fenced", fenced_only_in_steps),
-    "lost-wake-up": in_sql("lock_run_before_wait", "FOR UPDATE", ""),
-    "no-token-check": in_every_statement(" AND owned.claim_token = s.token", ""),
+    "unfenced-progress": in_python(events, "write_unrecorded", fenced_only_in_steps),
+    "lost-wake-up": in_sql("lock_waits", "FOR UPDATE SKIP LOCKED", ""),
+    "no-token-check": in_sql("insert_steps", "WHERE s.workflow_id <>", "WHERE true OR s.workflow_id <>"),
 }
 
 

@@ -19,7 +19,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.monitors import CheckOwnership, ReportBlockedLoop
-from django_durable.worker.services.writer import Releaser, ResultWriter
+from django_durable.worker.services.writer import ResultWriter
 from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -28,16 +28,16 @@ tenant: ContextVar[str] = ContextVar("tenant", default="nobody")
 
 
 class Worker:
-    """The event loop of a worker with the recorder that it needs."""
+    """The event loop of a worker with the writer that it needs."""
 
     def __init__(self) -> None:
-        self.recorder = ResultWriter("default")
-        self.job_thread = JobThread("recorder", self.recorder, using="default")
-        self.recorder.wake = lambda: self.job_thread.wake(self.recorder)
+        self.writer = ResultWriter("default")
+        self.job_thread = JobThread("writer", self.writer, using="default")
+        self.writer.wake = lambda: self.job_thread.wake(self.writer)
         self.job_thread.start()
         self.ended = threading.Condition()
         self.outcomes = []
-        self.slots = Slots(1, self.recorder, Releaser("default"), "default", on_end=self.note)
+        self.slots = Slots(1, self.writer, "default", on_end=self.note)
         self.loop = self.slots.event_loop
 
     def note(self, run, outcome):

@@ -17,7 +17,7 @@ from django_durable.signals import transition
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.poller import Poller
 from django_durable.worker.services.timing import FOLLOW_UP, LISTENING_INTERVAL, SOON, ServedQueues
-from django_durable.worker.services.writer import Releaser, ResultWriter
+from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
@@ -103,7 +103,7 @@ class Watch:
     def __init__(self, slots: int, interval: float = 1.0, **queues: object) -> None:
         self.lease = Lease()
         self.lease.executor = ExecutorFactory.create().id
-        self.pool = StillPool(slots, ResultWriter("default"), Releaser("default"), "default")
+        self.pool = StillPool(slots, ResultWriter("default"), "default")
         self.served_queues = ServedQueues("default", interval, **queues)
         self.poller = Poller(self.served_queues, self.pool, self.lease, wake=self._wake)
         self.wakes = 0
@@ -205,7 +205,7 @@ def test_runs_that_closed_slots_refuse_are_released():
     ready(2)
     watch = Watch(slots=2)
     given_back: list[Run] = []
-    watch.pool.releaser.hand_over = given_back.extend
+    watch.pool.writer.release = given_back.extend
     watch.pool.close()
     watch.tick()
     assert len(given_back) == 2

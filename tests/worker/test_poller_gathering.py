@@ -8,12 +8,13 @@ import pytest
 
 from django_durable import Status
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.runs.checkpoints import Checkpoint, Ending
+from django_durable.runs.checkpoints import Checkpoint
+from django_durable.runs.writes import Ending
 from django_durable.worker.pool.slots import LONGEST_AHEAD, STALLED
 from django_durable.worker.services.poller import ENOUGH, GATHER, WriteAndClaim
 from tests.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready
-from tests.worker_jobs import claim_ready
+from tests.worker_jobs import claim_ready, submit
 
 pytestmark = pytest.mark.django_db(transaction=True)
 SLOTS = 2 * ENOUGH
@@ -30,9 +31,9 @@ class Full(Watch):
     def __init__(self) -> None:
         ready(3 * SLOTS)
         super().__init__(slots=SLOTS)
-        self.recorder = self.pool.runner.recorder
-        self.write_and_claim = WriteAndClaim(self.recorder, self.poller, self.pool, self._wake)
-        self.recorder.wake = self.poller.wake = self.write_and_claim.request_tick
+        self.writer = self.pool.runner.writer
+        self.write_and_claim = WriteAndClaim(self.writer, self.poller, self.pool, self._wake)
+        self.writer.wake = self.poller.wake = self.write_and_claim.request_tick
         assert self.tick() == math.inf
 
     def tick(self) -> float:
@@ -41,7 +42,7 @@ class Full(Watch):
     def end(self, count: int) -> None:
         for execution in self.pool.threads.executions[:count]:
             self.pool.end_body(execution)
-            self.recorder.end(Ending(execution.fence, execution.outcome), execution.written)
+            self.writer.end(Ending(execution.fence, execution.outcome), execution.written)
 
 
 @pytest.fixture
@@ -78,7 +79,7 @@ def test_a_checkpoint_ends_the_wait_early(full):
     full.tick()
     full.wakes = 0
     run = full.pool.owned[-1]
-    full.recorder.hand_over(Checkpoint(run.id, run.token, 1, "step", "1", None, "json"))
+    submit(full.writer, Checkpoint(run.id, run.token, 1, "step", "1", None, "json"))
     assert full.wakes == 1
 
 
@@ -100,7 +101,7 @@ def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full,
 def given_back(full, monkeypatch, clock):
     """Runs are claimed ahead and wait for a slot; those that are released come here."""
     given_back = []
-    monkeypatch.setattr(full.pool.releaser, "hand_over", given_back.extend)
+    monkeypatch.setattr(full.pool.writer, "release", given_back.extend)
     ahead(full, monkeypatch, clock)
     assert full.pool.unstarted
     return given_back
@@ -145,7 +146,7 @@ def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_ba
 
 def test_the_worker_does_not_wait_for_more_outcomes_when_the_queue_is_empty():
     watch = Watch(slots=SLOTS)
-    write_and_claim = WriteAndClaim(watch.pool.runner.recorder, watch.poller, watch.pool, lambda: None)
+    write_and_claim = WriteAndClaim(watch.pool.runner.writer, watch.poller, watch.pool, lambda: None)
     ready(SLOTS - 1)
     assert write_and_claim.tick() != GATHER
     ready(1)

@@ -6,57 +6,52 @@ import threading
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
-from uuid import UUID
 
 import pytest
 from django.db import connection
 
-from django_durable import Status, sql
-from django_durable.core.run import Completed, Deferred, Fence, NoLongerOwned, Run
+from django_durable import Status
+from django_durable.core.run import Completed, Deferred, NoLongerOwned, Run
 from django_durable.database.statements import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
-from django_durable.runs.checkpoints import Checkpoint, Ending
-from django_durable.runs.results import settle_params
+from django_durable.runs.checkpoints import Checkpoint
+from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.faults import ENDS, fault
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
+from tests.worker_jobs import claim_ready, submit
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
-MANY_STEPS = """
-INSERT INTO durable_step_output (workflow_id, step, name, serialization, attempts, started_at, completed_at)
-SELECT 'run' || i, 1, 'step', 'json', 1, now(), now() FROM generate_series(1, 10000) AS i
-"""
 
 
 class Desk:
-    """A recorder that writes only when it is told to, so that what waits together is known."""
+    """A writer that writes only when it is told to, so that what waits together is known."""
 
     def __init__(self) -> None:
-        self.recorder = ResultWriter("default")
+        self.writer = ResultWriter("default")
         self.told: list[tuple[str, bool]] = []
         self.threads = ThreadPoolExecutor(50)
 
     def checkpoint(self, run: Run, step: int = 1, output: str = '"x"') -> Future[None]:
         """From a slot's thread; returns once it waits there."""
-        before = self.recorder.backlog
-        future = self.threads.submit(write, self.recorder, checkpoint(run, step, output))
-        while self.recorder.backlog == before and not future.done():
+        before = self.writer.backlog
+        future = self.threads.submit(write, self.writer, checkpoint(run, step, output))
+        while self.writer.backlog == before and not future.done():
             pass
         return future
 
     def end(self, run: Run, outcome: Any = None) -> None:
         ending = Ending(run.fence, outcome or Completed("1"))
-        self.recorder.end(ending, lambda held: self.told.append((run.id, held)))
+        self.writer.end(ending, lambda held: self.told.append((run.id, held)))
 
 
-def write(recorder: ResultWriter, checkpoint: Checkpoint) -> None:
-    recorder.hand_over(checkpoint).wait()
+def write(writer: ResultWriter, checkpoint: Checkpoint) -> None:
+    submit(writer, checkpoint).wait()
 
 
 def checkpoint(run: Run, step: int = 1, output: str = '"x"') -> Checkpoint:
@@ -72,11 +67,11 @@ def desk() -> Iterator[Desk]:
 
 @pytest.fixture
 def job_thread() -> Iterator[ResultWriter]:
-    recorder = ResultWriter("default")
-    job_thread = JobThread("recorder", recorder, using="default")
-    recorder.wake = lambda: job_thread.wake(recorder)
+    writer = ResultWriter("default")
+    job_thread = JobThread("writer", writer, using="default")
+    writer.wake = lambda: job_thread.wake(writer)
     job_thread.start()
-    yield recorder
+    yield writer
     assert job_thread.stop(LONGEST)
 
 
@@ -108,7 +103,7 @@ def test_all_waiting_checkpoints_are_written_in_one_statement(desk, django_asser
     runs = claimed(20)
     waiting = [desk.checkpoint(run) for run in runs]
     with django_assert_num_queries(1):
-        desk.recorder.tick()
+        desk.writer.tick()
     for future in waiting:
         future.result(LONGEST)
     assert len(steps()) == 20
@@ -118,33 +113,19 @@ def test_large_values_are_split_over_several_statements(desk, django_assert_num_
     """A server hangs up on a statement that is too long, which looks like an outage, time and again."""
     half = '"' + "x" * (CHARACTERS_A_STATEMENT // 2) + '"'
     first, second, third = claimed(3)
-    desk.recorder.hand_over(checkpoint(first, output=half))
-    desk.recorder.end(Ending(second.fence, Completed(half)), lambda held: None)
-    desk.recorder.hand_over(checkpoint(third))
+    submit(desk.writer, checkpoint(first, output=half))
+    desk.writer.end(Ending(second.fence, Completed(half)), lambda held: None)
+    submit(desk.writer, checkpoint(third))
     with django_assert_num_queries(2):
-        desk.recorder.tick()
+        desk.writer.tick()
     assert (len(steps()), statuses()[second.id]) == (2, Status.SUCCESS)
-
-
-def test_writing_many_outcomes_finds_their_steps_by_primary_key():
-    """However many they are, and however few steps there are yet: not in a hash of the whole table."""
-    fences = [Fence(f"run{number}", UUID(int=number)) for number in range(200)]
-    endings = [Ending(fence, Completed("1")) for fence in fences]
-    params = settle_params(endings, dict.fromkeys(fences, 1)) | {"wakes_waiters": False}
-    with connection.cursor() as cursor:
-        cursor.execute(MANY_STEPS)
-        cursor.execute("ANALYZE durable_step_output")
-        cursor.execute(f"EXPLAIN {sql.load('update_outcomes_without_waiting')}", params)
-        plan = "\n".join(line for (line,) in cursor.fetchall())
-    assert "using durable_step_output_pkey" in plan
-    assert "Seq Scan on durable_step_output" not in plan
 
 
 def test_all_waiting_outcomes_are_written_in_one_statement(desk, django_assert_num_queries):
     for run in claimed(20):
         desk.end(run)
     with django_assert_num_queries(1):
-        desk.recorder.tick()
+        desk.writer.tick()
     assert set(statuses().values()) == {Status.SUCCESS}
     assert {held for _, held in desk.told} == {True}
 
@@ -153,7 +134,7 @@ def test_a_caller_goes_on_when_its_row_is_committed_and_not_before(desk):
     (run,) = claimed(1)
     waiting = desk.checkpoint(run)
     assert not waiting.done()
-    desk.recorder.tick()
+    desk.writer.tick()
     waiting.result(LONGEST)
     assert steps() == [(run.id, 1, '"x"')]
 
@@ -163,7 +144,7 @@ def test_an_outcome_is_never_written_before_the_checkpoints_of_its_run(desk):
     (run,) = claimed(1)
     waiting = desk.checkpoint(run)
     desk.end(run)
-    desk.recorder.tick()
+    desk.writer.tick()
     waiting.result(LONGEST)
     assert statuses() == {run.id: Status.SUCCESS}
 
@@ -172,7 +153,7 @@ def test_each_checkpoint_of_a_batch_is_checked_against_its_own_fence(desk):
     mine, lost = claimed(2)
     WorkflowStatus.objects.filter(pk=lost.id).update(claim_token=ExecutorFactory.create().id)
     waiting = {run.id: desk.checkpoint(run) for run in (mine, lost)}
-    desk.recorder.tick()
+    desk.writer.tick()
     waiting[mine.id].result(LONGEST)
     with pytest.raises(Superseded) as refused:
         waiting[lost.id].result(LONGEST)
@@ -185,28 +166,31 @@ def test_only_the_current_of_two_executions_of_a_run_in_one_batch_is_written(des
     present = former._replace(token=ExecutorFactory.create().id)
     WorkflowStatus.objects.update(claim_token=present.token)
     lost, held = desk.checkpoint(former, output='"old"'), desk.checkpoint(present, output='"new"')
-    desk.recorder.tick()
+    while desk.writer.backlog:
+        desk.writer.tick()
     held.result(LONGEST)
     assert isinstance(lost.exception(LONGEST), Superseded)
     assert steps() == [(former.id, 1, '"new"')]
     desk.end(former, Completed('"old"'))
     desk.end(present, Completed('"new"'))
-    desk.recorder.tick()
+    while desk.writer.backlog:
+        desk.writer.tick()
     assert [held for _, held in desk.told] == [False, True]
     assert WorkflowStatus.objects.get().output == '"new"'
 
 
-def test_the_outcome_of_a_superseded_execution_is_answered_without_a_write(desk):
+def test_the_outcome_of_a_superseded_execution_is_answered_at_once_and_changes_nothing(desk):
     (run,) = claimed(1)
     desk.end(run, NoLongerOwned())
     assert desk.told == [(run.id, False)]
-    assert desk.recorder.backlog == 0
+    desk.writer.tick()
+    assert statuses() == {run.id: Status.PENDING}
 
 
 def test_a_row_that_cannot_be_stored_is_its_callers_failure_and_nobody_elses(desk):
     good, bad = claimed(2)
     waiting = desk.checkpoint(good), desk.checkpoint(bad, output="a\x00b")
-    desk.recorder.tick()
+    desk.writer.tick()
     waiting[0].result(LONGEST)
     assert waiting[1].exception(LONGEST) is not None
     assert [row[0] for row in steps()] == [good.id]
@@ -216,7 +200,7 @@ def test_an_outcome_that_cannot_be_stored_ends_in_an_error_that_says_so(desk):
     good, bad = claimed(2)
     desk.end(good)
     desk.end(bad, Completed("a\x00b"))
-    desk.recorder.tick()
+    desk.writer.tick()
     assert statuses() == {good.id: Status.SUCCESS, bad.id: Status.ERROR}
     error = WorkflowStatus.objects.get(pk=bad.id).error
     assert error is not None
@@ -227,7 +211,7 @@ def test_a_run_is_deferred_if_its_outcome_cannot_be_stored_in_any_form(desk):
     (run,) = claimed(1)
     desk.end(run)
     with fault("P0001", times=1_000, condition=ENDS):
-        desk.recorder.tick()
+        desk.writer.tick()
     assert statuses() == {run.id: Status.DELAYED}
 
 
@@ -236,7 +220,7 @@ def test_a_conflict_is_tried_again_at_once(desk, sqlstate):
     (run,) = claimed(1)
     desk.end(run)
     with fault(sqlstate, times=2, condition=ENDS):
-        desk.recorder.tick()
+        desk.writer.tick()
     assert statuses() == {run.id: Status.SUCCESS}
 
 
@@ -269,11 +253,11 @@ def test_checkpoints_that_wait_during_a_lost_connection_are_written_after_it_ret
 
 
 def test_a_stopping_writer_first_writes_its_waiting_outcomes():
-    recorder = ResultWriter("default")
-    job_thread = JobThread("recorder", recorder, using="default")
+    writer = ResultWriter("default")
+    job_thread = JobThread("writer", writer, using="default")
     told = []
     for run in claimed(5):
-        recorder.end(Ending(run.fence, Completed("1")), told.append)
+        writer.end(Ending(run.fence, Completed("1")), told.append)
     job_thread.start()
     assert job_thread.stop(LONGEST)
     assert told == [True] * 5
@@ -281,9 +265,9 @@ def test_a_stopping_writer_first_writes_its_waiting_outcomes():
 
 def test_a_finished_writer_refuses_checkpoints_and_outcomes_as_superseded(desk):
     (run,) = claimed(1)
-    desk.recorder.finish()
+    desk.writer.finish()
     with pytest.raises(Superseded):
-        desk.recorder.hand_over(checkpoint(run))
+        submit(desk.writer, checkpoint(run)).wait()
     desk.end(run)
     assert desk.told == [(run.id, False)]
 
@@ -292,7 +276,7 @@ def test_a_deferral_does_not_hold_up_the_rest(desk):
     later, done = claimed(2)
     desk.end(later, Deferred(60.0, failures=1))
     desk.end(done)
-    desk.recorder.tick()
+    desk.writer.tick()
     assert statuses() == {later.id: Status.DELAYED, done.id: Status.SUCCESS}
 
 
@@ -302,8 +286,8 @@ def test_a_callback_that_raises_does_not_affect_other_outcomes(desk):
     def complain(held: bool) -> None:
         raise RuntimeError("not today")
 
-    desk.recorder.end(Ending(first.fence, Completed("1")), complain)
+    desk.writer.end(Ending(first.fence, Completed("1")), complain)
     desk.end(second)
-    desk.recorder.tick()
+    desk.writer.tick()
     assert desk.told == [(second.id, True)]
-    assert desk.recorder.backlog == 0
+    assert desk.writer.backlog == 0

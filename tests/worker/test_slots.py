@@ -22,7 +22,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.worker.pool import connections as pool_connections
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread
-from django_durable.worker.services.writer import Releaser, ResultWriter
+from django_durable.worker.services.writer import ResultWriter
 from tests.lifecycle.workers import until
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
@@ -34,14 +34,14 @@ somewhere: ContextVar[str] = ContextVar("somewhere", default="nowhere")
 
 
 class House:
-    """A pool with the recorder that it needs."""
+    """A pool with the writer that it needs."""
 
     def __init__(self, slots: int) -> None:
-        self.recorder = ResultWriter("default")
-        self.job_thread = JobThread("recorder", self.recorder, using="default")
-        self.recorder.wake = lambda: self.job_thread.wake(self.recorder)
+        self.writer = ResultWriter("default")
+        self.job_thread = JobThread("writer", self.writer, using="default")
+        self.writer.wake = lambda: self.job_thread.wake(self.writer)
         self.job_thread.start()
-        self.pool = Slots(slots, self.recorder, Releaser("default"), "default")
+        self.pool = Slots(slots, self.writer, "default")
         self.ended = threading.Condition()
         self.pool.on_end = self._ended
 
@@ -372,8 +372,8 @@ def test_closed_slots_start_nothing_and_return_their_unstarted_runs(house):
 
 def test_outcomes_that_cannot_be_written_hold_back_further_claims():
     """Else a worker would claim without end while the database takes nothing."""
-    recorder = ResultWriter("default")
-    pool = Slots(2, recorder, Releaser("default"), "default")
+    writer = ResultWriter("default")
+    pool = Slots(2, writer, "default")
     freed = threading.Semaphore(0)
     pool.on_slot_free = freed.release
     told = []
@@ -384,7 +384,7 @@ def test_outcomes_that_cannot_be_written_hold_back_further_claims():
         assert freed.acquire(timeout=LONGEST)
     assert pool.free_slots == 0
     pool.on_slot_free = lambda: told.append(pool.free_slots)
-    recorder.finish()
+    writer.finish()
     assert told == [1, 2, 2, 2]
     pool.close()
     assert pool.join(time.monotonic() + LONGEST)

@@ -12,7 +12,7 @@ import pytest
 
 from django_durable.exceptions import Superseded
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.worker.services.writer import UnwrittenCheckpoint
+from django_durable.runs.writes import Receipt
 from django_durable.worker.wakeups import Wakeup
 
 PATIENCE = 10
@@ -24,13 +24,13 @@ def threads():
         yield pool
 
 
-def in_flight() -> UnwrittenCheckpoint:
+def in_flight() -> Receipt:
     checkpoint = Checkpoint("w", uuid4(), 1, "step", "1", None, "json")
-    return UnwrittenCheckpoint(checkpoint, os.getpid())
+    return Receipt(checkpoint)
 
 
-def asleep(receipt: UnwrittenCheckpoint, count: int) -> None:
-    while len(receipt._then) < count:
+def asleep(receipt: Receipt, count: int) -> None:
+    while len(receipt._callbacks) < count:
         pass
 
 
@@ -39,13 +39,13 @@ def test_a_thread_sleeps_until_the_answer(threads):
     waits = threads.submit(receipt.wait)
     asleep(receipt, 1)
     assert not waits.done()
-    receipt.answer(True)
+    receipt.finish(True)
     waits.result(PATIENCE)
 
 
 def test_an_answer_that_came_before_is_not_waited_for(threads):
     receipt = in_flight()
-    receipt.answer(True)
+    receipt.finish(True)
     threads.submit(receipt.wait).result(PATIENCE)
 
 
@@ -53,7 +53,7 @@ def test_all_threads_that_wait_for_one_receipt_are_woken(threads):
     receipt = in_flight()
     waits = [threads.submit(receipt.wait) for _ in range(8)]
     asleep(receipt, 8)
-    receipt.answer(False)
+    receipt.finish(error=Superseded(receipt.fence))
     for each in waits:
         with pytest.raises(Superseded):
             each.result(PATIENCE)
@@ -63,7 +63,7 @@ def test_a_refused_checkpoint_raises_in_the_thread_that_waits(threads):
     receipt = in_flight()
     waits = threads.submit(receipt.wait)
     asleep(receipt, 1)
-    receipt.refuse(ValueError("too long"))
+    receipt.finish(error=ValueError("too long"))
     with pytest.raises(ValueError, match="too long"):
         waits.result(PATIENCE)
 

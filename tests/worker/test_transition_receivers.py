@@ -45,8 +45,8 @@ def test_a_receiver_is_called_for_each_outcome_inside_its_transaction(desk, list
     listen(note)
     for run, outcome in zip(runs, (Completed("1"), Failed("{}"), Deferred(60.0, failures=1)), strict=True):
         desk.end(run, outcome)
-    while desk.recorder.backlog:
-        desk.recorder.tick()
+    while desk.writer.backlog:
+        desk.writer.tick()
     assert sorted(told) == sorted(
         [
             (runs[0].id, Status.SUCCESS, "settle", True),
@@ -70,14 +70,14 @@ def test_a_receiver_that_raises_holds_up_its_own_outcome_alone(desk, listen, cap
     for run in runs:
         desk.end(run)
     with caplog.at_level(logging.ERROR):
-        desk.recorder.tick()
+        desk.writer.tick()
     assert [run for run, status in statuses().items() if status != Status.SUCCESS] == [refused]
     assert refused not in dict(desk.told)
     assert Ledger.objects.filter(run_id=refused).count() == 0
     assert "not yet" in caplog.text
     refused = None
-    while desk.recorder.backlog:
-        desk.recorder.tick()
+    while desk.writer.backlog:
+        desk.writer.tick()
     assert set(statuses().values()) == {Status.SUCCESS}
     assert sorted(desk.told) == sorted((run.id, True) for run in runs)
     assert Ledger.objects.count() == 5
@@ -94,11 +94,11 @@ def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_outcome(de
     (run,) = claimed(1)
     listen(swallow)
     desk.end(run)
-    desk.recorder.tick()
+    desk.writer.tick()
     assert (statuses(), desk.told) == ({run.id: Status.PENDING}, [])
     swallows = False
-    while desk.recorder.backlog:
-        desk.recorder.tick()
+    while desk.writer.backlog:
+        desk.writer.tick()
     assert (statuses(), desk.told) == ({run.id: Status.SUCCESS}, [(run.id, True)])
 
 
@@ -112,8 +112,8 @@ def test_an_outcome_that_cannot_be_stored_is_refused_among_others_that_are_repor
     listen(note)
     for run, text in zip(runs, ('"a"', "\0", '"c"'), strict=True):
         desk.end(run, Completed(text))
-    while desk.recorder.backlog:
-        desk.recorder.tick()
+    while desk.writer.backlog:
+        desk.writer.tick()
     assert statuses() == {runs[0].id: Status.SUCCESS, runs[1].id: Status.ERROR, runs[2].id: Status.SUCCESS}
     assert sorted(desk.told) == sorted((run.id, True) for run in runs)
     assert set(told) == {run.id for run in runs}
@@ -153,7 +153,7 @@ def test_a_superseded_outcome_is_not_announced(desk, listen):
     WorkflowStatus.objects.filter(pk=run.id).update(claim_token=uuid4())
     listen(note)
     desk.end(run)
-    desk.recorder.tick()
+    desk.writer.tick()
     assert (told, desk.told) == ([], [(run.id, False)])
 
 

@@ -281,10 +281,11 @@ def test_children_get_other_ids_if_an_unrelated_run_takes_one_at_the_same_moment
     def parent():
         return gather(*tell.enqueue_many([((each,), {}) for each in "abc"]))
 
-    strangers.append("order-7-1-2")
+    WorkflowFactory(id="order-7-1-1", name=tell.name, status=Status.SUCCESS)
+    strangers.append("order-7-1.2-2")
     run = parent.using(id="order-7").enqueue()
     drain()
     assert run.result() == ["told a", "told b", "told c"]
-    assert children(run) == ["-1.2-1", "-1.2-2", "-1.2-3"]
+    assert children(run) == ["-1.3-1", "-1.3-2", "-1.3-3"]
     assert sorted(told) == ["a", "b", "c"]
-    assert WorkflowStatus.objects.get(pk="order-7-1-2").parent_id is None
+    assert WorkflowStatus.objects.get(pk="order-7-1.2-2").parent_id is None

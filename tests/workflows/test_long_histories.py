@@ -19,7 +19,7 @@ from django_durable import (
 )
 from django_durable.database import statements
 from django_durable.models import StepOutput
-from django_durable.runs.results import DirectRecorder
+from django_durable.runs.writer import Writer
 from django_durable.workflows.replay import history
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.runtime import driver
@@ -48,7 +48,7 @@ def wake(drain, monkeypatch):
     """Send a message, let the same worker execute the run, and return how many checkpoints it read."""
     monkeypatch.setattr(history, "UNSETTLED", UNSETTLED)
     price[0] = 1
-    runner, fetch, read = Runner(DirectRecorder("default"), "default"), statements.fetch, []
+    runner, fetch, read = Runner(Writer("default"), "default"), statements.fetch, []
 
     def counting(name, params, using):
         rows = fetch(name, params, using)

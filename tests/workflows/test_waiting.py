@@ -22,11 +22,12 @@ from django_durable import (
     workflow,
     workflow_id,
 )
-from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, OutsideWorkflow, WorkflowNotFound
 from django_durable.models import Message, Queue, StepOutput, WorkflowStatus
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Change
 from django_durable.testing import shift
-from tests.worker_jobs import claim_ready, end_delays, queue_woken
+from tests.worker_jobs import claim_ready, end_delays, queue_woken, submit
 
 pytestmark = pytest.mark.django_db
 HOUR = timedelta(hours=1)
@@ -333,16 +334,10 @@ def test_a_message_taken_again_after_a_lost_answer_is_the_same_one(db):
     send(run.id, "first", "a")
     send(run.id, "second", "a")
     (claimed,) = claim_ready()
-    params = {
-        "id": run.id,
-        "token": claimed.token,
-        "topic": "a",
-        "step": 1,
-        "name": "durable.recv",
-        "key": None,
-    }
-    answers = [statements.fetch("update_message_received", params, "default") for _ in range(2)]
-    assert answers[0] == answers[1] == [(True, '"first"', "json")]
+    call = {"step": 1, "name": "durable.recv", "call_key": None, "output": "", "record_serialization": "json"}
+    receive = Change(claimed.fence, "update_message_received", {"topic": "a", **call})
+    answers = [submit(Writer("default"), receive).wait() for _ in range(2)]
+    assert answers[0] == answers[1] == [('"first"', "json")]
     assert Message.objects.filter(consumed_step=None).count() == 1
 
 

@@ -14,7 +14,7 @@ WITH held AS MATERIALIZED (
     SELECT bucket.name, held.claim, min(held.started_at) AS since, count(*) AS starts
     FROM held
     JOIN unnest(%(ids)s::text[], %(tokens)s::uuid[]) AS given (id, token)
-        ON given.id = held.id AND given.token = held.claim_token
+        ON given.id = held.id AND given.token = held.claim_token AND given.id <> ALL({{skipped}})
     CROSS JOIN LATERAL unnest(ARRAY[
         concat_ws(E'\x1f', 'queue', held.queue),
         concat_ws(E'\x1f', 'partition', held.queue, coalesce(held.partition_key, '')),

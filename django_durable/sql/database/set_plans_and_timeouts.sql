@@ -1,7 +1,7 @@
 -- Set the planner options and timeouts for the package's next statements in this transaction.
 -- Plans are generic and avoid sequential scans. JIT is off, because a disabled scan's high cost would trigger it.
 -- The role's lock and statement timeouts are meant for the project's queries. Short ones are raised here, or replaced
--- by the values from set_short_lock_wait or set_statement_timeout.
+-- by the value from set_statement_timeout.
 --   rides on   nothing
 --   locks      nothing
 --   returns    the old and the new settings
@@ -18,8 +18,6 @@ SELECT
     set_config('enable_seqscan', 'off', true),
     set_config('jit', 'off', true),
     CASE
-        WHEN current_setting('durable.lock_timeout', true) <> ''
-            THEN set_config('lock_timeout', current_setting('durable.lock_timeout'), true)
         WHEN current_setting('lock_timeout') <> '0' AND current_setting('lock_timeout')::interval < '10 s'
             THEN set_config('lock_timeout', '10s', true)
     END,

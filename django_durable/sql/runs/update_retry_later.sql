@@ -10,5 +10,5 @@ SET status = 'DELAYED', delay_until = clock_timestamp() + %(delay)s::interval, u
     failed_attempts = CASE WHEN %(failures)s > 0 THEN {{failed_attempts}} ELSE w.failed_attempts END,
     expires_at = CASE WHEN w.id = ANY(%(unstarted)s::text[]) THEN w.expires_at END,
     {{unclaimed_columns}}, {{restored_if_unstarted}}
-WHERE w.id = %(id)s AND w.claim_token = %(token)s
+WHERE w.id = %(id)s AND w.claim_token = %(token)s AND w.id <> ALL({{skipped}})
 RETURNING w.id

@@ -9,7 +9,7 @@ import time
 from collections import Counter
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from django.db import Error
 
@@ -24,8 +24,8 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import Recorder
 from django_durable.runs.headers import default_context
+from django_durable.runs.writer import Writer
 from django_durable.worker.options import ASYNC_SLOTS
 from django_durable.worker.pool.connections import leave_clean, refresh
 from django_durable.worker.pool.event_loop import EventLoop
@@ -33,9 +33,6 @@ from django_durable.worker.pool.load import LoopLoad, Throughput
 from django_durable.worker.pool.threads import ThreadPool
 from django_durable.workflows.replay.history import read_short_histories
 from django_durable.workflows.runner import Execution, History, Runner
-
-if TYPE_CHECKING:
-    from django_durable.worker.services.writer import Releaser
 
 CACHE_SECONDS = 60.0  # seconds for which a queue is expected to have more runs of the same kind
 
@@ -117,8 +114,7 @@ class Slots:
     def __init__(
         self,
         sync_slots: int,
-        recorder: Recorder,
-        releaser: Releaser,
+        writer: Writer,
         using: str,
         *,
         async_slots: int = ASYNC_SLOTS,
@@ -132,12 +128,12 @@ class Slots:
         self.max_runs = max_runs
         self.active = self.counts = ActiveRuns()
         self.ended = 0  # approximate number of sync bodies that have ended
-        self.releaser = releaser
+        self.writer = writer
         self.on_slot_free = on_slot_free
         self.on_end = on_end
         self.on_superseded = on_superseded
         self.event_loop = EventLoop(using)
-        self.runner = Runner(recorder, using, self.event_loop.await_step)
+        self.runner = Runner(writer, using, self.event_loop.await_step)
         self._defaults = default_context(using)
         self._load = LoopLoad(lambda: self.active.in_state["async"], on_slot_free)
         # For each queue, when it last had a sync run (False) and an async run (True).
@@ -212,7 +208,7 @@ class Slots:
             alike, count = [run for run in runs if kinds[run.name] == kind], max(free[kind], 0)
             surplus += alike[count:] if count and self.submit(*alike[:count]) else alike
         if surplus:
-            self.releaser.hand_over(surplus)
+            self.writer.release(surplus)
 
     def submit(self, *runs: Run) -> bool:
         """Execute runs that are all sync or all async.
@@ -243,7 +239,7 @@ class Slots:
         return self._forget(unstarted)
 
     def release_unstarted(self) -> None:
-        self.releaser.hand_over(self._forget(self._threads.take_back()))
+        self.writer.release(self._forget(self._threads.take_back()))
 
     def disown(self, runs: list[Run]) -> None:
         """Forget runs that were released while their bodies were still running, and stop those bodies."""
@@ -304,8 +300,6 @@ class Slots:
     def _written(self, execution: Execution, was_owned: bool) -> None:
         if was_owned:
             return self._remove(execution, LABELS[type(execution.outcome)], execution.outcome)
-        if execution in self.active:
-            self.releaser.free_place(execution.run)
         self._remove(execution, "superseded", execution.outcome)
         self.on_superseded()
 

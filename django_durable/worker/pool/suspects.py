@@ -14,9 +14,8 @@ from collections.abc import Callable
 
 from django_durable.conf import settings
 from django_durable.core.run import Deferred, Run
-from django_durable.maintenance.recovery import release
-from django_durable.runs.checkpoints import Ending
-from django_durable.runs.results import suspend_or_defer
+from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Ending
 
 SUSPECT_AFTER = 2  # crashes; a single one is more likely a deploy or a failed host
 ALONE_AFTER = 6
@@ -32,11 +31,11 @@ class Suspects:
     """
 
     def __init__(
-        self, using: str, running: Callable[[], list[Run]], on_turned_away: Callable[[], None]
+        self, writer: Writer, running: Callable[[], list[Run]], on_deferred: Callable[[], None]
     ) -> None:
-        self.using = using
+        self.writer = writer
         self.running = running
-        self.on_turned_away = on_turned_away
+        self.on_deferred = on_deferred
         self._full_at = 0  # how many suspects were running when the group became full
         self._patient_until = -math.inf
 
@@ -70,14 +69,11 @@ class Suspects:
 
     def _turn_away(self, runs: list[Run]) -> None:
         """Return runs to their queues. If the group is slow, delay them so that other runs can pass."""
-        try:
-            if time.monotonic() < self._patient_until:
-                release(runs, self.using, runs)
-            else:
-                later = Deferred(PATIENCE, forgiven=1, keeps_position=True)
-                suspend_or_defer([Ending(run.fence, later) for run in runs], self.using)
-        finally:
-            self.on_turned_away()
+        if time.monotonic() < self._patient_until:
+            return self.writer.release(runs)
+        later = Deferred(PATIENCE, forgiven=1, keeps_position=True)
+        for run in runs:
+            self.writer.end(Ending(run.fence, later), lambda was_owned: self.on_deferred())
 
 
 def _is_suspect(run: Run) -> bool:

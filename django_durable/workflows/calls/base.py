@@ -1,38 +1,30 @@
-"""Shared parts of durable calls: finding a run's database, recording effects, and running commands.
+"""Shared parts of durable calls: finding a run's database, recording results, and running commands.
 
 The effect of a call is committed in the same transaction as its checkpoint, in the run's database.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
 from django.db import connections
 
+from django_durable.core.run import Wait
 from django_durable.database import routing, statements
-from django_durable.database.retry import (
-    RetryState,
-    retry_on_outage,
-    transaction,
-)
-from django_durable.exceptions import (
-    Cancel,
-    ControlFlow,
-    TransitionRefused,
-    WorkflowNotFound,
-)
+from django_durable.database.retry import retry_on_outage, transaction
+from django_durable.database.statements import Rows
+from django_durable.exceptions import Cancel, TransitionRefused, WorkflowNotFound
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.runs import commands as cancels
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.runs.ownership import lock_own_run
-from django_durable.runs.results import CommittedBefore, write_checkpoint
+from django_durable.runs.writes import Change, CommittedBefore, Evidence, Write
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import Operation, at_once, converted, raised, replayed
-from django_durable.workflows.runtime.context import WorkflowContext, current, running_workflow
+from django_durable.workflows.runtime.context import WorkflowContext, current, running_workflow, step_number
 from django_durable.workflows.runtime.driver import is_plain_call, perform
 from django_durable.workflows.runtime.fencing import guarded
 
@@ -86,108 +78,144 @@ def explained(error: E, using: str) -> E | WorkflowNotFound:
     )
 
 
-class WriteResult(NamedTuple):
-    """The return value of an effect, and the id of the run that it started or found."""
-
-    value: Any = None
-    child: str | None = None
+# Turns the checkpoint of a call into the write that stores it.
+ToWrite = Callable[[Checkpoint], Write]
 
 
-Effect = Callable[[int], WriteResult]
-Write = Callable[[Checkpoint, str], bool]  # stores a checkpoint, like `write_checkpoint`
+def _unchanged(checkpoint: Checkpoint) -> Write:
+    return checkpoint
 
 
-def effect(context: WorkflowContext, name: str, do: Effect, *, own_row_first: bool = True) -> Operation:
-    """Call `do` in the transaction that records its value. This takes one step number."""
-    return _recorded(
-        context, name, lambda number: commit_effect(context, number, name, do, own_row_first=own_row_first)
-    )
+def record_call(context: WorkflowContext, name: str, write: Callable[[int], Any]) -> Operation:
+    """Replay the next call, or call `write` with its step number. That must record its value.
 
-
-def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Operation:
-    """Read a value that may change, and record it. This takes one step number."""
-    return _recorded(context, name, lambda number: _read_and_keep(context, number, name, read))
-
-
-def _recorded(context: WorkflowContext, name: str, act: Callable[[int], Any]) -> Operation:
-    """Replay the checkpoint of the next step number, or call `act` if there is none."""
-    number, recorded = context.begin_call(name, title=name)
-    return at_once(lambda: act(number) if recorded is None else replayed(recorded))
-
-
-def commit_effect(
-    context: WorkflowContext,
-    number: int,
-    name: str,
-    do: Effect,
-    *,
-    own_row_first: bool = True,
-    write: Write = write_checkpoint,
-) -> Any:
-    """Call `do` and record its value or error.
-
-    If an earlier attempt has already committed, roll this one back and return the earlier result.
+    An error that `write` raises is recorded as the result of the call.
     """
-    retries = RetryState(context.using)
-    while True:
-        try:
-            with transaction(context.using):
-                if own_row_first:
-                    lock_own_run(context.fence, context.using)
-                # Signal receivers are not part of the body.
-                with running_workflow(None), routing.DatabaseScope(context.using, pinned=True):
-                    done = do(number)
-                _record(context, number, name, done, write)
-            context.witnesses.confirm_step(number)
-            return done.value
-        except CommittedBefore:
-            return _found(context, number)
-        except ControlFlow:
-            raise
-        except Exception as error:
-            failure = error
-        if not retries.wait(failure):
-            return record_error(context, number, name, failure, write)
+    number, recorded = context.begin_call(name, title=name)
+    if recorded is not None:
+        return at_once(lambda: replayed(recorded))
+    return at_once(lambda: recording_errors(context, number, name, partial(write, number)))
 
 
-def _record(context: WorkflowContext, number: int, name: str, done: WriteResult, write: Write) -> None:
-    run = context.run
-    output = serializer.encode(done.value, f"the result of {name}", run.serialization)
-    checkpoint = Checkpoint.of(run, number, name, output, child=done.child)
-    if not write(checkpoint, context.using):
-        raise CommittedBefore
-
-
-def _read_and_keep(context: WorkflowContext, number: int, name: str, read: Callable[[], Any]) -> Any:
+def recording_errors(
+    context: WorkflowContext, number: int, name: str, act: Callable[[], Any], to_write: ToWrite = _unchanged
+) -> Any:
+    """Return the value of `act`. If it raises an exception, record that and return it as `Raised`."""
     try:
-        value = retry_on_outage(read, context.using)
-    except WorkflowNotFound as missing:
-        return record_error(context, number, name, missing)
-    return record_value(context, number, name, value)
+        return act()
+    except CommittedBefore:
+        return _read_result(context, number)
+    except Exception as error:
+        if error is context.broken_by:  # An earlier write has failed.
+            raise
+        failure = error
+    return record_error(context, number, name, failure, to_write)
+
+
+def record_error(
+    context: WorkflowContext, number: int, name: str, error: Exception, to_write: ToWrite = _unchanged
+) -> Any:
+    """Record the error and return it as `Raised`, or return the result that an earlier attempt committed."""
+    error = explained(error, context.using)
+    text = serializer.encode_error(error)
+    if context.commit(to_write(Checkpoint.of(context.run, number, name, error=text))):
+        return raised(error, text, number)
+    return _read_result(context, number)
+
+
+def _read_result(context: WorkflowContext, number: int) -> Any:
+    """Return the result of an earlier attempt that committed although its response was lost."""
+    return replayed(retry_on_outage(lambda: read_step(context.run.id, number, context.using), context.using))
+
+
+def build_checkpoint(
+    context: WorkflowContext, number: int, name: str, value: Any, child: str | None = None
+) -> Checkpoint:
+    output = serializer.encode(value, f"the result of {name}", context.run.serialization)
+    return Checkpoint.of(context.run, number, name, output, child=child)
 
 
 def record_value(context: WorkflowContext, number: int, name: str, value: Any) -> Any:
     """Record and return a value that has no effect to commit with it."""
-    run = context.run
-    output = serializer.encode(value, f"the result of {name}", run.serialization)
-    context.record(Checkpoint.of(run, number, name, output))
+    context.record(build_checkpoint(context, number, name, value))
     return value
 
 
-def record_error(
-    context: WorkflowContext, number: int, name: str, error: Exception, write: Write = write_checkpoint
+def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Operation:
+    """Read a value that may change, and record it. This takes one step number."""
+    return record_call(
+        context,
+        name,
+        lambda number: record_value(context, number, name, retry_on_outage(read, context.using)),
+    )
+
+
+def build_change(
+    context: WorkflowContext, number: int, name: str | None, statement: str, params: Mapping[str, Any]
+) -> Change:
+    """Build the write for a statement that records its own call, unless `name` is None."""
+    call = {
+        "step": number,
+        "name": name,
+        "call_key": getattr(number, "key", None),
+        "output": serializer.encode(None, "the result", context.run.serialization),
+        "record_serialization": context.run.serialization,
+    }
+    return Change(
+        context.fence, statement, {**params, **call}, Evidence.CHECKPOINT if name else Evidence.SERVER
+    )
+
+
+def read_in_batch(
+    context: WorkflowContext, statement: str, params: Mapping[str, Any], suspension: Wait | None
+) -> Rows:
+    """Look for what the run waits for. With `suspension`, the batch suspends the run if it isn't there."""
+    rows: Rows = context.commit(
+        Change(context.fence, statement, params, Evidence.NONE, is_poll=True), suspension
+    )
+    return rows
+
+
+def write_unrecorded(
+    context: WorkflowContext, statement: str, params: Mapping[str, Any], topic: str | None = None
+) -> Rows:
+    """Write to the run from a step, or report progress. If a transaction is open, the write is part of it."""
+    change = build_change(context, step_number() or context.numbering.last, None, statement, params)
+    # No record depends on the progress that a body reports.
+    change = change._replace(topic=topic, evidence=Evidence.SERVER if current() is None else Evidence.NONE)
+    if not connections[context.using].in_atomic_block:
+        return context.commit(change)  # type: ignore[no-any-return]
+    with context.writer.joining() as write:
+        return write(change)  # type: ignore[no-any-return]
+
+
+@contextmanager
+def outside_body(context: WorkflowContext) -> Iterator[None]:
+    """Leave the body within the block, because signal receivers and other hooks are not part of it."""
+    with running_workflow(None), routing.DatabaseScope(context.using, pinned=True):
+        yield
+
+
+def commit_alone(
+    context: WorkflowContext, act: Callable[[], tuple[Any, Write]], *, own_row_first: bool = True
 ) -> Any:
-    """Record the error and return it as `Raised`, or return the result that an earlier attempt committed."""
-    run, error = context.run, explained(error, context.using)
-    text = serializer.encode_error(error)
-    checkpoint = Checkpoint.of(run, number, name, error=text)
-    if retry_on_outage(lambda: write(checkpoint, context.using), context.using):
-        return raised(error, text, number)
-    return _found(context, number)
+    """Call `act` in a transaction of its own. It returns the call's value, and the write that records it.
 
+    See `runtime.fencing` for when this is needed. Raise CommittedBefore if the call is already recorded.
+    """
 
-def _found(context: WorkflowContext, number: int) -> Any:
-    return replayed(retry_on_outage(lambda: read_step(context.run.id, number, context.using), context.using))
+    def attempt() -> Any:
+        with context.writer.joining() as write, transaction(context.using):
+            if own_row_first:
+                write(Change(context.fence, evidence=Evidence.NONE))
+            with outside_body(context):
+                value, record = act()
+            if not write(record):
+                raise CommittedBefore
+        return value
+
+    context.await_writes()
+    return retry_on_outage(attempt, context.using)
 
 
 def depth(using: str) -> int:
@@ -206,7 +234,15 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
     context = current()
     if context is None:
         return at_once(lambda: guarded(act))
-    return effect(context, f"durable.{verb}", lambda number: WriteResult(act()), own_row_first=False)
+    name = f"durable.{verb}"
+
+    def command(number: int) -> tuple[Any, Write]:
+        value = act()
+        return value, build_checkpoint(context, number, name, value)
+
+    return record_call(
+        context, name, lambda number: commit_alone(context, partial(command, number), own_row_first=False)
+    )
 
 
 def change_each(runs: Sequence[RunAddress], change: Callable[..., list[str]]) -> list[str]:

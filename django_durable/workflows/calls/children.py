@@ -100,7 +100,7 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
         parent = context.run.id, number
         return enqueue_runs.enqueue_children(name, inherited, calls, parent, restarts=context.run.restarts)
 
-    start = record_enqueue(context, Enqueue(ENQUEUE_MANY, name, calls, insert))
+    start = record_enqueue(context, Enqueue(ENQUEUE_MANY, name, calls, insert, options=inherited))
     return converted(start, lambda ids: list(map(Handle, ids)))
 
 
@@ -108,7 +108,7 @@ def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context = required(name)
     context.refuse_open_transaction(f"{name}()")
     start = _start(context, name, options, call, is_awaited=True)
-    started, ended = context.numbering.last, context.take_number()
+    started, ended = context.numbering.last, context.take_number(waits=False)
     wait = _wait_for(context, start, ended)
     return (
         context.on_loop_if_recorded(wait, started, ended) if replays_without_blocking(context, call) else wait
@@ -131,7 +131,7 @@ def _start(
         parent = context.run.id, number
         return [enqueue_runs.enqueue_child(name, inherited, call, parent, restarts=context.run.restarts).id]
 
-    return record_enqueue(context, Enqueue(ENQUEUE, name, [call], insert, options.id, is_awaited))
+    return record_enqueue(context, Enqueue(ENQUEUE, name, [call], insert, inherited, is_awaited))
 
 
 def _inherited(context: WorkflowContext, options: Options) -> Options:

@@ -15,7 +15,7 @@ import json
 import threading
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
-from contextlib import AbstractContextManager, nullcontext, suppress
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 from hashlib import sha256
@@ -25,18 +25,27 @@ from weakref import WeakKeyDictionary
 from django.db import connections
 from django.utils.crypto import salted_hmac
 
+from django_durable.core.options import Options
 from django_durable.core.run import Run
-from django_durable.database.retry import retry_on_outage, run_in_transaction
-from django_durable.exceptions import NotSerializable, Superseded
-from django_durable.models import Message, StepOutput, WorkflowStatus
+from django_durable.database.retry import retry_on_outage
+from django_durable.database.statements import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
+from django_durable.exceptions import NotSerializable
+from django_durable.models import Message, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.values import MARK
 from django_durable.registry import Call, workflows
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
-from django_durable.runs.ownership import lock_own_run
-from django_durable.runs.results import write_checkpoint
+from django_durable.runs.enqueue import build_children
 from django_durable.runs.tasks import find_task
-from django_durable.workflows.calls.base import WriteResult, commit_effect
+from django_durable.runs.writes import Change, Children, ChildrenRejected, Evidence, Write
+from django_durable.signals import workflow_enqueued
+from django_durable.workflows.calls.base import (
+    ToWrite,
+    build_checkpoint,
+    commit_alone,
+    outside_body,
+    recording_errors,
+)
 from django_durable.workflows.replay.records import (
     DEBOUNCE,
     ENQUEUE_MANY,
@@ -142,23 +151,27 @@ class Enqueue(NamedTuple):
     name: str
     calls: Sequence[Call]
     insert: Callable[[int, Sequence[Call]], list[str]]  # enqueues calls at a step number; returns their ids
-    id: str | None = None  # the id that the caller chose
+    options: Options | None = None  # those of a workflow's children
     is_awaited: bool = False  # whether the call also waits for the result
 
     def fingerprint(self) -> list[str] | None:
         """Return the fingerprint of each call, or None if only the project's serializer can encode them."""
         try:
-            return [fingerprint_call(self.name, self.id, call) for call in self.calls]
+            return [
+                fingerprint_call(self.name, self.options and self.options.id, call) for call in self.calls
+            ]
         except NotSerializable:
             return None
 
-    def result(self, ids: list[str]) -> WriteResult:
-        return WriteResult(ids) if self.step_name == ENQUEUE_MANY else WriteResult(ids[0], child=ids[0])
+    def record(self, context: WorkflowContext, number: int, ids: list[str]) -> tuple[Any, Checkpoint]:
+        """Return the value and the checkpoint of the call, given the ids of its runs."""
+        value, child = (ids, None) if self.step_name == ENQUEUE_MANY else (ids[0], ids[0])
+        return value, build_checkpoint(context, number, self.step_name, value, child)
 
 
 def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
     """Enqueue once, taking one step number. Return the run's id, or a list of ids for `enqueue_many`."""
-    number, recorded = context.begin_call(enqueue.step_name, title=enqueue.step_name)
+    number, recorded = context.begin_call(enqueue.step_name, title=enqueue.step_name, waits=False)
     act = _enqueue_in_workflow if find_task(context.run.name) is None else _enqueue_in_task
     return at_once(partial(act, context, enqueue, number, recorded))
 
@@ -189,18 +202,9 @@ def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
 def mark_suspended(context: WorkflowContext) -> None:
     """Record that a task is about to wait, so that its next execution isn't mistaken for a retry."""
     state = _task_states.get(context)
-    if state is None or state.last_step <= state.suspended_after:
-        return
-    row = StepOutput.objects.using(context.using).filter(workflow_id=context.run.id, step=state.last_step)
-
-    def write() -> None:
-        fingerprints = Fingerprints.loads(row.values_list("fingerprints", flat=True).first())
-        fingerprints.suspended_seq = context.run.seq
-        lock_own_run(context.fence, context.using)
-        row.update(fingerprints=fingerprints.dumps())
-
-    with suppress(Superseded):  # The suspension will detect this too.
-        retry_on_outage(lambda: run_in_transaction(write, context.using), context.using)
+    if state is not None and state.last_step > state.suspended_after:
+        params = {"step": state.last_step, "seq": context.run.seq}
+        context.commit(Change(context.fence, "update_suspended_step", params, Evidence.NONE))
 
 
 def _enqueue_in_workflow(
@@ -210,11 +214,72 @@ def _enqueue_in_workflow(
     keys = None if fingerprints is None else [combine(fingerprints)]
     if recorded is not None:
         return _replay(context, enqueue, recorded, Fingerprints.loads(recorded.fingerprints).keys, keys)
+    to_write = partial(_add_fingerprints, Fingerprints(keys))
+    start = partial(_start_children, context, enqueue, number, to_write)
+    return recording_errors(context, number, enqueue.step_name, start, to_write)
 
-    def insert(number: int) -> list[str]:
-        return enqueue.insert(number, enqueue.calls)
 
-    return _commit(context, enqueue, number, insert, Fingerprints(keys), write_checkpoint)
+def _start_children(
+    context: WorkflowContext, enqueue: Enqueue, number: int, to_write: Callable[[Checkpoint], Checkpoint]
+) -> Any:
+    """Start children in a batch if their ids can't be in use, and otherwise in a transaction of their own.
+
+    An insert waits for any open transaction that has inserted the same id, which a batch must never do.
+    """
+    options, calls, run = enqueue.options, enqueue.calls, context.run
+    is_named = options is None or options.id is not None or options.deduplication_id is not None
+    if (
+        options is not None
+        and not is_named
+        and context.batches_children
+        and 0 < len(calls) <= ROWS_A_STATEMENT
+    ):
+        is_many = enqueue.step_name == ENQUEUE_MANY
+        with outside_body(context):
+            runs = build_children(
+                enqueue.name, options, calls, (run.id, number), restarts=run.restarts, is_many=is_many
+            )
+        value, checkpoint = enqueue.record(context, number, [child["id"] for child in runs])
+        children = Children(to_write(checkpoint), runs)
+        if children.size <= CHARACTERS_A_STATEMENT and _submit(context, children):
+            return value
+    return _insert_alone(context, enqueue, number, lambda: enqueue.insert(number, calls), to_write)
+
+
+def _submit(context: WorkflowContext, children: Children) -> bool:
+    """Hand children to the writer. Return False if they are rejected, as when a retry finds their ids taken.
+
+    A sync workflow doesn't wait to find out. If they are rejected, its body starts over instead.
+    """
+    has_receivers = workflow_enqueued.has_listeners(WorkflowStatus)
+    if not (has_receivers or context.is_async or context.writer.blocks or find_task(context.run.name)):
+        context.submit(children)
+        return True
+    context.await_writes()
+    try:
+        context.commit(children)
+    except ChildrenRejected:
+        context.batches_children = False
+        return False
+    first, ids = children.runs[0], [run["id"] for run in children.runs]
+    with outside_body(context):
+        workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=first["name"], queue=first["queue"])
+    return True
+
+
+def _insert_alone(
+    context: WorkflowContext,
+    enqueue: Enqueue,
+    number: int,
+    insert: Callable[[], list[str]],
+    to_write: ToWrite,
+) -> Any:
+    def act() -> tuple[Any, Write]:
+        value, checkpoint = enqueue.record(context, number, insert())
+        return value, to_write(checkpoint)
+
+    # A debounce locks the debounced run first.
+    return commit_alone(context, act, own_row_first=enqueue.step_name != DEBOUNCE)
 
 
 def _enqueue_in_task(
@@ -234,15 +299,16 @@ def _enqueue_in_task(
             return _replay(context, enqueue, recorded, recorded_keys, keys)
     known = state.runs
 
-    def insert_missing(number: int) -> list[str]:
+    def insert_missing() -> list[str]:
         missing = [call for key, call in zip(keys, enqueue.calls, strict=True) if key not in known]
         new = iter(enqueue.insert(number, missing) if missing else ())
         return [known.get(key) or next(new) for key in keys]
 
-    if recorded is None:
-        return _commit(context, enqueue, number, insert_missing, Fingerprints(keys), write_checkpoint)
-    replacement = Fingerprints(keys, earlier=state.runs_at(number))
-    return _commit(context, enqueue, number, insert_missing, replacement, _replace_checkpoint)
+    to_write: ToWrite = partial(_add_fingerprints, Fingerprints(keys))
+    if recorded is not None:
+        to_write = partial(_build_replacement, Fingerprints(keys, earlier=state.runs_at(number)))
+    insert = partial(_insert_alone, context, enqueue, number, insert_missing, to_write)
+    return recording_errors(context, number, enqueue.step_name, insert, to_write)
 
 
 def _replay(
@@ -258,38 +324,14 @@ def _replay(
     return replayed(recorded)
 
 
-def _commit(
-    context: WorkflowContext,
-    enqueue: Enqueue,
-    number: int,
-    insert: Callable[[int], list[str]],
-    fingerprints: Fingerprints,
-    write: Callable[[Checkpoint, str], bool],
-) -> Any:
-    return commit_effect(
-        context,
-        number,
-        enqueue.step_name,
-        lambda number: enqueue.result(insert(number)),
-        own_row_first=enqueue.step_name != DEBOUNCE,  # A debounce locks the debounced run first.
-        write=lambda checkpoint, using: write(checkpoint._replace(fingerprints=fingerprints.dumps()), using),
-    )
+def _add_fingerprints(fingerprints: Fingerprints, checkpoint: Checkpoint) -> Checkpoint:
+    return checkpoint._replace(fingerprints=fingerprints.dumps())
 
 
-def _replace_checkpoint(checkpoint: Checkpoint, using: str) -> bool:
-    """Overwrite a checkpoint, or raise Superseded if the run is no longer owned.
-
-    Return False if it was already overwritten by a commit whose confirmation was lost.
-    """
-    row = StepOutput.objects.using(using).filter(workflow_id=checkpoint.workflow_id, step=checkpoint.step)
-    columns = ("output", "error", "serialization", "child", "fingerprints")
-
-    def write() -> bool:
-        lock_own_run(checkpoint.fence, using)
-        values = {column: getattr(checkpoint, column) for column in columns}
-        return bool(row.exclude(fingerprints=checkpoint.fingerprints).update(**values))
-
-    return run_in_transaction(write, using)
+def _build_replacement(fingerprints: Fingerprints, checkpoint: Checkpoint) -> Change:
+    """Build the write that overwrites the checkpoint of an earlier attempt of a task."""
+    params = _add_fingerprints(fingerprints, checkpoint)._asdict()
+    return Change(checkpoint.fence, "update_replaced_step", params, Evidence.CHECKPOINT)
 
 
 class TaskState:

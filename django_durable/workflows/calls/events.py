@@ -10,25 +10,25 @@ from django_durable.core.run import Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
+from django_durable.database.statements import Rows
 from django_durable.exceptions import DeadlinePassed, Superseded, WorkflowNotFound
 from django_durable.models import Event
 from django_durable.payloads import serializer
 from django_durable.runs.ownership import still_owned
-from django_durable.runs.waits import wake_for_event
 from django_durable.workflows.calls.base import (
     RunAddress,
-    WriteResult,
+    build_change,
     database_of,
-    effect,
+    read_in_batch,
+    record_call,
     record_error,
     record_value,
+    write_unrecorded,
 )
-from django_durable.workflows.calls.results import settled
-from django_durable.workflows.calls.sleep import NOTHING, growing_pauses, poll_until, seconds_of, timer
-from django_durable.workflows.replay.records import DurableCall, Operation, Pause, at_once, replayed
+from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
+from django_durable.workflows.replay.records import DurableCall, Operation, at_once, converted, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.runtime.driver import is_on_loop
-from django_durable.workflows.runtime.fencing import fenced
 
 SET_EVENT = "durable.set_event"
 GET_EVENT = "durable.get_event"
@@ -43,100 +43,82 @@ def set_event(key: str, value: Any) -> DurableCall:
     context = current()
     if context is None:
         return at_once(lambda: set_from_step(key, value))
-    row = _row(context, key, value)
-    return context.on_loop_if_recorded(
-        effect(context, SET_EVENT, lambda number: _set(row, number, context.using))
-    )
+    params = _build_params(context, key, value)
+
+    def write(number: int) -> None:
+        change = build_change(context, number, SET_EVENT, "insert_event", params)
+        context.commit(change._replace(topic=f"event {context.run.id} {key}"))
+
+    return context.on_loop_if_recorded(record_call(context, SET_EVENT, write))
+
+
+def set_from_step(key: str, value: Any) -> None:
+    """Set an event if the run is still owned. This is not recorded, so a repeated step sets it again."""
+    context = enclosing_workflow() or required("set_event()")
+    params = _build_params(context, key, value)
+    write_unrecorded(context, "insert_event", params, topic=f"event {context.run.id} {key}")
+
+
+def _build_params(context: WorkflowContext, key: str, value: Any) -> dict[str, str]:
+    return {
+        "key": key,
+        "value": serializer.encode(value, f"the value of event {key!r}", context.run.serialization),
+    }
 
 
 def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> DurableCall:
     """Wait for an event's value, and return None on timeout. Outside a body, wait only if given a timeout."""
     check_identifier("workflow id", run.id)
     check_identifier("event key", key)
-    seconds = None if timeout is None else seconds_of("the timeout of get_event()", timeout)
+    seconds = check_timeout("get_event()", timeout)
     context = current()
     if context is None:
-        return _read_outside(run, key, seconds)
+        return _get_outside(run, key, seconds or 0)
     context.refuse_open_transaction("get_event()")
     numbers = context.take_number(), context.take_number()
-    return context.on_loop_if_recorded(_get(context, numbers, (run.id, key), seconds), numbers[0])
+    return context.on_loop_if_recorded(_get(context, numbers, run.id, key, seconds), numbers[0])
+
+
+def _get_outside(run: RunAddress, key: str, seconds: float) -> Operation:
+    def poll(_: Wait | None) -> Any:
+        rows = statements.fetch("select_event", {"workflow": run.id, "key": key}, database_of(*run))
+        return _decode(rows, Wait())
+
+    waiting = wait_for(None, poll, time.monotonic() + seconds)
+    return converted(waiting, lambda found: None if found is TIMED_OUT else found)
 
 
 def _get(
-    context: WorkflowContext, numbers: tuple[int, int], event: tuple[str, str], seconds: float | None
+    context: WorkflowContext, numbers: tuple[int, int], publisher: str, key: str, seconds: float | None
 ) -> Operation:
     number, timer_number = numbers
     recorded = context.find(number, GET_EVENT)
     if recorded is not None:
         return replayed(recorded)
+    # Without a timeout, the wait also ends when the publisher does.
+    ends_with_run = seconds is None and publisher != context.run.id
+    wait, until = Wait(events=((publisher, key),), runs=(publisher,) if ends_with_run else ()), None
 
-    read = _read if seconds is not None else _read_or_give_up
+    def poll(suspension: Wait | None) -> Any:
+        rows = read_in_batch(context, "select_event", {"workflow": publisher, "key": key}, suspension)
+        if ends_with_run and not rows:
+            raise WorkflowNotFound(publisher)
+        return _decode(rows, None if ends_with_run and rows[0][0] else wait)
 
-    def poll() -> Any:
-        return retry_on_outage(lambda: read(*event, context.using), context.using)
-
+    if seconds is not None:
+        # The timer is recorded only if the run has to wait.
+        if timer_number not in context.history and (found := poll(None)) is not wait:
+            return record_value(context, number, GET_EVENT, found)
+        until = start_timer(context, timer_number, GET_EVENT_TIMER, seconds)
     try:
-        found = poll()
-        if found is NOTHING:
-            until = None if seconds is None else timer(context, timer_number, GET_EVENT_TIMER, seconds)
-            found = yield from poll_until(context, poll, _wait(context, event, until), until)
+        found = yield from wait_for(context, poll, until, wait)
     except WorkflowNotFound as missing:
         return record_error(context, number, GET_EVENT, missing)
-    return record_value(context, number, GET_EVENT, None if found is NOTHING else found)
+    return record_value(context, number, GET_EVENT, None if found is TIMED_OUT else found)
 
 
-def _wait(context: WorkflowContext, event: tuple[str, str], until: float | None) -> Wait:
-    """Build the wait for an event. Without a timeout, it also ends when the publishing run ends."""
-    publisher = event[0]
-    is_over_at_its_end = until is None and publisher != context.run.id
-    return Wait(events=(event,), runs=(publisher,) if is_over_at_its_end else ())
-
-
-def _read_outside(run: RunAddress, key: str, seconds: float | None) -> Operation:
-    waited = 0.0
-    for pause in growing_pauses():
-        found = _read(run.id, key, database_of(*run))
-        if found is not NOTHING:
-            return found
-        if seconds is None or waited >= seconds:
-            break
-        yield Pause(min(pause, seconds - waited))
-        waited += pause
-    return None
-
-
-def _read(workflow_id: str, key: str, using: str) -> Any:
-    events = Event.objects.using(using).filter(workflow_id=workflow_id, key=key)
-    row = events.values_list("value", "serialization").first()
-    return NOTHING if row is None else serializer.decode(*row)
-
-
-def _read_or_give_up(workflow_id: str, key: str, using: str) -> Any:
-    """Read an event, and return None if its run ended without it. This may raise WorkflowNotFound."""
-    found = _read(workflow_id, key, using)
-    if found is NOTHING and settled([workflow_id], using):
-        last = _read(workflow_id, key, using)  # The event may have been set since the first read.
-        return None if last is NOTHING else last
-    return found
-
-
-def set_from_step(key: str, value: Any) -> None:
-    """Set an event if the run is still owned. This is not recorded, so a repeated step sets it again."""
-    context = enclosing_workflow() or required("set_event()")
-    row = _row(context, key, value)
-    fenced(lambda number: _set(row, number, context.using))
-
-
-def _row(context: WorkflowContext, key: str, value: Any) -> dict[str, Any]:
-    run = context.run
-    text = serializer.encode(value, f"the value of event {key!r}", run.serialization)
-    return {"workflow": run.id, "key": key, "value": text, "serialization": run.serialization}
-
-
-def _set(row: dict[str, Any], number: int, using: str) -> WriteResult:
-    statements.change("insert_event", {**row, "step": number}, using)
-    wake_for_event(row["workflow"], row["key"], using)
-    return WriteResult()
+def _decode(rows: Rows, default: Any) -> Any:
+    return serializer.decode(*rows[0][1:]) if rows and rows[0][1] is not None else default
 
 
 def events_of(run_id: str, using: str) -> dict[str, Any]:
@@ -169,7 +151,7 @@ def is_cancelled() -> bool:
     context = enclosing_workflow()
     if context is None or context.is_dry_run:
         return False
-    if context.recorder.blocks and not is_on_loop():
+    if context.writer.blocks and not is_on_loop():
         _ask(context)
     if context.broken_by is None and context.is_due:
         context.broken_by = DeadlinePassed(context.run.id)

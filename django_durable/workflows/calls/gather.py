@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Collection, Sequence
 from typing import Any
 
 from django.db import connections
 from django.utils import timezone
 
 from django_durable.core.run import Wait
-from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import (
     InvalidIdentifier,
     InvalidOption,
@@ -18,7 +17,6 @@ from django_durable.exceptions import (
     WorkflowNotFound,
 )
 from django_durable.exceptions.messages import quoted
-from django_durable.models import WorkflowStatus
 from django_durable.workflows.calls.base import (
     RunAddress,
     by_database,
@@ -29,19 +27,21 @@ from django_durable.workflows.calls.base import (
 from django_durable.workflows.calls.handle import Handle, addresses_of, id_of
 from django_durable.workflows.calls.results import (
     RESULT,
-    EndedRun,
+    RunResult,
+    check_found,
+    poll_results,
+    read_results,
+    record_results,
     refuse_own,
     result_checkpoint,
-    settled,
-    settled_and_missing,
-    write_results,
 )
-from django_durable.workflows.calls.sleep import NOTHING, growing_pauses, poll_until
-from django_durable.workflows.replay.records import Operation, Pause, Raised, converted, replayed
+from django_durable.workflows.calls.sleep import wait_for
+from django_durable.workflows.replay.records import Operation, Raised, converted, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, current
 
 WAIT_FIRST = "durable.wait_first"
-HANDLES = "runs as enqueue() returns them, or their ids, and no results"
+HANDLES = "handles or ids of runs, not their results"
+HINT = f"gather() takes {HANDLES}"
 
 
 def gather(runs: Sequence[str | Handle], *, return_exceptions: bool) -> Operation:
@@ -60,7 +60,7 @@ def _ids(call: str, runs: Sequence[Any]) -> list[str]:
         if not isinstance(run, str | Handle):
             several = isinstance(run, list | tuple | set | dict)
             hint = f"put a * before the {type(run).__name__}" if several else f"{call} takes {HANDLES}"
-            fault = f"must be a text or a handle; it is {quoted(run)}: {hint}"
+            fault = f"must be a string or a handle, got {quoted(run)}: {hint}"
             raise InvalidIdentifier("workflow id", fault)
     return [id_of(run) for run in runs]
 
@@ -72,28 +72,29 @@ def _gather(
     failed = [row for row in recorded if row is not None and row.error is not None]
     if failed and not return_exceptions:
         return _all([replayed(row) for row in failed], return_exceptions)
-    while not all(recorded):
-        found = retry_on_outage(lambda: _settled_or_errors(ids, context.using), context.using)
-        missing = [run for run in ids if isinstance(found.get(run), Raised)]
-        if missing and not return_exceptions:
-            at = ids.index(missing[0])
-            not_found = result_checkpoint(context, numbers[at], found[ids[at]], ids[at])
-            return write_results(context, [not_found])[0]
-        left = [workflow_id for workflow_id in ids if workflow_id not in found]
-        if not left:
-            pairs = zip(numbers, ids, strict=True)
-            ended = [result_checkpoint(context, number, found[run], run) for number, run in pairs]
-            return _all(write_results(context, ended), return_exceptions, context)
+    if all(recorded):
+        return _all([replayed(row) for row in recorded if row is not None], return_exceptions, context)
+
+    def poll(_: Wait | None) -> dict[str, RunResult] | Wait:
+        found = poll_results(context, ids)
+        if not return_exceptions:
+            check_found(ids, found, HINT)
+        left = [run for run in ids if run in found and not found[run].has_ended]
         # Wait only for the last unfinished run. It will probably end last, which saves wake-ups.
-        yield Wait(runs=(left[-1],))
-    return _all([replayed(row) for row in recorded if row is not None], return_exceptions, context)
+        return Wait(runs=(left[-1],)) if left else found
 
-
-def _settled_or_errors(ids: Sequence[str], using: str) -> dict[str, EndedRun | Raised]:
-    """Return the ended runs by id, with a WorkflowNotFound for each run that does not exist."""
-    ended, missing = settled_and_missing(ids, using)
-    hint = f"gather() takes {HANDLES}"
-    return {**ended, **{each: Raised(WorkflowNotFound(each, hint)) for each in missing}}
+    try:
+        found = yield from wait_for(context, poll, None)
+    except WorkflowNotFound as missing:
+        number = numbers[ids.index(missing.workflow_id)]
+        return record_results(
+            context, [result_checkpoint(context, number, Raised(missing), missing.workflow_id)]
+        )[0]
+    checkpoints = [
+        result_checkpoint(context, number, found.get(run) or Raised(WorkflowNotFound(run, HINT)), run)
+        for number, run in zip(numbers, ids, strict=True)
+    ]
+    return _all(record_results(context, checkpoints), return_exceptions, context)
 
 
 def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContext | None = None) -> Any:
@@ -129,59 +130,57 @@ def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Op
             )
             raise context.broken_by
         return winner
-    own = WorkflowStatus.objects.using(context.using).filter(pk__in=ids, parent=context.run.id)
-    are_children = retry_on_outage(own.count, context.using) == len(ids)
-    wait = Wait(runs=tuple(ids), children_only=are_children)
+
+    def poll(_: Wait | None) -> str | Wait:
+        found = poll_results(context, ids)
+        are_children = all(run.parent == context.run.id for run in found.values())
+        return _find_first(ids, found) or Wait(runs=tuple(ids), children_only=are_children)
+
     try:
-        found = yield from poll_until(context, lambda: _first(ids, context.using), wait, None)
+        first = yield from wait_for(context, poll, None)
     except WorkflowNotFound as missing:
         return record_error(context, number, WAIT_FIRST, missing)
-    return record_value(context, number, WAIT_FIRST, found)
+    return record_value(context, number, WAIT_FIRST, first)
 
 
-def _first(ids: Sequence[str], using: str) -> Any:
-    return next(iter(retry_on_outage(lambda: settled(ids, using), using)), NOTHING)
+def _find_first(ids: Sequence[str], found: dict[str, RunResult]) -> str | None:
+    check_found(ids, found)
+    return next((run.id for run in found.values() if run.has_ended), None)
 
 
 def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
     groups = by_database(runs)
 
-    def poll() -> Any:
-        firsts = {using: _first(ids, using) for using, ids in groups.items()}
-        ended = [Handle(first, using) for using, first in firsts.items() if first is not NOTHING]
+    def poll(_: Wait | None) -> Handle | Wait:
+        firsts = {using: _find_first(ids, read_results(ids, using)) for using, ids in groups.items()}
+        ended = [Handle(first, using) for using, first in firsts.items() if first is not None]
         if len(ended) > 1:
             ended.sort(key=lambda run: run.record.completed_at or timezone.now())
-        return ended[0] if ended else NOTHING
+        return ended[0] if ended else _keep_waiting(groups)
 
-    return (yield from _poll_until_found(poll, groups))
+    return (yield from wait_for(None, poll, None))
 
 
 def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Operation:
     located = [RunAddress(run.id, using) for run, using in zip(runs, databases_of(runs), strict=True)]
     groups = by_database(located)
 
-    def poll() -> Any:
-        parts = {using: _whole(ids, using, return_exceptions) for using, ids in groups.items()}
-        return NOTHING if NOTHING in parts.values() else parts
+    def poll(_: Wait | None) -> list[RunResult | None] | Wait:
+        found = {using: read_results(ids, using) for using, ids in groups.items()}
+        for using, ids in () if return_exceptions else groups.items():
+            check_found(ids, found[using], HINT)
+        results = [found[run.using or ""].get(run.id) for run in located]
+        return results if all(run is None or run.has_ended for run in results) else _keep_waiting(groups)
 
-    found = yield from _poll_until_found(poll, groups)
-    ends = (found[run.using][run.id] for run in located)
-    return _all([end if isinstance(end, Raised) else end.outcome() for end in ends], return_exceptions)
-
-
-def _poll_until_found(poll: Callable[[], Any], databases: Collection[str]) -> Operation:
-    for pause in growing_pauses():
-        found = poll()
-        if found is not NOTHING:
-            return found
-        if any(connections[using].in_atomic_block for using in databases):
-            raise WaitInTransaction("waiting for runs that have not ended")
-        yield Pause(pause)
+    results = yield from wait_for(None, poll, None)
+    values = [
+        Raised(WorkflowNotFound(run.id, HINT)) if result is None else result.outcome()
+        for run, result in zip(located, results, strict=True)
+    ]
+    return _all(values, return_exceptions)
 
 
-def _whole(ids: Sequence[str], using: str, return_exceptions: bool) -> Any:
-    found = _settled_or_errors(ids, using)
-    missing = [each.error for each in found.values() if isinstance(each, Raised)]
-    if missing and not return_exceptions:
-        raise missing[0]
-    return found if len(found) == len(set(ids)) else NOTHING
+def _keep_waiting(databases: Collection[str]) -> Wait:
+    if any(connections[using].in_atomic_block for using in databases):
+        raise WaitInTransaction("waiting for runs that have not ended")
+    return Wait()

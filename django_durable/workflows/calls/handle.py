@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from asgiref.sync import sync_to_async
 from django.db.models import Q
 
-from django_durable.core.states import FINAL, Status
+from django_durable.core.states import Status
 from django_durable.core.templates import refuse_in_templates
 from django_durable.database import routing, statements
 from django_durable.exceptions import (
@@ -25,6 +25,7 @@ from django_durable.runs import commands, restart
 from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls import results
 from django_durable.workflows.calls.base import RunAddress, find, observe
+from django_durable.workflows.calls.sleep import check_timeout
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import (
     DurableCall,
@@ -97,7 +98,7 @@ def id_of(run: str | Handle) -> str:
     if isinstance(run, Handle):
         return run.id
     if not isinstance(run, str):
-        raise InvalidIdentifier("workflow id", f"must be a text or a handle; it is {quoted(run)}")
+        raise InvalidIdentifier("workflow id", f"must be a string or a handle, got {quoted(run)}")
     return run
 
 
@@ -121,7 +122,7 @@ def each_of(kind: str, given: Any) -> list[Any]:
     if isinstance(given, str | Handle):
         return [given]
     if not isinstance(given, Iterable) or isinstance(given, bytes | bytearray):
-        raise InvalidIdentifier(kind, f"must be a text, or several in a list; it is {quoted(given)}")
+        raise InvalidIdentifier(kind, f"must be a string or a list of strings, got {quoted(given)}")
     return list(given)
 
 
@@ -178,8 +179,7 @@ class Handle(Generic[R]):
     def _outcome(self, timeout: float | timedelta | None) -> DurableCall:
         if current() is not None:
             return results.result(self.id, timeout)
-        seconds = results.limit_of(timeout)
-        return results.poll_from_outside(self.id, lambda: self.using, self._ended, seconds)
+        return results.await_result_outside(self.id, lambda: self.using, check_timeout("result()", timeout))
 
     @property
     def result_now(self) -> R | None:
@@ -188,17 +188,12 @@ class Handle(Generic[R]):
         This is meant for templates, which can't wait for a result.
         """
         refuse_inside("result_now")
-        ended = self._ended()
-        return ended.outcome() if ended is not None and ended.status == Status.SUCCESS else None
+        found = results.read_results([self.id], self.using)
+        results.check_found([self.id], found)
+        return found[self.id].outcome() if found[self.id].status == Status.SUCCESS else None
 
     async def aresult_now(self) -> R | None:
         return await sync_to_async(lambda: self.result_now)()
-
-    def _ended(self) -> results.EndedRun | None:
-        """Return the ended run, or None if it is active or was restarted between the two queries."""
-        if self._status() not in FINAL:
-            return None
-        return results.settled([self.id], self.using).get(self.id)
 
     def cancel(self, reason: str = "", *, cascade: bool = False) -> None:
         """Stop the run at its next durable call. Raise TransitionRefused if it has already ended.

@@ -15,12 +15,19 @@ from django_durable.core.states import FINAL
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage, transaction
+from django_durable.database.statements import Rows
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber
-from django_durable.runs.waits import wake_for_message
-from django_durable.workflows.calls.base import RunAddress, WriteResult, by_database, effect, record_value
-from django_durable.workflows.calls.sleep import NOTHING, poll_until, seconds_of, timer
+from django_durable.runs.waits import wake_waiters
+from django_durable.workflows.calls.base import (
+    RunAddress,
+    build_change,
+    by_database,
+    record_call,
+    record_value,
+)
+from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.history import read_topics
 from django_durable.workflows.replay.records import (
     DurableCall,
@@ -31,16 +38,18 @@ from django_durable.workflows.replay.records import (
     replayed,
 )
 from django_durable.workflows.runtime.context import WorkflowContext, current, required
-from django_durable.workflows.runtime.fencing import fetch_own_run, guarded
-
-ENDED = "a message of topic %r went to workflow %s, which is %s: nobody receives it unless the run goes on"
-
-logger = logging.getLogger("django_durable.send")
+from django_durable.workflows.runtime.fencing import guarded
 
 SEND = "durable.send"
 RECV = "durable.recv"
 RECV_TIMER = "durable.recv.timer"
 TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics
+ENDED = (
+    "A message with the topic %r was sent to workflow %s, whose status is %s. It won't be received unless "
+    "the run is restarted."
+)
+
+logger = logging.getLogger("django_durable.send")
 
 
 def send(
@@ -50,29 +59,53 @@ def send(
     check_identifier("topic", topic, optional=True)
     check_identifier("idempotency key", idempotency_key, optional=True)
     ids = sorted({check_identifier("workflow id", run.id) for run in runs})
-    writer = serializer.own()
+    tag = serializer.own().tag
     row = {
         "topic": topic or "",
-        "payload": serializer.encode(message, "the message", writer.tag),
-        "serialization": writer.tag,
+        "payload": serializer.encode(message, "the message", tag),
+        "serialization": tag,
         "idempotency_key": idempotency_key,
     }
     context = current()
     if context is None:
-        return at_once(lambda: guarded(lambda: _deliver_alone(runs, row), own_row_first=False))
-    using = context.using
+        return at_once(lambda: guarded(lambda: _deliver(runs, row), own_row_first=False))
 
-    def do(number: int) -> WriteResult:
-        _deliver(ids, row, using)
-        return WriteResult()
+    def write(number: int) -> None:
+        change = build_change(context, number, SEND, "insert_sent_messages", {**row, "receivers": ids})
+        wakes = f"message {row['topic']}" if ids else None
+        receivers = context.commit(change._replace(topic=wakes, receivers=ids, queue=context.run.queue))
+        _warn_of_ended(receivers, row["topic"])
 
-    return context.on_loop_if_recorded(effect(context, SEND, do, own_row_first=False))
+    return context.on_loop_if_recorded(record_call(context, SEND, write))
+
+
+def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
+    """Deliver a message from outside a body, in the caller's transaction if there is one.
+
+    Nothing is committed until all receivers are found. Databases and ids are sorted to prevent deadlocks.
+    """
+    with ExitStack() as transactions:
+        for using, given in sorted(by_database(runs).items()):
+            transactions.enter_context(transaction(using))
+            ids = sorted(set(given))
+            receivers = statements.fetch("lock_receivers", {"ids": ids}, using)
+            if missing := set(ids) - {workflow_id for workflow_id, _ in receivers}:
+                raise WorkflowNotFound(min(missing))
+            _warn_of_ended(receivers, row["topic"])
+            sent = statements.fetch("insert_messages", {**row, "receivers": ids}, using)
+            wake_waiters((), using, [(receiver, f"message {row['topic']}") for (receiver,) in sent])
+
+
+def _warn_of_ended(receivers: Rows, topic: str | None) -> None:
+    for workflow_id, status, *_ in receivers:
+        if status in FINAL:
+            logger.warning(ENDED, topic, workflow_id, status)
 
 
 def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | NonBlocking:
     context = required("recv()")
     check_identifier("topic", topic, optional=True)
-    seconds = None if timeout is None else seconds_of("the timeout of recv()", timeout)
+    seconds = check_timeout("recv()", timeout)
     context.refuse_open_transaction("recv()")
     numbers = context.take_number(), context.take_number()
     receiving = _recv(context, numbers, topic or "", seconds)
@@ -93,51 +126,27 @@ def _recv(
     recorded = context.find(number, RECV)
     if recorded is not None:
         return replayed(recorded)
-    found = NOTHING if seconds is None and _is_empty(context, topic) else _poll(context, number, topic)
-    if found is NOTHING:
-        until = None if seconds is None else timer(context, timer_number, RECV_TIMER, seconds)
-        wait = Wait(mailboxes=(topic,))
-        poll = partial(_poll, context, number, topic)
-        found = yield from poll_until(context, poll, wait, until, has_polled=True)
-    return record_value(context, number, RECV, None) if found is NOTHING else found
+    wait, until = Wait(mailboxes=(topic,)), None
+    poll = partial(_poll, context, number, wait)
+    if seconds is None and _is_empty(context, topic):
+        yield wait
+    elif seconds is not None:
+        # The timer is recorded only if the run has to wait.
+        if timer_number not in context.history and (found := poll(None)) is not wait:
+            return found
+        until = start_timer(context, timer_number, RECV_TIMER, seconds)
+    found = yield from wait_for(context, poll, until, wait)
+    return record_value(context, number, RECV, None) if found is TIMED_OUT else found
 
 
-def _poll(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
-    """Poll for a message. The branches of an async body share one periodic query for the topics."""
+def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: Wait | None) -> Any:
+    """Receive and record the oldest message. The branches of an async body share one query for the topics."""
+    (topic,) = wait.mailboxes
     if context.is_async and time.monotonic() >= context.topics_until:
         context.topics = retry_on_outage(lambda: read_topics(context.run.id, context.using), context.using)
         context.topics_until = time.monotonic() + TOPICS_CACHE_SECONDS
-    return NOTHING if context.is_async and _is_empty(context, topic) else _take(context, number, topic)
-
-
-def _take(context: WorkflowContext, number: StepNumber, topic: str) -> Any:
-    """Consume and record the oldest message in one statement. Return NOTHING if there is none."""
-    is_there, payload, serialization = fetch_own_run(
-        context, "update_message_received", topic=topic, step=number, name=RECV, key=number.key
-    )
-    if not is_there:
-        return NOTHING
-    context.witnesses.confirm_step(number)
-    return serializer.decode(payload, serialization)
-
-
-def _deliver_alone(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
-    """Deliver a message from outside a body.
-
-    Nothing is committed until all receivers are found. Databases and ids are sorted to prevent deadlocks.
-    """
-    with ExitStack() as transactions:
-        for using, ids in sorted(by_database(runs).items()):
-            transactions.enter_context(transaction(using))
-            _deliver(sorted(set(ids)), row, using)
-
-
-def _deliver(ids: Sequence[str], row: dict[str, Any], using: str) -> None:
-    found: dict[str, str] = dict(statements.fetch("lock_receivers", {"ids": ids}, using))
-    for workflow_id in ids:
-        if workflow_id not in found:
-            raise WorkflowNotFound(workflow_id)
-        if found[workflow_id] in FINAL:
-            logger.warning(ENDED, row["topic"], workflow_id, found[workflow_id])
-        if statements.fetch("insert_message", {**row, "workflow": workflow_id}, using):
-            wake_for_message(workflow_id, row["topic"], using)
+    if _is_empty(context, topic):
+        return wait
+    change = build_change(context, number, RECV, "update_message_received", {"topic": topic})
+    rows = context.commit(change._replace(is_poll=True), suspension)
+    return serializer.decode(*rows[0]) if rows else wait

@@ -3,25 +3,24 @@
 from __future__ import annotations
 
 import logging
+import math
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from datetime import timedelta
-from functools import partial
 from typing import Any, NamedTuple
 
 from django.db import connections
 
 from django_durable.core.run import Wait
 from django_durable.core.states import FINAL, PARKED, Status
-from django_durable.database.retry import retry_on_outage
-from django_durable.database.statements import batch_slices
+from django_durable.database import statements
+from django_durable.database.statements import text_array
 from django_durable.diagnostics.waiting import why_waiting
 from django_durable.exceptions import (
     ChildCancelled,
     InvalidOption,
     ResultTimeout,
     StepFailed,
-    Superseded,
     WaitInTransaction,
     WorkflowCancelled,
     WorkflowFailed,
@@ -29,33 +28,34 @@ from django_durable.exceptions import (
     WorkflowParked,
 )
 from django_durable.exceptions.tracebacks import show_traceback
-from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.runs.results import write_checkpoints
-from django_durable.workflows.calls.base import explained
-from django_durable.workflows.calls.sleep import NOTHING, poll_until, seconds_of, timer
-from django_durable.workflows.replay.records import DurableCall, Operation, Pause, Raised, replayed
+from django_durable.workflows.calls.base import explained, read_in_batch
+from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
+from django_durable.workflows.replay.records import DurableCall, Operation, Raised, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, required
 
 RESULT = "durable.result"
 RESULT_TIMER = "durable.result.timer"
-SHORTEST_POLL = 0.01
-LONGEST_POLL = 0.5
 SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
 
 logger = logging.getLogger("django_durable.result")
 
 
-class EndedRun(NamedTuple):
-    """The status and payloads of a run that has ended."""
+class RunResult(NamedTuple):
+    """The status of a run, with its payloads if it has ended."""
 
     id: str
     status: str
     output: str | None
     error: str | None
     serialization: str
+    parent: str | None = None
+
+    @property
+    def has_ended(self) -> bool:
+        return self.status in FINAL
 
     def outcome(self) -> Any:
         """Return the body's value, or the run's error as `Raised`, for a caller outside of workflows."""
@@ -78,35 +78,38 @@ class EndedRun(NamedTuple):
         return rebuilt
 
 
-def settled(ids: Sequence[str], using: str) -> dict[str, EndedRun]:
-    """Return the ended runs among `ids` in order of completion. Raise WorkflowNotFound if one is missing."""
-    ended, missing = settled_and_missing(ids, using)
-    for workflow_id in missing:
-        raise WorkflowNotFound(workflow_id)
-    return ended
+def read_results(ids: Sequence[str], using: str) -> dict[str, RunResult]:
+    """Return the runs that exist, in order of completion. Payloads are read only if all have ended."""
+    params = {"ids": text_array(filter(statements.is_storable, ids))}
+    return {row[0]: RunResult(*row) for row in statements.fetch("select_results", params, using)}
 
 
-def settled_and_missing(ids: Sequence[str], using: str) -> tuple[dict[str, EndedRun], list[str]]:
-    """Return the ended runs among `ids` in order of completion, and the ids that do not exist."""
-    runs = WorkflowStatus.objects.using(using).filter(pk__in=ids).order_by("completed_at")
-    rows = list(runs.values_list("id", "status", "output", "error", "serialization"))
-    known = {row[0] for row in rows}
-    ended = {row[0]: EndedRun(*row) for row in rows if row[1] in FINAL}
-    return ended, [workflow_id for workflow_id in ids if workflow_id not in known]
+def poll_results(
+    context: WorkflowContext, ids: Sequence[str], suspension: Wait | None = None
+) -> dict[str, RunResult]:
+    """Read runs as `read_results` does, but for a body."""
+    params = {"ids": text_array(filter(statements.is_storable, ids))}
+    return {row[0]: RunResult(*row) for row in read_in_batch(context, "select_results", params, suspension)}
+
+
+def check_found(ids: Sequence[str], found: Collection[str], hint: str = "") -> None:
+    for workflow_id in ids:
+        if workflow_id not in found:
+            raise WorkflowNotFound(workflow_id, hint)
 
 
 def refuse_own(context: WorkflowContext, ids: Sequence[str], call: str) -> None:
     """Raise InvalidOption if a body waits for its own run, because that wait would never end."""
     if context.run.id in ids:
         raise InvalidOption(
-            f"workflow {context.run.id!r} waits for its own result by {call}, which could never come; "
-            "wait for another run, or start the child under another id"
+            f"Workflow {context.run.id!r} cannot wait for its own result with {call}. "
+            "Wait for another run, or give the child another id."
         )
 
 
 def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     context = required("result()")
-    seconds = limit_of(timeout)
+    seconds = check_timeout("result()", timeout)
     context.refuse_open_transaction("result()")
     number = context.take_number()
     timer_number = 0 if seconds is None else context.take_number()
@@ -115,42 +118,38 @@ def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     )
 
 
-def poll_from_outside(
-    workflow_id: str,
-    using: Callable[[], str],
-    ended: Callable[[], EndedRun | None],
-    seconds: float | None,
-) -> Operation:
-    """Poll `ended` until it returns the run, for a caller outside of workflows.
+def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: float | None) -> Operation:
+    """Wait for a result outside of workflows. Raise WaitInTransaction instead of waiting in a transaction.
 
-    Raise WaitInTransaction instead of waiting inside a transaction. `using` returns the run's database. It
-    may run a query, so it isn't called until the operation is driven.
+    `using` returns the run's database. It may run a query, so it isn't called until the operation is driven.
     """
-    began, pause, has_warned = time.monotonic(), SHORTEST_POLL, False
-    while (run := ended()) is None:
+    explain_at = time.monotonic() + SILENT_FOR
+
+    def poll(_: Wait | None) -> RunResult | Wait:
+        nonlocal explain_at
+        found = read_results([workflow_id], using())
+        check_found([workflow_id], found)
+        if found[workflow_id].has_ended:
+            return found[workflow_id]
         if connections[using()].in_atomic_block:
             raise WaitInTransaction("result() of a run that has not ended")
-        if seconds is not None and time.monotonic() + pause > began + seconds:
-            raise ResultTimeout(workflow_id, seconds)
-        yield Pause(pause)
-        pause = min(pause * 1.5, LONGEST_POLL)
-        if not has_warned and time.monotonic() - began > SILENT_FOR:
-            has_warned = True
-            _say_why_waiting(workflow_id, using())
+        if time.monotonic() > explain_at:
+            explain_at = math.inf
+            _explain_wait(workflow_id, using())
+        return Wait()
+
+    run = yield from wait_for(None, poll, None if seconds is None else time.monotonic() + seconds)
+    if run is TIMED_OUT:
+        raise ResultTimeout(workflow_id, seconds or 0)
     return run.outcome()
 
 
-def _say_why_waiting(workflow_id: str, using: str) -> None:
+def _explain_wait(workflow_id: str, using: str) -> None:
     """Log a warning if the wait needs an operator, such as when no worker runs or the queue is paused."""
     for reason in why_waiting(workflow_id, using):
         if reason.todo:
-            logger.warning("result() of workflow %s still waits: %s", workflow_id, reason)
+            logger.warning("result() is still waiting for workflow %s: %s", workflow_id, reason)
             return
-
-
-def limit_of(timeout: timedelta | float | None) -> float | None:
-    """Convert the timeout of result() to seconds. Raise InvalidOption if it is invalid."""
-    return None if timeout is None else seconds_of("the timeout of result()", timeout)
 
 
 def await_result(
@@ -164,25 +163,28 @@ def await_result(
     recorded = context.find(number, RESULT)
     if recorded is not None:
         return replayed(recorded)
-    until = None if seconds is None else timer(context, timer_number, RESULT_TIMER, seconds)
+    until = None if seconds is None else start_timer(context, timer_number, RESULT_TIMER, seconds)
     wait = Wait(runs=(workflow_id,))
-    error: Exception | None
+
+    def poll(suspension: Wait | None) -> RunResult | Wait:
+        found = poll_results(
+            context, [workflow_id], suspension if statements.is_storable(workflow_id) else None
+        )
+        check_found([workflow_id], found)
+        return found[workflow_id] if found[workflow_id].has_ended else wait
+
     try:
         refuse_own(context, [workflow_id], "result()")
-        found = yield from poll_until(context, lambda: _poll(workflow_id, context.using), wait, until)
-        error = None if found is not NOTHING else ResultTimeout(workflow_id, seconds or 0)
-    except (WorkflowNotFound, InvalidOption) as hopeless:
-        found, error = NOTHING, hopeless
-    ended = [result_checkpoint(context, number, found if error is None else Raised(error), workflow_id)]
-    return write_results(context, ended)[0]
-
-
-def _poll(workflow_id: str, using: str) -> Any:
-    return retry_on_outage(lambda: settled([workflow_id], using), using).get(workflow_id, NOTHING)
+        found = yield from wait_for(context, poll, until, wait)
+    except (WorkflowNotFound, InvalidOption) as error:
+        found = Raised(error)
+    if found is TIMED_OUT:
+        found = Raised(ResultTimeout(workflow_id, seconds or 0))
+    return record_results(context, [result_checkpoint(context, number, found, workflow_id)])[0]
 
 
 def result_checkpoint(
-    context: WorkflowContext, number: int, found: EndedRun | Raised, workflow_id: str
+    context: WorkflowContext, number: int, found: RunResult | Raised, workflow_id: str
 ) -> Checkpoint:
     """Build the checkpoint for an awaited run's result. Its output is copied without decoding."""
     run = context.run
@@ -198,13 +200,11 @@ def result_checkpoint(
     )
 
 
-def write_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> list[Any]:
-    """Record results, in one statement unless they are too large. Return them as a replay would."""
-    for rows in batch_slices([checkpoint.size for checkpoint in checkpoints]):
-        batch = checkpoints[rows]
-        held = retry_on_outage(partial(write_checkpoints, batch, context.using), context.using)
-        if len(held) < len(batch):
-            raise Superseded(context.fence)
+def record_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> list[Any]:
+    """Record results, and return them as a replay would."""
+    receipt = context.submit(*checkpoints)
+    if receipt is not None:
+        context.await_commit(receipt)
     return [
         Raised(serializer.decode_error(checkpoint.error, in_body=True), (checkpoint.step,))
         if checkpoint.error is not None

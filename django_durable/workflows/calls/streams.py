@@ -2,24 +2,27 @@
 
 from __future__ import annotations
 
-import asyncio
-import time
 from collections.abc import AsyncIterator, Iterator
 from typing import Any, NamedTuple
 
-from asgiref.sync import sync_to_async
-
+from django_durable.core.run import Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
+from django_durable.database.statements import Rows
 from django_durable.exceptions import InsideWorkflow, InvalidOption, StreamClosed, WorkflowNotFound
 from django_durable.exceptions.messages import quoted
 from django_durable.payloads import serializer
-from django_durable.payloads.model_references import looked_up_at_once
-from django_durable.workflows.calls.base import RunAddress, WriteResult, database_of, effect
-from django_durable.workflows.calls.sleep import growing_pauses
-from django_durable.workflows.replay.records import DurableCall, at_once
+from django_durable.workflows.calls.base import (
+    RunAddress,
+    build_change,
+    database_of,
+    record_call,
+    write_unrecorded,
+)
+from django_durable.workflows.calls.sleep import POLL_BACKOFF, wait_for
+from django_durable.workflows.replay.records import DurableCall, Operation, Pause, at_once
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
-from django_durable.workflows.runtime.fencing import fenced
+from django_durable.workflows.runtime.driver import adrive, drive
 
 WRITE = "durable.write_stream"
 CLOSE = "durable.close_stream"
@@ -48,56 +51,54 @@ def close_stream(key: str) -> DurableCall:
 
 
 def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> DurableCall:
-    row = {
-        "workflow": context.run.id,
-        "key": key,
-        "value": text,
-        "serialization": context.run.serialization,
-        "closes": name == CLOSE,
-    }
+    params = {"key": key, "value": text, "closes": name == CLOSE}
 
-    def do(number: int) -> WriteResult:
-        appended = statements.fetch("insert_stream_value", {**row, "step": number}, context.using)
-        if not appended and name == WRITE:
+    def check(rows: Rows) -> None:
+        if not rows:
             raise StreamClosed(context.run.id, key)
-        return WriteResult()
+
+    def write(number: int) -> None:
+        check(context.commit(build_change(context, number, name, "insert_stream_value", params)))
 
     if current() is None:
-        return at_once(lambda: fenced(do).value)
-    return context.on_loop_if_recorded(effect(context, name, do))
+        return at_once(lambda: check(write_unrecorded(context, "insert_stream_value", params)))
+    return context.on_loop_if_recorded(record_call(context, name, write))
 
 
 def read_stream(run: RunAddress, key: str, position: int) -> Iterator[Any]:
     """Yield the values from `position` on as they arrive, until the stream closes or its run ends."""
-    page, pauses = _first(run, key, position)
-    while True:
+    page = _begin(run, key, position)
+    while not page.ended:
+        page = drive(None, _wait_for_page(page, key))
         yield from page.values
-        if page.ended:
-            return
-        pauses = growing_pauses() if page.values else pauses
-        time.sleep(next(pauses))
-        page = read_page(page.run, key, page.position)
 
 
 async def aread_stream(run: RunAddress, key: str, position: int) -> AsyncIterator[Any]:
-    page, pauses = await _first_for_loop(run, key, position)
-    while True:
+    page = _begin(run, key, position)
+    while not page.ended:
+        page = await adrive(None, _wait_for_page(page, key), lambda: None)
         for value in page.values:
             yield value
-        if page.ended:
-            return
-        pauses = growing_pauses() if page.values else pauses
-        await asyncio.sleep(next(pauses))
-        page = await _aread_page(page.run, key, page.position)
 
 
-def _first(run: RunAddress, key: str, position: int) -> tuple[StreamPage, Iterator[float]]:
+def _begin(run: RunAddress, key: str, position: int) -> StreamPage:
     if current() is not None:
         raise InsideWorkflow("read_stream()")
     check_identifier("stream key", key)
     if type(position) is not int or not 0 <= position < 2**63:
-        raise InvalidOption(f"position must be a whole number from 0; it is {quoted(position)}")
-    return read_page(run, key, position), growing_pauses()
+        raise InvalidOption(f"position must be a non-negative integer, got {quoted(position)}")
+    return StreamPage(run, [], position, ended=False)
+
+
+def _wait_for_page(last: StreamPage, key: str) -> Operation:
+    def poll(_: Wait | None) -> StreamPage | Wait:
+        page = read_page(last.run, key, last.position)
+        return page if page.values or page.ended else Wait()
+
+    # Pause between pages, so that a fast stream is read many values at a time.
+    if last.values and len(last.values) < BATCH:
+        yield Pause(POLL_BACKOFF.first)
+    return (yield from wait_for(None, poll, None))
 
 
 def read_page(run: RunAddress, key: str, position: int) -> StreamPage:
@@ -117,7 +118,3 @@ def read_page(run: RunAddress, key: str, position: int) -> StreamPage:
         values.append(serializer.decode(value, serialization))
         position = at + 1
     return StreamPage(run, values, position, ended=False)
-
-
-_first_for_loop = sync_to_async(looked_up_at_once()(_first))
-_aread_page = sync_to_async(looked_up_at_once()(read_page))

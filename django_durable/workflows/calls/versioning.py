@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from typing import Any, NoReturn
 
-from django_durable.core.run import NoLongerOwned, Outcome, Run, Wait, Waiting
+from django_durable.core.run import Outcome, Wait, Waiting
 from django_durable.core.validators import check_identifier
-from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import ContinuedAsNew
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
-from django_durable.runs.ownership import fetch_as_owner, track
+from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.calls.base import record_value
 from django_durable.workflows.replay.records import PATCH, Operation, at_once
 from django_durable.workflows.runtime.context import WorkflowContext, required
@@ -61,13 +60,8 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
     raise context.broken_by
 
 
-def restart(run: Run, given: ContinuedAsNew, using: str) -> Outcome:
+def restart(context: WorkflowContext, given: ContinuedAsNew) -> Outcome:
     """Reset the run and suspend it with no delay, which gives other runs or a shutdown a turn first."""
     params = {"input": given.input, "serialization": given.serialization}
-    rows = retry_on_outage(
-        lambda: fetch_as_owner(run.fence, "update_continued_as_new", using, **params), using
-    )
-    if not rows:
-        return NoLongerOwned()
-    track(run.fence).confirm_deletion(server=rows[0][0])
-    return Waiting(Wait(until=run.started_at))
+    context.commit(Change(context.fence, "update_continued_as_new", params, Evidence.DELETION))
+    return Waiting(Wait(until=context.run.started_at))

@@ -113,10 +113,6 @@ def read_topics(workflow_id: str, using: str) -> frozenset[str]:
     return frozenset(topic for (topic,) in rows)
 
 
-def has_step(workflow_id: str, number: int, using: str) -> bool:
-    return bool(statements.fetch("select_step", {"id": workflow_id, "step": number}, using))
-
-
 def read_step(workflow_id: str, number: int, using: str) -> StoredCheckpoint:
     """Return one checkpoint, which must exist."""
     (row,) = statements.fetch("select_step", {"id": workflow_id, "step": number}, using)

@@ -18,7 +18,8 @@ from django_durable.exceptions import ControlFlow, UnexpectedStep, UnknownPatch
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import as_recorded
 from django_durable.payloads.model_references import may_hold
-from django_durable.runs.checkpoints import Receipt, StepNumber, StoredCheckpoint
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.runs.writes import Receipt
 
 Operation = Generator[Any, Any, Any]
 

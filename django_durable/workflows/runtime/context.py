@@ -15,13 +15,13 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from types import TracebackType
-from typing import Any, ClassVar, NamedTuple
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.functional import cached_property
 
-from django_durable.core.run import Fence, Run
+from django_durable.core.run import Fence, Run, Wait, Waiting
 from django_durable.database.retry import UserCodeRetryState
 from django_durable.exceptions import (
     AnotherThread,
@@ -30,29 +30,32 @@ from django_durable.exceptions import (
     InsideTransaction,
     InsideWorkflow,
     OutsideWorkflow,
+    Suspended,
 )
+from django_durable.registry import workflows
 from django_durable.runs.checkpoints import (
     Checkpoint,
     FailureOrigin,
-    Receipt,
-    Recorder,
     SeenFailures,
     StepNumber,
     StoredCheckpoint,
 )
-from django_durable.runs.ownership import Witnesses, track
+from django_durable.runs.writes import Children, Ending, Receipt, Write
 from django_durable.workflows.replay.branches import Branches, SyncBodyTasks
 from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
 from django_durable.workflows.replay.ordering import ResultOrder
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light, mismatch
 
+if TYPE_CHECKING:
+    from django_durable.runs.writer import Writer
+
+MAX_UNWRITTEN = 1000  # calls after which a body that only starts children waits for their commit
 REFUSALS = 100  # rejected calls after which a body is assumed to be looping forever
 REFUSED_FOR = 0.1  # seconds by which each further call is delayed
-GOES_ON = (
-    "the body of workflow %s %s goes on although it was ended (%s): it catches BaseException, "
-    "and keeps its slot until it returns or the process ends"
+STILL_RUNNING = (
+    "The body of workflow %s %s is still running although its execution has ended (%s). It catches "
+    "BaseException, and keeps its slot until it returns or the process exits."
 )
-
 
 AwaitOnLoop = Callable[["WorkflowContext", Awaitable[Any]], Any]
 StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]
@@ -157,7 +160,7 @@ def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
     At REFUSALS rejected calls, log an error. From then on, delay each call.
     """
     if refusals == REFUSALS:
-        logger.error(GOES_ON, run.name, run.id, reason)
+        logger.error(STILL_RUNNING, run.name, run.id, reason)
     if refusals >= REFUSALS:
         time.sleep(REFUSED_FOR)
 
@@ -172,15 +175,15 @@ class WorkflowContext:
     Once the run is lost or has diverged from its history, `broken_by` holds the error. Every later durable
     call raises it, even if the body has caught it before.
 
-    A sync body doesn't wait for a checkpoint's commit until its next durable call. In the meantime,
-    `in_flight` holds the receipt of that checkpoint.
+    A sync body doesn't wait for the commit of a checkpoint or a child until it has to. In the meantime,
+    `in_flight` holds the receipt of its last write. The writer keeps the writes of an execution in order.
     """
 
     is_dry_run: ClassVar[bool] = False  # A dry run writes nothing.
 
     run: Run
     history: dict[int, StoredCheckpoint]
-    recorder: Recorder
+    writer: Writer
     using: str
     call_step: StepCaller
     due: float | None = None  # the deadline on the monotonic clock
@@ -202,10 +205,7 @@ class WorkflowContext:
     cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
     threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
     _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
-    witnesses: Witnesses = field(init=False)
-
-    def __post_init__(self) -> None:
-        self.witnesses = track(self.fence)
+    batches_children: bool = True  # False once a batch has rejected children of this run
 
     @cached_property
     def lost_connections(self) -> UserCodeRetryState:
@@ -232,6 +232,16 @@ class WorkflowContext:
         return SyncBodyTasks()
 
     @property
+    def suspends_early(self) -> bool:
+        """Whether a call may suspend the run before the body has unwound.
+
+        That is not so if other branches may still be running, if the run is a task, which must record that it
+        waits, or if a signal receiver may reject the suspension.
+        """
+        is_task = workflows.get(self.run.name).may_do_without_steps
+        return not (self.is_async or is_task or self.writer.has_receivers())
+
+    @property
     def fence(self) -> Fence:
         return self.run.fence
 
@@ -254,17 +264,23 @@ class WorkflowContext:
                 call, "a rollback would undo its record. Move the whole atomic() block into a step"
             )
 
-    def begin_call(self, name: str, title: str) -> tuple[StepNumber, StoredCheckpoint | None]:
+    def begin_call(
+        self, name: str, title: str, *, waits: bool = True
+    ) -> tuple[StepNumber, StoredCheckpoint | None]:
         """Number a durable call and look up its checkpoint. `title` names the call in error messages."""
         self.refuse_open_transaction(title)
-        number = self.take_number()
+        number = self.take_number(waits=waits)
         return number, self.find(number, name)
 
-    def take_number(self) -> StepNumber:
-        """Wait until the last checkpoint is committed, and return the next step number."""
+    def take_number(self, *, waits: bool = True) -> StepNumber:
+        """Return the next step number, once the earlier writes are committed.
+
+        A call whose only effect is a write needn't wait for them.
+        """
         if threading.get_ident() not in self.threads:
             raise AnotherThread(self.run.id)
-        self.await_checkpoints()
+        if self.in_flight is not None and (waits or self.in_flight.is_done or not self.calls % MAX_UNWRITTEN):
+            self.await_writes()
         if self.broken_by is None and self.is_due:
             self.broken_by = DeadlinePassed(self.run.id)
         if self.broken_by is not None:
@@ -294,35 +310,61 @@ class WorkflowContext:
         return NonBlocking(operation) if is_replay else operation
 
     def record(self, checkpoint: Checkpoint) -> None:
-        """Hand a checkpoint to the recorder. In an async body, also wait for its commit."""
-        receipt = self.hand_over(checkpoint)
+        """Submit a checkpoint. In an async body, also wait for its commit."""
+        receipt = self.submit(checkpoint)
         if receipt is not None:
             self.await_commit(receipt)
 
-    def hand_over(self, checkpoint: Checkpoint) -> Receipt | None:
-        """Submit a checkpoint without waiting for its commit.
+    def submit(self, *writes: Checkpoint | Children) -> Receipt | None:
+        """Hand writes to the writer without waiting for their commit. If one fails, the execution ends.
 
-        For a sync body, keep the receipt in `in_flight`. For an async body, return it instead, because
+        For a sync body, keep the last receipt in `in_flight`. For an async body, return it instead, because
         waiting for `in_flight` would block the body's other tasks.
         """
+        receipts = list(map(Receipt, writes))
+        receipt = receipts[-1]
         try:
-            receipt = self.recorder.hand_over(checkpoint)
+            self.writer.submit(*receipts)
         except BaseException as error:
-            self.broken_by = self.broken_by or error
-            raise
+            receipt.finish(error=error)
+        if receipt.error is not None:
+            self.await_commit(receipt)
         if self.is_async:
             return receipt
         self.in_flight = receipt
         return None
 
-    def await_checkpoints(self) -> None:
-        """Wait until all checkpoints are committed."""
+    def commit(self, write: Write, suspension: Wait | None = None) -> Any:
+        """Hand a write to the writer, wait for its commit, and return its answer or raise its error.
+
+        With `suspension`, the same batch tries to suspend the run, unless that wait is over. If it does,
+        raise Suspended.
+        """
+        receipt = Receipt(write, is_awaited=True)
+        if suspension is None or not self.suspends_early:
+            self.writer.submit(receipt)
+            return receipt.wait()
+        ending = Receipt(Ending(self.fence, Waiting(suspension), is_optional=True), is_awaited=True)
+        self.writer.submit(ending, receipt)
+        if ending.wait():
+            self.broken_by = Suspended(suspension, is_written=True)
+            raise self.broken_by
+        return receipt.wait()
+
+    def await_writes(self) -> None:
+        """Wait until everything that a sync body has submitted is committed."""
         receipt, self.in_flight = self.in_flight, None
         if receipt is not None:
             self.await_commit(receipt)
 
+    def await_children(self) -> None:
+        """Wait until the runs that the body has started exist, and are known to have the expected ids."""
+        if self.in_flight is not None and type(self.in_flight.write) is Children:
+            self.await_writes()
+
     def await_commit(self, receipt: Receipt) -> None:
-        """Wait for the commit of a checkpoint. A failure ends the execution."""
+        """Wait for the commit of a submitted write. A failure ends the execution."""
+        self.writer.exit_if_forked()
         try:
             receipt.wait()
         except BaseException as error:
@@ -337,11 +379,11 @@ class WorkflowContext:
         return result
 
     def note_failure(self, error: BaseException, steps: tuple[int, ...]) -> None:
-        self.failures.note(error, self.numbering.ordinals(steps), self.calls)
+        self.failures.add(error, self.numbering.ordinals(steps), self.calls)
 
     def origin_of(self, error: BaseException) -> FailureOrigin | None:
         """Return the steps that a retry must drop, including calls cancelled because of the failure."""
-        origin = self.failures.origin_of(error, self.calls)
+        origin = self.failures.find_origin(error, self.calls)
         if origin is None:
             return None
         given_up = tuple(number for number, reach in self.given_up.items() if reach >= origin.then - 1)

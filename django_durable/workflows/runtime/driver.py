@@ -17,6 +17,7 @@ from django.core.exceptions import SynchronousOnlyOperation
 from django_durable.core.run import Wait
 from django_durable.database import tenants
 from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePassed, Superseded, Suspended
+from django_durable.runs.writes import ChildrenRejected
 from django_durable.workflows.replay.branches import cancelled_when
 from django_durable.workflows.replay.ordering import LAST
 from django_durable.workflows.replay.records import (
@@ -47,7 +48,7 @@ from django_durable.workflows.runtime.threads import committed, on_thread
 P = ParamSpec("P")
 R = TypeVar("R")
 
-LOST = (Superseded, Suspended, DeadlinePassed)
+LOST = (Superseded, Suspended, DeadlinePassed, ChildrenRejected)
 
 wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
 

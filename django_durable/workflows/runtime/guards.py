@@ -99,6 +99,8 @@ def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None
 
 
 def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
+    if (context := current()) is not None:
+        context.await_children()  # The query may look for a run that the body has just started.
     if isinstance(sql, str) and sql[:6] in WRITES and OWN_TABLES not in sql[:40]:
         _warn_of_write()
     return execute(sql, *rest)

@@ -33,6 +33,7 @@ from django_durable.exceptions import (
     Suspended,
     UnexpectedStep,
 )
+from django_durable.runs.writes import Change
 from django_durable.workflows.replay.branches import Branches
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
 from django_durable.workflows.replay.ordering import LEAVING
@@ -185,9 +186,7 @@ def _forget(context: WorkflowContext, number: int) -> None:
 
 
 def _write(statement: str, context: WorkflowContext, number: int, **values: object) -> None:
-    from django_durable.workflows.runtime.fencing import write_own_run  # This needs the database driver.
-
-    write_own_run(context, statement, step=number, name=GIVEN_UP, **values)
+    context.commit(Change(context.fence, statement, {"step": number, "name": GIVEN_UP, **values}))
 
 
 ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended)

@@ -20,7 +20,7 @@ from asgiref.sync import sync_to_async
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp
 from django_durable.payloads.model_references import looked_up_at_once
-from django_durable.runs.checkpoints import Receipt
+from django_durable.runs.writes import Receipt
 from django_durable.workflows.runtime.context import enclosing_workflow
 
 R = TypeVar("R")

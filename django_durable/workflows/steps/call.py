@@ -14,16 +14,16 @@ from typing import Any
 from django.db.transaction import atomic
 
 from django_durable.conf import settings
-from django_durable.database.retry import UserCodeRetryState, is_outage, retry_on_outage, transaction
+from django_durable.database.retry import UserCodeRetryState, is_outage, retry_on_outage
 from django_durable.exceptions import DeadlinePassed, NotSerializable, PayloadTooLarge, Superseded
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, restore
 from django_durable.registry import StepDeclaration
-from django_durable.runs.checkpoints import Checkpoint, Receipt, StepNumber
-from django_durable.runs.ownership import lock_own_run, still_owned
-from django_durable.runs.results import CommittedBefore, write_checkpoint
+from django_durable.runs.checkpoints import Checkpoint, StepNumber
+from django_durable.runs.ownership import still_owned
+from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt
 from django_durable.workflows.calls.sleep import RETRIES, database_time, sleep_until
-from django_durable.workflows.replay.history import has_step, read_step
+from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import (
     Commit,
     DurableCall,
@@ -46,7 +46,6 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import adrive, perform
-from django_durable.workflows.runtime.fencing import fetch_own_run
 from django_durable.workflows.runtime.threads import committed
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
 
@@ -110,7 +109,7 @@ class RecordedStepCall(StepCall):
         value, error = await self.attempt_async()
         if (
             error is not None
-            or context.recorder.blocks
+            or context.writer.blocks
             or not serializer.is_plain(value, context.run.serialization)
         ):
             return await adrive(context, self.execute((value, error)), on_cancel)
@@ -157,16 +156,14 @@ class RecordedStepCall(StepCall):
             "max_attempts": self.step.retries.max_attempts,
             "errors": self._recorded_errors,
         }
-        fetch_own_run(
-            context,
-            "insert_failed_attempts",
-            step=self.number,
-            name=RETRIES,
-            key=self.number.key,
-            attempts=self.failures,
-            output=json.dumps(state),
-        )
-        context.witnesses.confirm_step(-self.number)
+        params = {
+            "step": -self.number,
+            "name": RETRIES,
+            "key": self.number.key,
+            "attempts": self.failures,
+            "output": json.dumps(state),
+        }
+        context.commit(Change(context.fence, "insert_failed_attempts", params, Evidence.CHECKPOINT))
         if is_short:
             yield Pause(seconds)
             self._check_run()
@@ -192,7 +189,7 @@ class RecordedStepCall(StepCall):
             raise Superseded(context.fence)
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
-        """Hand the checkpoint to the recorder, and return the result as a replay would."""
+        """Hand the checkpoint to the writer, and return the result as a replay would."""
         context = self.context
         context.refuse_unwanted_result(self.number)
         attempts, seconds = self.failures + (error is None), self.seconds
@@ -202,10 +199,10 @@ class RecordedStepCall(StepCall):
             except (NotSerializable, PayloadTooLarge) as unstorable:
                 error = unstorable
             else:
-                self.receipt = context.hand_over(self.build_checkpoint(output, None, attempts, seconds))
+                self.receipt = context.submit(self.build_checkpoint(output, None, attempts, seconds))
                 return as_replayed(value, output, context.run.serialization)
         record = serializer.encode_error(error)
-        self.receipt = context.hand_over(self.build_checkpoint(None, record, attempts, seconds))
+        self.receipt = context.submit(self.build_checkpoint(None, record, attempts, seconds))
         return raised(error, record, self.number)
 
     def encode(self, value: Any) -> str:
@@ -248,35 +245,27 @@ class AtomicStepCall(RecordedStepCall):
             return self._read_result()
         step = self.build_context()
         try:
-            with _step_transaction(step, context.using):
+            with context.writer.joining() as write, _step_transaction(step, context.using):
                 with running_step(step):
                     value = self.function()
                 context.refuse_unwanted_result(self.number)
                 seconds, output = self.seconds, self.encode(value)
-                checkpoint = self.build_checkpoint(output, None, self.failures + 1, seconds)
-                if not write_checkpoint(checkpoint, context.using):
-                    raise CommittedBefore
+                write(self.build_checkpoint(output, None, self.failures + 1, seconds))
                 self._reached_commit = True
         except CommittedBefore:
             return self._read_result()
-        context.witnesses.confirm_step(self.number)
         return as_replayed(value, output, context.run.serialization)
 
     def _read_result(self) -> Any:
         """Return the result of an earlier attempt that committed although its response was lost."""
         run, using = self.context.run, self.context.using
-        self.context.witnesses.confirm_step(self.number)
         return replayed(retry_on_outage(lambda: read_step(run.id, self.number, using), using))
 
     def has_committed(self) -> bool:
         context = self.context
-
-        def is_recorded() -> bool:
-            with transaction(context.using):
-                lock_own_run(context.fence, context.using)  # This waits for a commit that is in progress.
-                return has_step(context.run.id, self.number, context.using)
-
-        self._is_committed = self._reached_commit and retry_on_outage(is_recorded, context.using)
+        # The write locks the run's row first, and so waits for a commit that is still in progress.
+        lookup = Change(context.fence, "select_step", {"step": self.number}, Evidence.CHECKPOINT)
+        self._is_committed = self._reached_commit and bool(context.commit(lookup))
         return self._is_committed
 
     def encode(self, value: Any) -> str:

@@ -240,7 +240,7 @@ def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResul
 def _call_in_context(call: IsolatedCall, started: float) -> Any:
     """Call the code in the context of its step and run, as the worker would."""
     from django_durable.runs.headers import restored
-    from django_durable.runs.results import DirectRecorder
+    from django_durable.runs.writer import Writer
 
     run, using, target = call.run, call.using, call.target
     # Compute the deadline here, because the call may have had to wait for a process.
@@ -248,7 +248,7 @@ def _call_in_context(call: IsolatedCall, started: float) -> Any:
     step_here.set(call.step._replace(due=due))
     with ExitStack() as stack:
         if run is not None:
-            context = WorkflowContext(run, {}, DirectRecorder(using), using, _call_no_step)
+            context = WorkflowContext(run, {}, Writer(using), using, _call_no_step)
             stack.enter_context(routing.DatabaseScope(using))
             stack.enter_context(running_workflow(context))
             stack.enter_context(restored(run.headers, run.id))

@@ -1,0 +1,323 @@
+"""Turns the writes of many executions into statements for one round trip, and reads their answers.
+
+A batch never waits for a lock. Its first statements take every lock that the writes need, and collect the
+ids of the runs that can't write now, because a row is locked or the execution has been superseded. The list
+is kept in a setting of the transaction, and the remaining statements skip those runs. So the
+writes of one execution in a batch happen together or not at all.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+from collections import Counter, defaultdict
+from collections.abc import Callable, Sequence
+from datetime import timedelta
+from functools import partial
+from typing import Any
+
+from django_durable.core.run import (
+    Cancelled,
+    Completed,
+    Deferred,
+    Failed,
+    Fence,
+    NoLongerOwned,
+    Parked,
+    Released,
+    Waiting,
+)
+from django_durable.core.states import PARKED, Status
+from django_durable.database.statements import Rows, Statement, plain_array, text_array, uuid_array
+from django_durable.exceptions import Superseded, WorkflowNotFound
+from django_durable.models.transitions import SETTLE
+from django_durable.runs.checkpoints import Checkpoint, build_step_params
+from django_durable.runs.enqueue import warn_of_missing_queue
+from django_durable.runs.ownership import Witnesses, build_check_params
+from django_durable.runs.waits import Topic, build_suspend_params, build_wake_params
+from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Evidence, Receipt
+
+STATUSES = {Completed: Status.SUCCESS, Failed: Status.ERROR, Cancelled: Status.CANCELLED, Parked: PARKED}
+REVOKED = (
+    "The database has failed over or restarted, and recent writes of workflow %r may be lost. "
+    "The run will be replayed from its remaining records."
+)
+
+logger = logging.getLogger("django_durable.outages")
+
+Pending = list[tuple[Receipt, Any]]  # receipts, each with its write or, for an ending, its outcome
+
+
+class Batch:
+    """The statements for some writes. Pass their rows to `read`, and call `confirm` after the commit.
+
+    With `waits`, the batch is part of a longer transaction and does wait for its locks, so that PostgreSQL
+    can detect a deadlock.
+    """
+
+    def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool = False) -> None:
+        self.statements: list[Statement] = []
+        self.answers: dict[Receipt, Any] = {}
+        self.errors: dict[Receipt, BaseException] = {}  # A write that is in neither must be sent again.
+        self.transitions: dict[str, list[str]] = {}  # the ids of the runs whose status changed, by verb
+        # The number of runs that became ready, by queue. None counts those that no claim can take yet.
+        self.ready: Counter[str | None] = Counter()
+        # A superseded execution and its successor can't share a batch, because that identifies writes by run.
+        self._fences = {receipt.fence.workflow_id: receipt.fence for receipt in reversed(receipts)}
+        self._receipts = [each for each in receipts if self._fences[each.fence.workflow_id] == each.fence]
+        self._witnesses = witnesses
+        self._readers: list[tuple[int, Callable[[Rows], object]]] = []  # with the index of the statement
+        self._skipped: set[str] = set()
+        self._server = self._xid = 0
+
+        kinds: defaultdict[object, Pending] = defaultdict(list)
+        for receipt in self._receipts:
+            write = receipt.write.outcome if type(receipt.write) is Ending else receipt.write
+            kinds[SETTLE if type(write) in STATUSES else type(write)].append((receipt, write))
+        children, changes, outcomes = kinds[Children], kinds[Change], kinds[SETTLE]
+        self._changes = changes
+        self._checkpoints = [*((each, write.checkpoint) for each, write in children), *kinds[Checkpoint]]
+
+        self._lock_writers(outcomes, changes, waits)
+        self._lock_receivers(changes)
+        self._check_ids(children)
+        self._wake(outcomes, changes)
+        self._insert_children(children)
+        self._insert_checkpoints(self._checkpoints)
+        self._change([(receipt, change) for receipt, change in changes if not change.is_poll])
+        self._settle(outcomes)
+        self._suspend(kinds[Waiting])
+        self._change([(receipt, change) for receipt, change in changes if change.is_poll])
+        self._uncount_starts([*kinds[Deferred], *kinds[Released]])
+        self._defer(kinds[Deferred])
+        self._release(kinds[Released])
+        self._free(kinds[NoLongerOwned])
+
+    def read(self, results: Sequence[Rows]) -> None:
+        """Work out the answer of each write from the rows that the statements returned."""
+        for index, reader in self._readers:
+            reader(results[index])
+
+    def confirm(self) -> None:
+        """Keep the evidence of the committed writes, for the next batch to check."""
+        witnesses, checked = self._witnesses, self._checked
+        for receipt, checkpoint in self._checkpoints:
+            if receipt in self.answers:
+                witnesses.add_step(receipt.fence, checkpoint.step, checked.get(receipt.fence, ()))
+        for receipt, change in self._changes:
+            if receipt not in self.answers or change.evidence is Evidence.NONE:
+                continue
+            if change.evidence is Evidence.DELETION:
+                witnesses.forget(receipt.fence)
+            if change.evidence is not Evidence.CHECKPOINT:
+                witnesses.add_write(receipt.fence, self._server, self._xid)
+            elif self.answers[receipt]:
+                witnesses.add_step(receipt.fence, change.params["step"], checked.get(receipt.fence, ()))
+
+    def _add(self, name: str, params: dict[str, Any], read: Callable[[Rows], object] | None = None) -> None:
+        if read is not None:
+            self._readers.append((len(self.statements), read))
+        self.statements.append((name, params))
+
+    def _answer(self, pending: Pending, answer: Any, verb: str | None = None) -> None:
+        """Answer the writes that were not skipped. `verb` names the transition that they made."""
+        written = [
+            each for each, _ in pending if not self._skipped or each.fence.workflow_id not in self._skipped
+        ]
+        self.answers.update(dict.fromkeys(written, answer))
+        if verb is not None:
+            self.transitions.setdefault(verb, []).extend([each.fence.workflow_id for each in written])
+
+    def _lock_writers(self, outcomes: Pending, changes: Pending, waits: bool) -> None:
+        fences = list(self._fences.values())
+        ending = {receipt.fence.workflow_id for receipt, _ in outcomes}
+        self._checked = self._witnesses.find(fences)
+
+        def report_revoked(rows: Rows) -> None:
+            for (run,) in rows:
+                logger.warning(REVOKED, run, extra={"event": "commits_lost", "workflow_id": run})
+
+        def read(rows: Rows) -> None:
+            skipped, superseded, self._server, xid, *_ = rows[0]
+            self._skipped, self._xid, lost = set(skipped), int(xid), set(superseded)
+            for receipt in self._receipts if lost else ():
+                if receipt.fence.workflow_id in lost:
+                    self.errors[receipt] = Superseded(receipt.fence)
+
+        if self._checked:
+            params = build_check_params(self._checked, with_ages=waits)
+            self._add("update_revoked_claims", params, report_revoked)
+        for fence in fences if waits else ():
+            self._add("lock_own_run", {"id": fence.workflow_id, "token": fence.token})
+        if waits and (topics := [topic for _, topic in _list_topics(changes)]):
+            self._add("update_woken", build_wake_params((), topics), self._count_woken)
+        ends = plain_array(["t" if run in ending else "f" for run in self._fences])
+        self._add("lock_writers", _name_runs(fences) | {"ends": ends}, read)
+
+    def _count_woken(self, rows: Rows) -> None:
+        self.ready[None] += len(rows)
+
+    def _lock_receivers(self, changes: Pending) -> None:
+        messages = [(receipt, change, run) for receipt, change in changes for run in change.receivers]
+
+        def read(rows: Rows) -> None:
+            self._skipped = set(rows[0][0])
+            for receipt, _, run in (messages[index] for index in rows[0][1]):
+                self.errors.setdefault(receipt, WorkflowNotFound(run))
+
+        if messages:
+            params = {
+                "writers": text_array(receipt.fence.workflow_id for receipt, _, _ in messages),
+                "ids": text_array(run for _, _, run in messages),
+                "has_keys": plain_array(bool(change.params["idempotency_key"]) for _, change, _ in messages),
+            }
+            self._add("lock_free_receivers", params, read)
+
+    def _check_ids(self, children: Pending) -> None:
+        runs = [(receipt, run) for receipt, write in children for run in write.runs]
+
+        def read(rows: Rows) -> None:
+            self._skipped = set(rows[0][0])
+            for receipt, run in (runs[index] for index in rows[0][1]):
+                self.errors[receipt] = ChildrenRejected(f"the id {run['id']!r} is taken")
+
+        if runs:
+            params = {
+                "ids": text_array(run["id"] for _, run in runs),
+                "parents": text_array(run["parent"] for _, run in runs),
+                "steps": plain_array(run["parent_step"] for _, run in runs),
+            }
+            self._add("select_taken_ids", params, read)
+
+    def _wake(self, outcomes: Pending, changes: Pending) -> None:
+        def read(rows: Rows) -> None:
+            self._skipped = set(rows[0][0])
+            self.ready.update(rows[0][1])
+
+        topics = _list_topics(changes)
+        if outcomes or topics:
+            params = build_wake_params((), [topic for _, topic in topics])
+            writers = text_array(writer for writer, _ in topics)
+            self._add("update_woken_by_batch", params | {"writers": writers}, read)
+
+    def _insert_children(self, children: Pending) -> None:
+        def read(rows: Rows) -> None:
+            self.ready.update(queue if is_ready else None for queue, is_ready, _ in rows)
+            for queue in {queue for queue, _, exists in rows if not exists}:
+                warn_of_missing_queue(queue)
+
+        runs = [run for _, write in children for run in write.runs]
+        if runs:
+            self._add(
+                "insert_children", {"runs": json.dumps(runs, ensure_ascii=False, default=_format)}, read
+            )
+
+    def _insert_checkpoints(self, checkpoints: Pending) -> None:
+        def read(rows: Rows) -> None:
+            self._answer(checkpoints, True)
+            self.answers.update((checkpoints[index][0], False) for (index,) in rows)
+
+        if checkpoints:
+            self._add("insert_steps", build_step_params([write for _, write in checkpoints]), read)
+
+    def _change(self, changes: Pending) -> None:
+        for receipt, change in changes:
+            read = partial(self._answer, [(receipt, change)])
+            if change.statement is None:
+                self._readers.append((0, read))
+            else:
+                self._add(change.statement, {**change.params, "id": receipt.fence.workflow_id}, read)
+
+    def _settle(self, outcomes: Pending) -> None:
+        if outcomes:
+            params = _name_runs([receipt.fence for receipt, _ in outcomes]) | {
+                "statuses": text_array([STATUSES[type(outcome)] for _, outcome in outcomes]),
+                "outputs": text_array([getattr(outcome, "output", None) for _, outcome in outcomes]),
+                "errors": text_array([getattr(outcome, "error", None) for _, outcome in outcomes]),
+            }
+            self._add("update_outcomes", params, lambda rows: self._answer(outcomes, True, SETTLE))
+
+    def _suspend(self, waits: Pending) -> None:
+        def read(rows: Rows) -> None:
+            suspended, over = map(set, rows[0])
+            self._answer([pair for pair in waits if pair[0].fence.workflow_id in suspended], True, "suspend")
+            for receipt, _ in waits:
+                is_optional = isinstance(receipt.write, Ending) and receipt.write.is_optional
+                if receipt.fence.workflow_id not in suspended and (
+                    is_optional or receipt.fence.workflow_id in over
+                ):
+                    self._answer([(receipt, None)], False)
+
+        if waits:
+            params = build_suspend_params([(receipt.fence, outcome.wait) for receipt, outcome in waits])
+            if not all(outcome.wait.is_sleep for _, outcome in waits):
+                self._add("lock_waits", params)
+            self._add("update_suspended", params, read)
+
+    def _uncount_starts(self, returned: Pending) -> None:
+        """Give back what the claims of runs that never started have taken of their rate limits."""
+        if fences := [receipt.fence for receipt, outcome in returned if outcome.is_unstarted]:
+            self._add("delete_starts_taken_back", _name_runs(fences))
+
+    def _defer(self, deferrals: Pending) -> None:
+        def read(receipt: Receipt, rows: Rows) -> None:
+            self._answer([(receipt, None)] if rows else [], True, "defer")
+
+        for receipt, outcome in deferrals:
+            params = {
+                "id": receipt.fence.workflow_id,
+                "token": receipt.fence.token,
+                "delay": f"{outcome.seconds:.6f} seconds",
+                "failures": outcome.failures,
+                "forgiven": outcome.forgiven,
+                "keeps_position": outcome.keeps_position,
+                "unstarted": [receipt.fence.workflow_id] if outcome.is_unstarted else [],
+                "error": outcome.error,
+            }
+            self._add("update_retry_later", params, partial(read, receipt))
+
+    def _release(self, releases: Pending) -> None:
+        def read(rows: Rows) -> None:
+            released = {run for (run,) in rows}
+            self._answer(
+                [pair for pair in releases if pair[0].fence.workflow_id in released], True, "release"
+            )
+            self.ready[None] += len(released)
+
+        if releases:
+            unstarted = [receipt.fence.workflow_id for receipt, outcome in releases if outcome.is_unstarted]
+            params = _name_runs([receipt.fence for receipt, _ in releases])
+            self._add("update_released", params | {"unstarted": text_array(unstarted)}, read)
+
+    def _free(self, lost: Pending) -> None:
+        """Stop counting cancelled runs toward their limits, now that their executions have ended."""
+
+        def read(rows: Rows) -> None:
+            locked = {Fence(*row) for row in rows}
+            for receipt, _ in lost:
+                self.errors.pop(receipt, None)
+                if receipt.fence not in locked:
+                    self.answers[receipt] = True
+                    self.ready[None] += 1
+
+        if lost:
+            self._add("update_places_freed", _name_runs([receipt.fence for receipt, _ in lost]), read)
+
+
+def _name_runs(fences: Sequence[Fence]) -> dict[str, Any]:
+    ids, tokens = zip(*fences, strict=True)
+    return {"ids": text_array(ids), "tokens": uuid_array(tokens)}
+
+
+def _list_topics(changes: Pending) -> list[tuple[str, Topic]]:
+    return [
+        (receipt.fence.workflow_id, (receiver, change.topic))
+        for receipt, change in changes
+        if change.topic is not None
+        for receiver in change.receivers or [None]
+    ]
+
+
+def _format(value: object) -> str:
+    """Format a duration or a datetime for PostgreSQL."""
+    return f"{value.total_seconds():f} seconds" if isinstance(value, timedelta) else str(value)

@@ -1,0 +1,137 @@
+"""The writer, through which every write of an execution reaches the database.
+
+This one sends each write at once, as a batch of its own, on the caller's connection. Tests, `start()` and
+isolated steps use it. A worker's `ResultWriter` collects the writes of all its runs instead.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from functools import partial
+from typing import Any
+
+from django.db import connections
+
+from django_durable.core.retry import Backoff
+from django_durable.core.run import Fence, NoLongerOwned, Released, Run
+from django_durable.database import statements
+from django_durable.database.notifications import notify_workers
+from django_durable.database.retry import retry_on_outage, transaction
+from django_durable.database.statements import Rows, Statement, batch_slices
+from django_durable.models.transitions import announce, has_receivers
+from django_durable.runs.batch import Batch
+from django_durable.runs.ownership import Witnesses
+from django_durable.runs.writes import CommittedBefore, Ending, Receipt, Write
+
+# The jitter keeps two workers that need each other's rows from colliding again.
+LOCK_BACKOFF = Backoff(0.005, 0.5, jitter=0.5)
+
+# Runs statements in one transaction, and returns their rows once it has committed.
+Send = Callable[[Sequence[Statement]], list[Rows]]
+
+
+class Writer:
+    """Checks ownership, and retries writes after an outage, a conflict or a locked row."""
+
+    blocks = True  # whether `submit` returns only after the write. If so, don't call it on an event loop.
+    has_receivers = staticmethod(has_receivers)
+
+    def __init__(self, using: str) -> None:
+        self.using = using
+        self.witnesses = Witnesses()
+
+    def submit(self, *receipts: Receipt) -> None:
+        """Write in the given order, and finish the receipts. A superseded execution gets Superseded."""
+        for rows in batch_slices([receipt.write.size for receipt in receipts]):
+            left, attempts = receipts[rows], 0
+            while left:
+                if attempts:
+                    time.sleep(LOCK_BACKOFF.delay(attempts))
+                retry_on_outage(partial(self._write, left), self.using)
+                left, attempts = tuple(receipt for receipt in left if not receipt.is_done), attempts + 1
+
+    def end(self, ending: Ending, then: Callable[[bool], None]) -> None:
+        """Write an outcome after the execution's other writes. Tell `then` whether it still owned the run."""
+        receipt = Receipt(ending)
+        if isinstance(ending.outcome, NoLongerOwned):
+            self.submit(receipt)  # If the run was cancelled, this stops it counting toward limits.
+            then(False)
+        else:
+            receipt.then(partial(self._report_end, receipt, then))
+            self.submit(receipt)
+
+    def release(self, runs: Iterable[Run], *, is_unstarted: bool = True) -> None:
+        """Return runs to their old positions in the queue, without counting their claims."""
+        self.submit(*[Receipt(Ending(run.fence, Released(is_unstarted))) for run in runs])
+
+    def exit_if_forked(self) -> None:
+        """Exit if a body has forked this process, and the child would wait for a thread that it lacks."""
+
+    def resume(self, fence: Fence) -> None:
+        """Accept the writes of an execution again after one has failed, because its body starts over."""
+
+    @contextmanager
+    def joining(self) -> Iterator[Callable[[Write], Any]]:
+        """Yield a function that writes in the caller's transaction and returns the answer.
+
+        The transaction should end within the block, because its writes count as committed afterwards. Writing
+        a checkpoint that exists raises CommittedBefore.
+        """
+        batches: list[Batch] = []
+
+        def write(write: Write) -> Any:
+            receipt = Receipt(write)
+            batch = Batch([receipt], self.witnesses, waits=True)
+            batch.read(statements.fetch_all(batch.statements, self.using))
+            if receipt in batch.errors:
+                raise batch.errors[receipt]
+            if batch.ready.total():
+                notify_workers(self.using)
+            if batch.answers[receipt] is False:
+                batch.confirm()
+                raise CommittedBefore
+            batches.append(batch)
+            return batch.answers[receipt]
+
+        yield write
+        for batch in batches:
+            batch.confirm()
+
+    def _report_end(self, receipt: Receipt, then: Callable[[bool], None]) -> None:
+        if receipt.error is None:
+            then(True)
+        else:
+            self.end(Ending(receipt.fence, NoLongerOwned()), then)
+
+    def _write(self, receipts: Sequence[Receipt], send: Send | None = None) -> None:
+        """Send one batch. A receipt that isn't done afterwards needs a row that is locked.
+
+        Raise Refused if a receiver of `transition` rejects a change.
+        """
+        batch = Batch(receipts, self.witnesses)
+        is_announced = has_receivers() and any(type(receipt.write) is Ending for receipt in receipts)
+        # In the transaction of a test, a savepoint keeps an error from breaking the rest of it.
+        if is_announced or (self.blocks and connections[self.using].in_atomic_block):
+            with transaction(self.using):
+                batch.read(statements.fetch_all(batch.statements, self.using))
+                for verb, ids in batch.transitions.items():
+                    announce(verb, ids, self.using)
+        else:
+            batch.read(send(batch.statements) if send else statements.fetch_all(batch.statements, self.using))
+        batch.confirm()
+        self._report_ready(batch)
+        for receipt, answer in batch.answers.items():
+            if answer is True and type(receipt.write) is Ending:
+                self.witnesses.forget(receipt.fence)
+            self._finish(receipt, answer)
+        for receipt, error in batch.errors.items():
+            self._finish(receipt, error=error)
+
+    def _finish(self, receipt: Receipt, answer: Any = None, error: BaseException | None = None) -> None:
+        receipt.finish(answer, error)
+
+    def _report_ready(self, batch: Batch) -> None:
+        if batch.ready.total():
+            notify_workers(self.using)

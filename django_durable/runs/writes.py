@@ -1,0 +1,130 @@
+"""The writes that an execution hands to its writer, as plain values. `runs.batch` turns them into SQL.
+
+This module imports no models, so that workflows can be declared before Django has loaded them.
+"""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable, Mapping, Sequence
+from enum import Enum, auto
+from typing import Any, NamedTuple
+
+from django_durable.core.run import Completed, Fence, Outcome
+from django_durable.exceptions import ControlFlow
+from django_durable.runs.checkpoints import Checkpoint
+
+
+class Children(NamedTuple):
+    """New runs, and the checkpoint of the call that starts them. `runs` holds the columns of each."""
+
+    checkpoint: Checkpoint
+    runs: Sequence[Mapping[str, Any]]
+
+    @property
+    def fence(self) -> Fence:
+        return self.checkpoint.fence
+
+    @property
+    def size(self) -> int:
+        return sum(len(run["input"]) for run in self.runs)
+
+
+class ChildrenRejected(ControlFlow):
+    """A batch could not insert `Children`, usually because an id is taken. Nothing was written."""
+
+
+class CommittedBefore(Exception):
+    """Rolls back an attempt because an earlier one committed, although its response was lost."""
+
+
+class Evidence(Enum):
+    """What a `Change` leaves behind to show that a failover has not lost it. See `runs.ownership`."""
+
+    CHECKPOINT = auto()  # It records the step in its parameter `step`, if it returns a row.
+    SERVER = auto()  # It records nothing, so only the server that committed it is known.
+    DELETION = auto()  # It deletes checkpoints, so the earlier evidence no longer applies.
+    NONE = auto()  # Nothing depends on it.
+
+
+class Change(NamedTuple):
+    """One statement of sql/batch/, which is also given the run's `id`. Its answer is its rows.
+
+    Without a statement, the change only checks that the execution still owns its run.
+    """
+
+    fence: Fence
+    statement: str | None = None
+    params: Mapping[str, Any] = {}
+    evidence: Evidence = Evidence.SERVER
+    topic: str | None = None  # The change wakes the runs that wait for this topic.
+    receivers: Sequence[str] = ()  # the runs that get a message; only these are woken
+    queue: str | None = None  # the queue in which it probably wakes a run
+    is_poll: bool = False  # whether it looks for what a suspension in the same batch would wait for
+
+    @property
+    def size(self) -> int:
+        return sum(len(value) for value in self.params.values() if isinstance(value, str))
+
+
+class Ending(NamedTuple):
+    """The outcome of an execution. Its answer is False if the run was to wait, but was not suspended.
+
+    That happens if the wait is already over. If `is_optional`, it also happens when a row is locked.
+    """
+
+    fence: Fence
+    outcome: Outcome
+    is_optional: bool = False
+
+    @property
+    def size(self) -> int:
+        outcome = self.outcome
+        return len(outcome.output if isinstance(outcome, Completed) else getattr(outcome, "error", "") or "")
+
+
+Write = Checkpoint | Children | Change | Ending
+
+
+class Receipt:
+    """A write that has been submitted. Any thread can wait for its answer.
+
+    The answer of a checkpoint or of children is False if an earlier attempt had already committed them.
+    """
+
+    __slots__ = ("_callbacks", "answer", "error", "failures", "fence", "is_awaited", "is_done", "write")
+
+    def __init__(self, write: Write, *, is_awaited: bool = False) -> None:
+        self.write = write
+        self.fence = write.fence
+        self.is_awaited = is_awaited  # whether the caller does nothing else until it has the answer
+        self.is_done = False
+        self.answer: Any = None
+        self.error: BaseException | None = None
+        self.failures = 0
+        self._callbacks: list[Callable[[], object]] = []
+
+    def wait(self) -> Any:
+        """Wait for the commit and return the answer, or raise the error that prevented the write."""
+        if not self.is_done:
+            done = threading.Lock()
+            done.acquire()
+            self._callbacks.append(done.release)
+            # Check again after the append. The flag is set before the callbacks run, so no wake-up is lost.
+            if not self.is_done:
+                done.acquire()
+        if self.error is not None:
+            raise self.error
+        return self.answer
+
+    def then(self, function: Callable[[], object]) -> None:
+        """Call `function` once `wait` would not block. It may be called twice, and on any thread."""
+        self._callbacks.append(function)
+        if self.is_done:
+            function()
+
+    def finish(self, answer: Any = None, error: BaseException | None = None) -> None:
+        self.answer, self.error, self.is_done = answer, error, True
+        callbacks, self._callbacks = self._callbacks, []
+        for function in callbacks:
+            function()

@@ -1,0 +1,21 @@
+-- Record that a body cancelled a call, replacing any result that the call has recorded meanwhile.
+-- A child that the call started is kept. A message that it received can be received again.
+--   rides on   durable_step_output_pkey, durable_mailbox
+--   locks      the rows it writes
+--   returns    the run's id
+WITH {{own_run}}, recorded AS (
+    INSERT INTO durable_step_output (
+        workflow_id, step, name, output, error, serialization, key, attempts, started_at, completed_at
+    )
+    SELECT owned.id, %(step)s, %(name)s, %(output)s, %(error)s, 'json', %(key)s, 1,
+        clock_timestamp() - %(seconds)s * interval '1 second', clock_timestamp()
+    FROM owned
+    ON CONFLICT (workflow_id, step) DO UPDATE
+        SET name = excluded.name, output = excluded.output, error = excluded.error, serialization = 'json'
+), returned AS (
+    UPDATE durable_message AS m
+    SET consumed_step = NULL
+    FROM owned
+    WHERE m.workflow_id = owned.id AND m.consumed_step = %(step)s
+)
+SELECT owned.id FROM owned

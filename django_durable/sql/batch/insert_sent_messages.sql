@@ -1,0 +1,12 @@
+-- Send a message to runs that the batch has locked, and record the call. A run gets each idempotency key only once.
+--   rides on   durable_workflow_status_pkey, durable_step_output_pkey; durable_message_once, to find conflicts
+--   locks      the rows it inserts
+--   returns    the id and status of each receiver
+WITH {{new_call}}, sent AS (
+    INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
+    SELECT receiver.id, %(topic)s::text, %(payload)s::text, %(serialization)s::text, %(idempotency_key)s::text,
+        clock_timestamp()
+    FROM new_call, unnest(%(receivers)s::text[]) AS receiver (id)
+    ON CONFLICT DO NOTHING
+), done AS (TABLE new_call), {{record_call}}
+SELECT w.id, w.status FROM durable_workflow_status AS w WHERE w.id = ANY(%(receivers)s::text[])

@@ -1,0 +1,19 @@
+-- Receive the oldest message of a topic, and record it as the call's result.
+-- If the statement is repeated after a lost response, it returns the same message.
+--   rides on   durable_mailbox, durable_message_pkey, durable_step_output_pkey
+--   locks      the message
+--   returns    its payload and serialization; nothing if there is none
+WITH {{new_call}}, done AS (
+    UPDATE durable_message AS m
+    SET consumed_step = %(step)s::int
+    WHERE m.id = (
+        SELECT oldest.id
+        FROM durable_message AS oldest
+        WHERE oldest.workflow_id = %(id)s::text AND oldest.topic = %(topic)s::text AND oldest.consumed_step IS NULL
+            AND EXISTS (SELECT FROM new_call)
+        ORDER BY oldest.id
+        LIMIT 1
+    )
+    RETURNING m.payload AS output, m.serialization
+), {{record_call}}
+SELECT * FROM done UNION ALL SELECT * FROM known

@@ -1,0 +1,19 @@
+-- Write the final outcomes of a batch.
+--   rides on   durable_workflow_status_pkey
+--   locks      nothing new
+--   returns    nothing
+WITH ended AS MATERIALIZED (
+    SELECT given.*, owned.address
+    FROM unnest(
+        %(ids)s::text[], %(tokens)s::uuid[], %(statuses)s::text[], %(outputs)s::text[], %(errors)s::text[]
+    ) AS given (id, token, status, output, error)
+    CROSS JOIN LATERAL (SELECT w.ctid AS address {{run_of_given}} LIMIT 1) AS owned
+    WHERE given.id <> ALL({{skipped}})
+)
+UPDATE durable_workflow_status AS w
+SET status = ended.status, output = ended.output, error = ended.error,
+    completed_at = clock_timestamp(), updated_at = clock_timestamp(),
+    attempt = w.attempt + (ended.status = 'ERROR')::int, claim_seq = NULL, deduplication_id = NULL,
+    {{unclaimed_columns}}
+FROM ended
+WHERE w.ctid = ended.address

@@ -1,0 +1,11 @@
+-- Record when a sleep ended, so that a replay ends it in the same order relative to the body's other branches.
+--   rides on   durable_step_output_pkey
+--   locks      the rows it writes
+--   returns    the run's id
+WITH {{own_run}}, ended AS (
+    UPDATE durable_step_output AS s
+    SET completed_at = greatest(clock_timestamp(), to_timestamp(%(until)s))
+    FROM owned
+    WHERE s.workflow_id = owned.id AND s.step = %(step)s
+)
+SELECT owned.id FROM owned

@@ -1,0 +1,42 @@
+-- Suspend the runs of a batch, so that they wait without a worker. It leaves out those whose wait is already over, and
+-- those for which lock_waits could not get a lock.
+--   rides on   durable_workflow_status_pkey, durable_mailbox, durable_event_pkey, durable_queue_pkey
+--   locks      nothing new
+--   returns    the ids of the suspended runs, and those of the runs whose wait is over
+WITH {{conditions}}, ended_waits AS MATERIALIZED (
+    SELECT c.waiter
+    FROM conditions AS c
+    WHERE CASE c.kind
+        WHEN 'message' THEN (
+            SELECT true FROM durable_message AS m
+            WHERE m.workflow_id = c.id AND m.topic = c.key AND m.consumed_step IS NULL
+            LIMIT 1
+        )
+        WHEN 'event' THEN (SELECT true FROM durable_event AS e WHERE e.workflow_id = c.id AND e.key = c.key)
+        WHEN 'result' THEN (SELECT w.completed_at IS NULL FROM durable_workflow_status AS w WHERE w.id = c.id) IS NOT TRUE
+    END
+), asleep AS MATERIALIZED (
+    SELECT given.*, owned.address
+    FROM unnest(
+        %(ids)s::text[], %(tokens)s::uuid[], %(wakes)s::timestamptz[], %(topics)s::text[], %(several)s::text[]
+    ) AS given (id, token, wake_at, topic, several)
+    CROSS JOIN LATERAL (SELECT w.ctid AS address {{run_of_given}} LIMIT 1) AS owned
+    WHERE given.id <> ALL({{skipped}}) AND given.id <> ALL(ARRAY(SELECT waiter FROM ended_waits))
+        AND (given.topic IS NULL OR given.id <> ALL(nullif(current_setting('durable.blocked', true), '')::text[]))
+), suspended AS (
+    UPDATE durable_workflow_status AS w
+    SET status = 'WAITING', wake_at = asleep.wake_at, wait_topic = asleep.topic,
+        wait_topics = (
+            SELECT array_agg(each.topic) FROM json_array_elements_text(asleep.several::json) AS each (topic)
+        ),
+        claims = 0, expires_at = NULL,
+        claim_seq = CASE
+            WHEN (SELECT q.waiting_holds_slot FROM durable_queue AS q WHERE q.name = w.queue) IS NOT FALSE
+            THEN w.claim_seq
+        END,
+        updated_at = clock_timestamp(), {{unclaimed_columns}}
+    FROM asleep
+    WHERE w.ctid = asleep.address
+    RETURNING w.id
+)
+SELECT ARRAY(SELECT suspended.id FROM suspended), ARRAY(SELECT waiter FROM ended_waits)

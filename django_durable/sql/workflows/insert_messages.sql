@@ -1,0 +1,9 @@
+-- Insert a message for each of the runs, unless it has one with the same idempotency key.
+--   rides on   durable_message_once, to find conflicts
+--   locks      the rows it inserts
+--   returns    the ids of the runs that got the message
+INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
+SELECT receiver.id, %(topic)s, %(payload)s, %(serialization)s, %(idempotency_key)s, clock_timestamp()
+FROM unnest(%(receivers)s::text[]) AS receiver (id)
+ON CONFLICT DO NOTHING
+RETURNING workflow_id
