@@ -63,7 +63,7 @@ def check_database(**_: Any) -> list[CheckMessage]:
 
 def _has_only_test_backends() -> bool:
     # ImmediateBackend is also Django's default, which says nothing about the project's intentions.
-    backends = project.TASKS.values() if project.is_overridden("TASKS") else ()
+    backends = project.TASKS.values() if project.is_overridden("TASKS") else ()  # type: ignore[misc]
     names = {str(backend.get("BACKEND")).rpartition(".")[2] for backend in backends}
     return bool(names) and names <= {"DummyBackend", "ImmediateBackend"}
 
