@@ -63,6 +63,11 @@ def call_step(name, result=None, *, raised=None, **options):
             raise
 
 
+def back_off():
+    """In `does`: call a step that fails, and that has its next attempt in half an hour."""
+    call_step("call_carrier", raised=ConnectionError("no answer"), max_attempts=8, interval=1800, backoff=1)
+
+
 def three_steps():
     return [call_step(name) for name in ("reserve", "pay", "ship")]
 

@@ -51,7 +51,7 @@ def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client
     run_in(Status.SUCCESS, queue="mail")
     html = ask(admin_client, "retry", queue="mail").content.decode()
     assert "queue &#x27;mail&#x27;" in html
-    assert "Retry: 3 runs" in html
+    assert "Retry 3 runs" in html
     assert "1 other run" in html
     assert statuses(queue="mail") == [Status.ERROR, Status.SUCCESS]
 
@@ -101,13 +101,34 @@ def test_the_background_run_changes_each_run_once_and_counts_those_it_skips(admi
         )
     )
     progress = page.context["durable"]["progress"]
-    assert (progress.changed, dict(progress.left), progress.percent) == (5, {"SUCCESS": 1}, 100)
+    assert (progress.changed, dict(progress.skipped), progress.percent) == (5, {"SUCCESS": 1}, 100)
 
 
-def test_the_background_run_uses_a_queue_that_a_worker_serves(db):
+@pytest.mark.usefixtures("_few_at_once")
+def test_the_confirmation_page_warns_unless_a_worker_can_execute_the_background_run(admin_client):
     QueueFactory(name="mail")
+    failed(3)
+    ExecutorFactory(format=2)  # It would ignore the filters that its release lacks.
+    assert "durable_runs retry" in ask(admin_client, "retry", status="ERROR").text
     ExecutorFactory(queues=["mail"])
-    assert bulk._queue("default") == "mail"
+    question = ask(admin_client, "retry", status="ERROR")
+    assert "durable_runs" not in question.text
+    admin_client.post(question.context["address"])
+    run = WorkflowStatus.objects.get(name=bulk.NAME)
+    assert (run.queue, run.headers["min_format"]) == ("mail", 3)
+
+
+@pytest.mark.usefixtures("_few_at_once")
+@pytest.mark.parametrize("count", [2, 3])
+def test_a_bulk_command_appears_on_the_page_of_each_run(admin_client, drain, count):
+    QueueFactory(name="mail", paused_at=Now())
+    *_, run = failed(count, queue="mail", raised=ConnectionError("no answer"))
+    for command, form in (("retry", {}), ("cancel", {"reason": "wrong address"})):
+        admin_client.post(ask(admin_client, command, queue="mail").context["address"], form)
+        drain()
+    cancel, retry = admin_client.get(f"{LIST}{run.pk}/change/").context["durable"]["activity"]
+    assert (retry.by, retry.text, retry.failure[:2]) == ("admin", "Retried", ("ConnectionError", "no answer"))
+    assert (cancel.by, cancel.text, cancel.reason) == ("admin", "Cancelled", "wrong address")
 
 
 @pytest.mark.parametrize("address", ["ask/nonsense/", "ask/delete/"])
@@ -197,7 +218,7 @@ class TestAnErrorForOneRun:
         assert statuses(pk__in=list("acde")) == [Status.CANCELLED]
         page = admin_client.get(address)
         progress = page.context["durable"]["progress"]
-        assert (progress.changed, progress.failed, progress.done) == (4, 1, 5)
+        assert (progress.changed, progress.failed, progress.percent) == (4, 1, 100)
         assert "failed for 1" in page.text
 
 

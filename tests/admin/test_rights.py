@@ -10,7 +10,7 @@ from django.urls import reverse
 from django_durable import Status, schedules, workflow
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.models import Executor, Limit, Queue, Schedule, WorkflowStatus
-from tests.admin.runs import run_in
+from tests.admin.runs import back_off, run_in
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 
 pytestmark = pytest.mark.django_db
@@ -19,6 +19,7 @@ VIEW = "view_workflowstatus"
 COMMANDED = {
     "retry": Status.ERROR,
     "resume": Status.CANCELLED,
+    "retry_now": Status.WAITING,
     "start_now": Status.DELAYED,
     "fork": Status.SUCCESS,
     "cancel": Status.ENQUEUED,
@@ -52,15 +53,15 @@ def test_each_command_is_in_the_table():
 @pytest.mark.parametrize("user", USERS)
 @pytest.mark.parametrize("name", COMMANDED)
 def test_a_command_needs_its_right_and_a_post(client, user, name):
-    run = run_in(COMMANDED[name])
+    run = run_in(COMMANDED[name], does=back_off if name == "retry_now" else None)
     before = list(WorkflowStatus.objects.values())
     log_in(client, user, COMMANDS[name].permission)
     one = reverse("admin:durable_workflowstatus_do", args=[run.pk, name])
-    assert client.get(one).status_code in (302, 405)
+    allowed = 200 if user in ("holder", "superuser") else 302 if user == "nobody" else 403
+    asks = name in ("cancel", "fork")
+    assert client.get(one).status_code == (allowed if asks or user in ("nobody", "staff") else 405)
     all_of_them = reverse("admin:durable_workflowstatus_ask", args=[name], query={"q": run.pk})
-    assert client.get(all_of_them).status_code == (
-        200 if user in ("holder", "superuser") else 302 if user == "nobody" else 403
-    )
+    assert client.get(all_of_them).status_code == allowed
     assert list(WorkflowStatus.objects.values()) == before
     for address in (one, all_of_them):
         client.post(address, {"from_step": "1"})

@@ -2,19 +2,41 @@
 
 from __future__ import annotations
 
-import json
+import asyncio
+import re
+from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+from html import unescape
+from itertools import pairwise
+from uuid import uuid4
 
 import pytest
+from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth.models import Permission, User
 from django.db.models.functions import Now
 from django.urls import reverse
 
-from django_durable import Status, close_stream, recv, send, set_event, sleep, workflow, write_stream
-from django_durable.admin.charts import CUT, FULL_WIDTH, TimeRange, TimeScale
+from django_durable import (
+    Status,
+    arecv,
+    asleep,
+    close_stream,
+    control,
+    gather,
+    recv,
+    send,
+    set_event,
+    sleep,
+    step,
+    workflow,
+    write_stream,
+)
+from django_durable.admin.runs import history, steps
+from django_durable.admin.runs.timeline import FULL_WIDTH, TimeRange, TimeScale
 from django_durable.models import Message, Queue, WorkflowStatus
-from django_durable.testing import drain
-from tests.admin.runs import altered, call_step, run_in, three_steps
+from django_durable.testing import drain, shift
+from tests.admin.runs import altered, back_off, call_step, claim, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.testapp.workflows import echo
 
@@ -34,6 +56,22 @@ def shown(client, run, **query):
 
 def command(run, name):
     return reverse("admin:durable_workflowstatus_do", args=[run.pk, name])
+
+
+def rows(client, run, **query):
+    return shown(client, run, **query)["steps"].rows
+
+
+def times(client, run):
+    """Return the run's times in whole minutes. The test itself takes less than one."""
+    pattern = re.compile(r"(?:(\d+) d)? ?(?:(\d+) h)? ?(?:(\d+) min)?")
+    found = {label: pattern.match(text).groups(0) for label, text in shown(client, run)["times"]}
+    return {label: int(d) * 1440 + int(h) * 60 + int(m) for label, (d, h, m) in found.items() if d or h or m}
+
+
+@dataclass
+class Address:
+    city: str
 
 
 def minutes(*numbers):
@@ -87,7 +125,7 @@ class TestTheReason:
         QueueFactory(name="mail")
         run_in(Status.ENQUEUED, queue="mail")
         html = admin_client.get("/admin/durable/workflowstatus/").content.decode()
-        assert "free slot" in html
+        assert "free worker slot" in html
 
     def test_the_list_shows_the_error_of_a_failed_run(self, admin_client):
         run_in(Status.ERROR, raised=ValueError('no "van"'))
@@ -96,17 +134,30 @@ class TestTheReason:
 
 
 class TestCommands:
-    def test_a_command_that_the_status_does_not_allow_says_why(self, admin_client):
-        run = run_in(Status.ERROR)
-        why_not = {button.name: button.why_not for button in shown(admin_client, run)["buttons"]}
-        assert why_not["retry"] == ""
-        assert "cancelled, parked" in why_not["resume"]
+    @pytest.mark.parametrize(
+        ("status", "names"),
+        [
+            (Status.ERROR, ["retry", "again"]),
+            (Status.CANCELLED, ["resume", "again"]),
+            (Status.DELAYED, ["start_now", "again", "cancel"]),
+            (Status.WAITING, ["again", "cancel"]),
+        ],
+    )
+    def test_only_the_buttons_that_apply_are_shown(self, admin_client, status, names):
+        assert [button.name for button in shown(admin_client, run_in(status))["buttons"]] == names
 
-    def test_a_fork_goes_on_from_the_step(self, admin_client):
+    def test_a_fork_asks_first_and_links_both_runs(self, admin_client):
         run = run_in(Status.ERROR, does=three_steps)
-        admin_client.post(f"{command(run, 'fork')}?from_step=3")
+        address = f"{command(run, 'fork')}?from_step=2"
+        assert [row.title for row in admin_client.get(address).context["rows"]] == ["pay", "ship"]
+        assert WorkflowStatus.objects.count() == 1
+        response = admin_client.post(address)
         copy = WorkflowStatus.objects.get(forked_from=run.pk)
-        assert list(copy.steps.order_by("step").values_list("step", flat=True)) == [1, 2]
+        assert response.headers["Location"] == page(copy)
+        assert [(row.title, row.is_copied) for row in rows(admin_client, copy)[:1]] == [("reserve", True)]
+        assert copy.steps.count() == 1
+        assert page(copy) in shown(admin_client, run)["activity"][0].link
+        assert page(run) in shown(admin_client, copy)["activity"][0].link
 
     def test_a_button_of_the_list_leads_back_to_the_list_as_it_was(self, admin_client):
         run = run_in(Status.ERROR, queue="mail")
@@ -121,9 +172,13 @@ class TestCommands:
     def test_a_cancelled_run_takes_its_children_along(self, admin_client):
         parent = run_in(Status.WAITING, does=lambda: echo(1))
         child = parent.children.get()
-        admin_client.post(command(parent, "cancel"))
-        child.refresh_from_db()
-        assert child.status == Status.CANCELLED
+        assert admin_client.get(command(parent, "cancel")).context["children"] == 1
+        assert control.handle(parent.pk).status == Status.WAITING
+        admin_client.post(command(parent, "cancel"), {"reason": "duplicate"})
+        assert control.handle(child.pk).status == Status.CANCELLED
+        for run in (parent, child):
+            assert shown(admin_client, run)["headline"].startswith("Cancelled by admin at ")
+            assert shown(admin_client, run)["activity"][0].reason == "duplicate"
 
     def test_a_delayed_run_starts_now(self, admin_client):
         run = run_in(Status.DELAYED)
@@ -141,13 +196,32 @@ class TestCommands:
     def test_a_message_that_is_no_json_is_refused_in_words(self, admin_client):
         run = run_in(Status.WAITING)
         address = shown(admin_client, run)["message"]["address"]
-        response = admin_client.post(address, {"topic": "", "message": "{"}, follow=True)
-        assert "Enter a valid JSON." in str(next(iter(response.context["messages"])))
+        for given, error in (("{", "Enter a valid JSON."), ("", "This field is required.")):
+            form = admin_client.post(address, {"topic": "paid", "message": given}).context["form"]
+            assert (form.errors["message"], form["topic"].value()) == ([error], "paid")
         assert not Message.objects.exists()
+        admin_client.post(address, {"topic": "paid", "message": "{}"})
+        assert Message.objects.get().payload == "{}"
+
+    @pytest.mark.parametrize(
+        ("form", "payload", "text"),
+        [
+            ({"message": "true"}, "true", "Approved refund"),
+            ({"message": "false"}, "false", "Rejected refund"),
+            ({"message": "false", "reason": "too late"}, '"too late"', "Rejected refund"),
+        ],
+    )
+    def test_the_answer_to_an_approval_is_recorded(self, admin_client, form, payload, text):
+        calls = [{"id": "1", "tool": "refund", "arguments": {}}]
+        run = run_in(Status.WAITING, does=lambda: set_event("approval", calls), topic="approval 1")
+        admin_client.post(shown(admin_client, run)["message"]["address"], {"topic": "approval 1", **form})
+        assert Message.objects.get().payload == payload
+        (entry,) = shown(admin_client, run)["activity"]
+        assert (entry.by, entry.text, entry.reason) == ("admin", text, form.get("reason", ""))
 
     def test_run_again_enqueues_a_new_run_with_the_edited_arguments(self, admin_client):
         run = run_in(Status.ERROR, 4711, queue="mail", priority=3)
-        address = shown(admin_client, run)["again"].address
+        address = f"/admin/durable/workflowstatus/{run.pk}/again/"
         assert "4711" in admin_client.get(address).content.decode()
         response = admin_client.post(address, {"arguments": '{"args": [4712], "kwargs": {"a": 1}}'})
         new = WorkflowStatus.objects.exclude(pk=run.pk).get()
@@ -159,15 +233,77 @@ class TestCommands:
     @pytest.mark.parametrize("given", ["{", "[1]", '{"args": 1}', '{"other": 1}'])
     def test_run_again_refuses_invalid_arguments(self, admin_client, given):
         run = run_in(Status.ERROR)
-        response = admin_client.post(shown(admin_client, run)["again"].address, {"arguments": given})
+        response = admin_client.post(f"/admin/durable/workflowstatus/{run.pk}/again/", {"arguments": given})
         assert response.context["form"].errors
         assert WorkflowStatus.objects.count() == 1
 
-    def test_the_page_shows_which_user_cancelled_the_run(self, admin_client):
+    def test_the_activity_includes_what_an_earlier_release_wrote_to_the_log(self, admin_client, admin_user):
         run = run_in(Status.ENQUEUED)
+        LogEntry.objects.log_actions(admin_user.pk, [run], CHANGE, "Queued again.")
+        LogEntry.objects.update(action_time=BEGIN.replace(year=2020))
         admin_client.post(command(run, "cancel"))
-        (entry,) = shown(admin_client, run)["history"]
-        assert (entry.user.username, "ancelled" in entry.get_change_message()) == ("admin", True)
+        found = [(entry.by, entry.text) for entry in shown(admin_client, run)["activity"]]
+        assert found == [("admin", "Cancelled"), ("admin", "Queued again")]
+
+    def test_a_parked_run_shows_its_lost_workers_and_where_they_died(self, admin_client):
+        run = run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, worker=ExecutorFactory(hostname="web-1", pid=7))
+        found = shown(admin_client, run)
+        assert found["headline"] == "Lost its worker 3 times"
+        assert [entry.text.endswith("web-1:7") for entry in found["activity"]] == [True] * 3
+
+
+class TestRetries:
+    def test_a_step_in_its_back_off_is_named_with_its_error_and_next_attempt(self, admin_client):
+        run = run_in(Status.WAITING, does=back_off)
+        shift(timedelta(minutes=10, seconds=5))
+        found = shown(admin_client, run)
+        (problem,), (row,) = found["problems"], found["steps"].rows
+        assert problem.title == "Step call_carrier failed (attempt 1 of 8)"
+        assert problem.failure[:2] == ("ConnectionError", "no answer")
+        assert "Next attempt at" in problem.outlook
+        assert (row.number, row.title, row.is_in_progress) == (1, "call_carrier", True)
+        assert (found["buttons"][0].name, found["refresh"] > 0) == ("retry_now", True)
+        assert times(admin_client, run) == {"Waiting": 10, "Total so far": 10}
+
+    def test_retry_now_makes_the_next_attempt_and_keeps_the_earlier_errors(self, admin_client):
+        errors = [KeyError("second"), ValueError("first")]
+
+        @step(name="pay", max_attempts=3, interval=1800)
+        def pay():
+            if errors:
+                raise errors.pop()
+
+        run = run_in(Status.WAITING, does=pay)
+        for _ in range(2):
+            admin_client.post(command(run, "retry_now"))
+            drain()
+        row = rows(admin_client, run)[0]
+        assert (row.attempts, row.failure) == (3, None)
+        assert [(number, error.type) for number, error in row.errors] == [(2, "KeyError"), (1, "ValueError")]
+
+    def test_retry_now_ends_the_back_off_of_a_whole_run(self, admin_client):
+        @workflow(name="shop.pay", max_attempts=3, backoff=lambda attempt, error: 1800)
+        def pay():
+            raise ConnectionError("no answer")
+
+        run = pay.enqueue().record
+        drain()
+        assert shown(admin_client, run)["problems"][0].title == "Attempt 1 of 3 failed"
+        admin_client.post(command(run, "retry_now"))
+        drain()
+        texts = [entry.text for entry in shown(admin_client, run)["activity"]]
+        assert texts == ["Attempt 2 failed", "Retried without waiting", "Attempt 1 failed"]
+
+    @pytest.mark.parametrize("status", [Status.WAITING, Status.DELAYED])
+    def test_retry_now_ends_no_sleep_and_no_delay(self, admin_client, status):
+        def work():
+            call_step("pay", raised=ValueError(), max_attempts=2, interval=0)
+            sleep(3600)
+
+        run = run_in(status, does=work)
+        before = WorkflowStatus.objects.values().get()
+        admin_client.post(command(run, "retry_now"))
+        assert WorkflowStatus.objects.values().get() == before
 
 
 class TestEventsStreamsAndMessages:
@@ -211,7 +347,7 @@ class TestEventsStreamsAndMessages:
             run = echo.using(id="order-1").enqueue(number)
         (dropped,) = shown(admin_client, run)["unread"]
         assert "a later call" in dropped.what
-        assert json.loads(dropped.text)["args"] == [2]
+        assert "[2]" in dropped.text
 
     def test_a_user_without_the_payload_permission_sees_a_message_but_not_its_value(self, client):
         run = run_in(Status.SUCCESS)
@@ -224,70 +360,168 @@ class TestEventsStreamsAndMessages:
         assert "secret" not in response.content.decode()
 
 
+class TestArguments:
+    def test_arguments_have_their_names_and_readable_values(self, admin_client):
+        @workflow(name="shop.order")
+        def order(number, *items, **options): ...
+
+        run = order.enqueue(77, Decimal("1.50"), (1, "ä"), to=Address("Bonn"), status=Status.ERROR)
+        expected = 'number = 77\nitems[0] = 1.50\nitems[1] = (1, "ä")\n'
+        expected += 'to = Address(city="Bonn")\nstatus = Status.ERROR'
+        assert expected in unescape(admin_client.get(page(run)).text)
+
+    def test_arguments_of_unknown_code_are_numbered(self, admin_client):
+        run = altered(run_in(Status.ENQUEUED, 77), name="gone")
+        assert shown(admin_client, run)["arguments"] == [("args[0]", "77")]
+
+
 class TestSteps:
-    def test_the_row_of_a_step_shows_its_child_with_a_link_and_status(self, admin_client):
-        @workflow(name="shop.ship")
-        def ship():
-            raise ValueError("no van")
+    def test_each_sleep_wait_and_child_is_one_row_with_its_true_length(self, admin_client):
+        @workflow(name="shop.pack")
+        def pack():
+            sleep(timedelta(minutes=5))
 
-        run = run_in(does=lambda: ship.enqueue().id)
-        drain()
-        child = run.children.get()
-        row = shown(admin_client, run)["steps"].rows[0].child
-        assert (row.name, row.url) == ("shop.ship", page(child))
-        assert "Failed" in row.state
-
-    def test_only_the_failed_ones_can_be_shown(self, admin_client):
         def work():
             call_step("pay")
-            call_step("ship", raised=ValueError("no"), max_attempts=3, interval=0.001)
+            sleep(timedelta(days=3))
+            recv("paid", timeout=timedelta(hours=2))
+            pack()
 
-        run = run_in(does=work)
-        assert shown(admin_client, run)["steps"].failed == 1
-        (row,) = shown(admin_client, run, failed="")["steps"].rows
-        assert (row.number, row.attempts, row.failure.type.rpartition(".")[2]) == (
-            2,
-            3,
-            "StepRetriesExhausted",
-        )
+        run = run_in(Status.WAITING, does=work)
+        assert [(row.title, row.is_in_progress) for row in rows(admin_client, run)][1:] == [("Sleep", True)]
+        for wait in (timedelta(days=3), timedelta(hours=2), timedelta(minutes=5)):
+            shift(wait)
+            drain()
+        _pay, slept, waited, child, last = rows(admin_client, run)
+        assert (slept.duration, slept.result) == ("3 d", None)
+        assert (waited.number, waited.last_number, waited.duration, waited.note) == (3, 4, "2 h", "Timed out")
+        assert (child.title, child.url, child.last_number) == ("shop.pack", page(run.children.get()), 6)
+        assert child.duration.startswith("5 min")
+        assert "Succeeded" in child.status
+        assert (last.title, last.is_in_progress) == ("Wait for message", True)
 
-    def test_the_retry_record_of_a_step_is_not_listed_as_a_step(self, admin_client):
+    def test_a_wait_for_a_message_lasts_until_it_is_sent(self, admin_client):
+        run = run_in(Status.WAITING, does=lambda: call_step("pay"), topic="paid")
+        shift(timedelta(minutes=30))
+        send(run.pk, 1, "paid")
+        Message.objects.update(sent_at=Now() - timedelta(minutes=9, seconds=50))
+        drain()
+        assert [(row.title, row.detail) for row in rows(admin_client, run)][1:] == [
+            ("Wait for message", "paid")
+        ]
+        assert times(admin_client, run) == {"Waiting": 20, "In queue": 9, "Total": 30}
+
+    def test_a_running_step_counts_as_work_and_is_not_shortened(self, admin_client):
+        run = run_in(Status.WAITING, does=lambda: call_step("load_invoice"))
+        claimed_at = run.started_at
+        control.resume(control.cancel(run.pk))
+        claim(run, uuid4())
+        altered(run, started_at=claimed_at, activity=None)  # as if the first execution had continued
+        shift(timedelta(minutes=22))
+        found = shown(admin_client, run)
+        assert re.fullmatch("for 22 min.* since load_invoice", found["headline"])
+        assert (found["steps"].rows[-1].title, found["steps"].is_shortened) == ("Running", False)
+        assert times(admin_client, run) == {"Working": 22, "Total so far": 22}
+
+    def test_a_delay_is_not_counted_as_time_in_the_queue(self, admin_client):
+        run = echo.using(delay=timedelta(hours=1)).enqueue(1)
+        shift(timedelta(hours=1, minutes=7))
+        drain()
+        assert times(admin_client, run) == {"Waiting": 60, "In queue": 7, "Total": 67}
+
+    def test_a_run_that_timed_out_says_so_and_claims_no_work(self, admin_client):
+        run = run_in(Status.WAITING, timeout=timedelta(minutes=3))
+        shift(timedelta(minutes=3))
+        drain()
+        assert shown(admin_client, run)["headline"].startswith("Timed out after 3")
+        assert times(admin_client, run) == {"Total": 3}
+
+    def test_a_parent_sums_up_its_children(self, admin_client):
+        @workflow(name="shop.invert")
+        def invert(number):
+            return 1 / number
+
         run = run_in(
-            Status.WAITING,
-            does=lambda: call_step("pay", raised=ValueError("no"), max_attempts=2, interval=60),
+            Status.WAITING, does=lambda: gather(*invert.enqueue_many([((n,), {}) for n in (1, 2, 0)]))
         )
-        assert run.steps.filter(step__lt=0).exists()
-        assert [row for row in shown(admin_client, run)["steps"].rows if row.number < 0] == []
+        drain()
+        found = shown(admin_client, run)
+        assert [each["text"] for each in found["children"]["statuses"]] == ["2 succeeded", "1 failed"]
+        (failed,) = admin_client.get(found["children"]["statuses"][1]["url"]).context["cl"].result_list
+        assert (found["problems"][0].url, found["problems"][0].failure.type) == (
+            page(failed),
+            "ZeroDivisionError",
+        )
+        assert [row.kind for row in found["steps"].rows] == ["call", "child", "child", "child"]
 
-    def test_the_duration_of_a_run_counts_from_its_first_start(self, admin_client):
-        """A run that slept is started anew; its row knows the last start only."""
-        start, slept, end = minutes(0, 1, 61)
-        run = run_in(does=lambda: [call_step("pay"), sleep(0.001)])
-        altered(run, created_at=start, started_at=end, completed_at=end + timedelta(minutes=1))
-        run.steps.filter(step=1).update(started_at=start, completed_at=slept)
-        run.steps.filter(step=2).update(started_at=slept, completed_at=end)
-        assert "1 h 2 min, 2 min" in admin_client.get(page(run)).content.decode()
-        assert "took 1 h 2 min<" in admin_client.get("/admin/durable/workflowstatus/").content.decode()
+    @pytest.mark.parametrize("records_read", [4, 500])
+    def test_a_failed_run_opens_at_its_failure(self, admin_client, monkeypatch, records_read):
+        monkeypatch.setattr(history, "RECORDS_READ", records_read)
+        monkeypatch.setattr(steps, "STEPS_PER_PAGE", 3)
+        monkeypatch.setattr(steps, "STEPS_BEFORE_FAILURE", 1)
+
+        @step(name="ship", max_attempts=2, interval=0)
+        def ship():
+            raise ConnectionError("no van")
+
+        def work():
+            for number in range(1, 12):
+                call_step("pay", raised=ValueError() if number == 2 else None)
+            ship()
+
+        run = run_in(Status.ERROR, does=work)
+        found = shown(admin_client, run)
+        assert (found["steps"].numbers, found["failed_steps"]) == ([11, 12], 2)
+        assert found["problems"][0].title == "Step ship failed after 2 attempts"
+        assert found["problems"][0].failure.type == "ConnectionError"
+        for query, expected in (({}, [*range(1, 13)]), ({"failed": ""}, [2, 12])):
+            numbers, start = [], 1
+            while start:
+                part = shown(admin_client, run, step=start, **query)["steps"]
+                numbers, start = numbers + part.numbers, part.later
+            assert numbers == expected
+
+    def test_concurrent_branches_have_their_own_waits(self, admin_client):
+        async def nap():
+            await asleep(timedelta(minutes=10))
+
+        async def listen():
+            await arecv("paid")
+
+        @workflow(name="shop.both")
+        async def both():
+            await asyncio.gather(nap(), listen())
+
+        run = both.enqueue()
+        for wait in (0, 10, 20):
+            shift(timedelta(minutes=wait))
+            drain()
+        send(run.id, 1, "paid")
+        drain()
+        lengths = {row.title: row.duration[:6] for row in rows(admin_client, run)}
+        assert lengths == {"Sleep": "10 min", "Wait for message": "30 min"}
 
 
 class TestTheScale:
-    def test_the_scale_is_linear_if_nothing_is_cut(self):
+    def test_the_scale_is_linear_if_nothing_is_shortened(self):
         start, middle, end = minutes(0, 30, 60)
         scale = TimeScale(TimeRange(start, end), [TimeRange(start, end)])
-        assert [scale.at(start), scale.at(middle), scale.at(end)] == [0, FULL_WIDTH / 2, FULL_WIDTH]
-        assert scale.cuts == []
+        assert [*map(scale.locate, (start, middle, end))] == [0, FULL_WIDTH / 2, FULL_WIDTH]
 
-    def test_long_idle_times_are_cut_to_a_fixed_width(self):
+    def test_long_idle_times_are_shortened_and_work_stays_to_scale(self):
         instants = minutes(0, 1, 4321, 4322, 4422, 4423)
-        busy = [TimeRange(*instants[place : place + 2]) for place in (0, 2, 4)]
-        scale = TimeScale(TimeRange(instants[0], instants[-1]), busy)
-        assert len(scale.cuts) == 2
-        places = [scale.at(instant) for instant in instants]
-        assert places == sorted(places)
-        assert places[2] - places[1] == pytest.approx(CUT * FULL_WIDTH)
-        assert places[1] - places[0] == pytest.approx(places[5] - places[4])
-        assert places[-1] == pytest.approx(FULL_WIDTH)
+        busy = [TimeRange(*instants[index : index + 2]) for index in (0, 2, 4)]
+        positions = [*map(TimeScale(TimeRange(instants[0], instants[-1]), busy).locate, instants)]
+        first, days, second, hours, third = (right - left for left, right in pairwise(positions))
+        assert first == pytest.approx(second) == third
+        assert 0 < hours < days < first
+        assert positions[-1] == pytest.approx(FULL_WIDTH)
+
+    def test_a_millisecond_of_work_does_not_fill_the_timeline(self):
+        start, end = minutes(0, 30)
+        done = start + timedelta(milliseconds=1)
+        assert TimeScale(TimeRange(start, end), [TimeRange(start, done)]).locate(done) < FULL_WIDTH / 100
 
     def test_a_range_of_zero_length_maps_to_position_0(self):
         (moment,) = minutes(0)
-        assert TimeScale(TimeRange(moment, moment), []).at(moment) == 0
+        assert TimeScale(TimeRange(moment, moment), []).locate(moment) == 0

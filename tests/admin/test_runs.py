@@ -132,7 +132,7 @@ class TestTheList:
     def test_a_run_without_code_here_says_so(self, admin_client):
         for name, is_told in (("gone.app", True), ("testapp.echo", False)):
             html = admin_client.get(page(enqueue_by_name(name).record)).content.decode()
-            assert ("no code here" in html) == is_told
+            assert ("does not have the workflow" in html) == is_told
 
     def test_a_duration_is_never_negative(self, admin_client):
         altered(run_in(), started_at=Now() + timedelta(hours=1), created_at=Now() + timedelta(hours=1))
@@ -152,7 +152,7 @@ class TestThePageOfARun:
             assert text in html
 
     def test_times_are_shown_with_milliseconds_in_the_current_time_zone(self, admin_client):
-        run = altered(run_in(), started_at=datetime(2026, 7, 1, 22, 0, 5, 4_000, tzinfo=UTC))
+        run = altered(run_in(), created_at=datetime(2026, 7, 1, 22, 0, 5, 4_000, tzinfo=UTC))
         with timezone.override("Asia/Tokyo"):
             html = admin_client.get(page(run)).content.decode()
         assert ">July 2, 2026, 07:00:05.004<" in html
@@ -206,7 +206,7 @@ class TestThePageOfARun:
         assert "step-3" in html
         assert "step-4" not in html
         assert "Steps 1 to 3" in html
-        html = admin_client.get(f"{page(run)}?steps=2").content.decode()
+        html = admin_client.get(f"{page(run)}?step=4").content.decode()
         assert "step-5" in html
         assert "step-3" not in html
 
@@ -229,6 +229,8 @@ DAMAGED = [
     {"attributes": {"a": 1}},
     {"app_version": "from the future", "attempt": 2**31 - 1},
     {"seq": 2**53 + 1},
+    {"activity": [1, {"at": "x"}, {"at": "2026-01-01", "event": [], "error": 1}], "failed_attempts": "x"},
+    {"activity": 1},
 ]
 
 
@@ -242,7 +244,7 @@ def test_a_row_of_any_content_is_shown_on_every_page_and_none_grows_large(admin_
         response = admin_client.get(url)
         assert response.status_code == 200
         assert len(response.content) < 1_000_000
-    assert act(admin_client, "retry", run) == ["1 run queued again."]
+    assert act(admin_client, "retry", run) == ["1 run retried."]
 
 
 EVIL = """<img src=x onerror=alert(1)>"'</script><script>alert(1)</script>{{7*7}}"""
@@ -266,6 +268,7 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
             schedule_name=EVIL,
             parent_id=parent.pk,
             attributes={EVIL: EVIL},
+            activity=[{"at": "2026-01-01", "event": "approve", **dict.fromkeys(("by", "tool", "run"), EVIL)}],
             input=f'["{EVIL!r}"]',
             output=EVIL,
             raised=kind(EVIL),
@@ -276,6 +279,9 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
             run.messages.create(topic=topic, payload=f'"{EVIL!r}"', sent_at=Now())
         of_run = ("change", "history", "again")
         urls = [reverse(f"admin:durable_workflowstatus_{name}", args=[run.pk]) for name in of_run]
+        urls += [
+            reverse("admin:durable_workflowstatus_do", args=[run.pk, name]) for name in ("cancel", "fork")
+        ]
         ask = reverse("admin:durable_workflowstatus_ask", args=["cancel"], query={"q": EVIL, "name": EVIL})
         filtered = [f"{LIST}?{name}={quote(EVIL)}" for name in ("queue", "q")]
         for url in [*urls, ask, LIST, *filtered, "/admin/durable/"]:
@@ -347,7 +353,7 @@ class TestVerbs:
         form = {"action": "resume", "_selected_action": [runs[0].pk], "select_across": "1"}
         question = admin_client.post(f"{LIST}?status=CANCELLED", form, follow=True)
         assert WorkflowStatus.objects.filter(status=Status.CANCELLED).count() == 3
-        assert "Resume: 3 runs" in question.content.decode()
+        assert "Resume 3 runs" in question.content.decode()
         admin_client.post(question.context["address"])
         assert WorkflowStatus.objects.filter(status=Status.ENQUEUED).count() == 3
 

@@ -31,6 +31,7 @@ def post_targets(html, url):
         "workflowstatus/?",
         "workflowstatus/far/change/?",
         "workflowstatus/far/again/?",
+        "workflowstatus/far/do/fork/?from_step=1&",
         "workflowstatus/ask/cancel/?queue=bulk&",
         "queue/bulk/change/?_changelist_filters=q%3Db&",
         "queue/bulk/delete/?",
@@ -53,7 +54,8 @@ def test_a_page_shows_its_database_and_each_of_its_forms_names_it(admin_client, 
 def test_a_button_acts_on_the_database_of_its_page_after_another_tab_has_switched(admin_client):
     near, far = (double.using(id="same", queue=queue).enqueue(1) for queue in ("mail", "bulk"))
     url = f"{RUNS}same/change/?database=second"
-    [cancel] = [each for each in post_targets(admin_client.get(url).text, url) if "/cancel/" in each]
+    [question] = re.findall(r'href="([^"]*/cancel/[^"]*)"', admin_client.get(url).text)
+    [cancel] = post_targets(admin_client.get(question).text, question)
     admin_client.get(f"{RUNS}?database=default")
     assert admin_client.post(cancel.partition("?")[0]).status_code == 400
     admin_client.post(cancel)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import logging
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, NamedTuple
@@ -13,25 +13,30 @@ from typing import Any, NamedTuple
 from django import forms
 from django.contrib import messages
 from django.contrib.admin.utils import unquote
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotAllowed
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, ngettext
+from django.utils.translation import gettext_lazy, ngettext, ngettext_lazy
 
 from django_durable import api, control
 from django_durable.admin.base import log, require
-from django_durable.admin.display import WORDS, Links, with_query
+from django_durable.admin.display import WORDS, Links, status_chip, with_query
+from django_durable.admin.runs.filters import calls_to_approve
+from django_durable.admin.runs.history import LAST_STEP, History
 from django_durable.admin.runs.payloads import check_edited
+from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps
 from django_durable.core.options import Options
 from django_durable.core.states import TRANSITIONS, Status
 from django_durable.database import routing, statements
 from django_durable.database.errors import is_unavailable
 from django_durable.database.retry import is_conflict, is_locked, run_in_transaction
+from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import DurableError, TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
+from django_durable.runs.commands import acting_as, end_back_off, record_activity
 
 BATCH = 1000  # runs per statement, so that locks are held only briefly
 # The maximum number of tracebacks logged per batch, because one cause may make all of its runs fail.
@@ -39,6 +44,23 @@ MOST_TRACEBACKS = 3
 
 LONGEST_ARGUMENTS = 100_000  # the maximum number of characters that can be edited in a form
 KEPT = ("queue", "priority", "partition_key", "limit_key", "app_version", "max_attempts", "timeout")
+
+EVENTS = {
+    "cancel": gettext_lazy("Cancelled"),
+    "retry": gettext_lazy("Retried"),
+    "retry_now": gettext_lazy("Retried without waiting"),
+    "resume": gettext_lazy("Resumed"),
+    "rewind": gettext_lazy("Rewound"),
+    "start_now": gettext_lazy("Started early"),
+    "fork": gettext_lazy("Forked from step %(step)s as"),
+    "again": gettext_lazy("Started again with edited arguments as"),
+    "edited": gettext_lazy("Started with the edited arguments of"),
+    "send": gettext_lazy("Sent a message on topic '%(topic)s'"),
+    "approve": gettext_lazy("Approved %(tool)s"),
+    "reject": gettext_lazy("Rejected %(tool)s"),
+    "recover": gettext_lazy("Queued again after losing its worker %(worker)s"),
+    "park": gettext_lazy("Parked after losing its worker %(worker)s"),
+}
 
 logger = logging.getLogger("django_durable.admin")
 
@@ -49,41 +71,40 @@ class CommandInput:
 
     by: str
     from_step: int = 1
+    reason: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunCommand:
     """A command that can be applied to runs.
 
-    `name` appears in URLs, and `does` explains the command's effect on the confirmation page.
+    `name` appears in URLs. `effect` and `button` are shown on the confirmation page for many runs. `act`
+    returns the ids of the runs that it changed or created.
     """
 
     name: str
     permission: str
     label: Any
     done: Any
-    does: Any
+    effect: Any
+    button: Any
     sources: frozenset[Status]
     act: Callable[[list[str], CommandInput], list[str]]
 
     def allows(self, status: str) -> bool:
         return status in self.sources
 
-    def fits_list(self, status: str | None) -> bool:
-        """Return whether a list with this status filter can contain runs that the command applies to."""
-        return status is None or status not in WORDS or self.allows(status)
 
-    def why_not(self, status: str) -> str:
-        """Return why the command does not apply to this status, or an empty string if it does."""
-        if self.allows(status):
-            return ""
-        fit = ", ".join(str(WORDS[each]).lower() for each in Status if each in self.sources)
-        now = str(WORDS[Status(status)]).lower() if status in WORDS else status
-        return _("This is for runs that are: %(fit)s. This one is: %(now)s.") % {"fit": fit, "now": now}
+def _cancel(ids: list[str], given: CommandInput) -> list[str]:
+    reason = ": ".join(filter(None, [f"cancelled in the admin by {given.by}", given.reason]))
+    return _record("cancel", control.cancel(ids, reason=reason, cascade=True), reason=given.reason or None)
 
 
-def _cancel(ids: list[str], order: CommandInput) -> list[str]:
-    return control.cancel(ids, reason=f"cancelled in the admin by {order.by}", cascade=True)
+def _record(event: str, ids: list[str], **details: object) -> list[str]:
+    """Add an entry to the activity of these runs, for a command that does not record itself."""
+    entries, using = {each: {"event": event, **details} for each in ids}, routing.current()
+    run_in_transaction(lambda: record_activity(entries, using), using)
+    return ids
 
 
 COMMANDS = {
@@ -93,50 +114,71 @@ COMMANDS = {
             name="retry",
             permission="retry_workflow",
             label=gettext_lazy("Retry"),
-            done=gettext_lazy("queued again"),
-            does=gettext_lazy(
-                "Each goes on from the step that failed; steps that succeeded are not repeated."
+            done=gettext_lazy("retried"),
+            effect=gettext_lazy(
+                "Each run continues from the step that failed. Steps that succeeded are not repeated."
             ),
+            button=ngettext_lazy("Retry %(count)s run", "Retry %(count)s runs", "number"),
             sources=TRANSITIONS["retry"][0],
-            act=lambda ids, order: control.retry(ids),
+            act=lambda ids, given: control.retry(ids),
+        ),
+        RunCommand(
+            name="retry_now",
+            permission="retry_workflow",
+            label=gettext_lazy("Retry now"),
+            done=gettext_lazy("retried without waiting"),
+            effect=gettext_lazy(
+                "Each run that is waiting for its next attempt makes that attempt now. "
+                "It counts toward the maximum number of attempts."
+            ),
+            button=ngettext_lazy("Retry %(count)s run now", "Retry %(count)s runs now", "number"),
+            sources=frozenset({Status.DELAYED, Status.WAITING}),
+            act=lambda ids, given: _record("retry_now", end_back_off(ids, using=routing.current())),
         ),
         RunCommand(
             name="resume",
             permission="resume_workflow",
             label=gettext_lazy("Resume"),
             done=gettext_lazy("resumed"),
-            does=gettext_lazy("Each goes to the end of its queue, and continues where it was."),
+            effect=gettext_lazy("Each run goes to the end of its queue, and continues where it stopped."),
+            button=ngettext_lazy("Resume %(count)s run", "Resume %(count)s runs", "number"),
             # Queued runs are excluded, because they would lose their position in the queue.
             sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},
-            act=lambda ids, order: control.resume(ids),
+            act=lambda ids, given: control.resume(ids),
         ),
         RunCommand(
             name="start_now",
             permission="resume_workflow",
             label=gettext_lazy("Start now"),
-            done=gettext_lazy("started now"),
-            does=gettext_lazy("Each is queued at once, without waiting for its start time."),
+            done=gettext_lazy("started early"),
+            effect=gettext_lazy("Each run is queued immediately, without waiting for its start time."),
+            button=ngettext_lazy("Start %(count)s run now", "Start %(count)s runs now", "number"),
             sources=frozenset({Status.DELAYED}),
-            act=lambda ids, order: control.set_delay(ids, delay=0),
+            act=lambda ids, given: _record("start_now", control.set_delay(ids, delay=0)),
         ),
         RunCommand(
             name="fork",
             permission="fork_workflow",
             label=gettext_lazy("Fork"),
             done=gettext_lazy("forked"),
-            does=gettext_lazy(
-                "A copy of each starts at the step that you name, with the results of the steps before it. "
-                "The originals stay as they are."
+            effect=gettext_lazy(
+                "A copy of each run keeps the results of the earlier steps, and executes the step that you "
+                "choose and all later ones again. Payments, emails and other effects of those steps can "
+                "happen twice. The originals are not stopped."
             ),
+            button=ngettext_lazy("Fork %(count)s run", "Fork %(count)s runs", "number"),
             sources=frozenset(Status),
-            act=lambda ids, order: control.fork(ids, from_step=order.from_step),
+            act=lambda ids, given: control.fork(ids, from_step=given.from_step),
         ),
         RunCommand(
             name="cancel",
             permission="cancel_workflow",
             label=gettext_lazy("Cancel"),
             done=gettext_lazy("cancelled"),
-            does=gettext_lazy("Each ends, and so do the runs that it started. Running steps are not undone."),
+            effect=gettext_lazy(
+                "Each run is cancelled with its unfinished descendants. Completed steps are not undone."
+            ),
+            button=ngettext_lazy("Cancel %(count)s run", "Cancel %(count)s runs", "number"),
             sources=TRANSITIONS["cancel"][0],
             act=_cancel,
         ),
@@ -147,30 +189,32 @@ COMMANDS = {
 class CommandResult(NamedTuple):
     """The result of a command.
 
-    `ids` lists the runs that it changed, and `failed` those for which it failed. `left` counts the remaining
-    runs by status.
+    `ids` lists the runs that it changed, `failed` those for which it failed, and `copies` the runs that it
+    created. `skipped` counts the remaining runs by status.
     """
 
     ids: list[str]
-    left: Counter[str]
+    skipped: Counter[str]
     failed: list[str]
+    copies: list[str]
 
 
-def carry_out(command: RunCommand, ids: Sequence[str], order: CommandInput, using: str) -> CommandResult:
+def apply_command(command: RunCommand, ids: Sequence[str], given: CommandInput, using: str) -> CommandResult:
     """Apply the command, in order, to the runs whose status allows it."""
     runs = WorkflowStatus.objects.using(using)
-    result = CommandResult([], Counter(), [])
+    result = CommandResult([], Counter(), [], [])
     for start in range(0, len(ids), BATCH):
         batch = ids[start : start + BATCH]
-        fit = set(runs.filter(pk__in=batch, status__in=command.sources).values_list("pk", flat=True))
-        _apply(command, [each for each in batch if each in fit], order, using, result)
+        allowed = set(runs.filter(pk__in=batch, status__in=command.sources).values_list("pk", flat=True))
+        with acting_as(given.by):
+            _apply_to_batch(command, [each for each in batch if each in allowed], given, using, result)
     others = list(set(ids).difference(result.ids, result.failed))
-    result.left.update(runs.filter(pk__in=others).values_list("status", flat=True))
+    result.skipped.update(runs.filter(pk__in=others).values_list("status", flat=True))
     return result
 
 
-def _apply(
-    command: RunCommand, batch: list[str], order: CommandInput, using: str, result: CommandResult
+def _apply_to_batch(
+    command: RunCommand, batch: list[str], given: CommandInput, using: str, result: CommandResult
 ) -> None:
     """Apply the command to a batch of runs, and add the outcome to `result`.
 
@@ -180,7 +224,9 @@ def _apply(
     while parts:
         part = parts.pop()
         try:
-            result.ids.extend(run_in_transaction(partial(_changed, command, part, order), using))
+            returned = run_in_transaction(partial(command.act, part, given), using)
+        except (TransitionRefused, WorkflowNotFound):
+            continue  # These errors are raised only for a batch of one run. Larger batches skip such runs.
         except Exception as error:
             if is_unavailable(error) or is_conflict(error) or is_locked(error):
                 raise  # No run caused this error. In a bulk change, the worker retries the whole step.
@@ -196,56 +242,60 @@ def _apply(
                 exc_info=len(result.failed) <= MOST_TRACEBACKS and not redacts(),
                 extra={"event": "command_failed"},
             )
+        else:
+            is_fork, changed = command.name == "fork", set(returned)
+            result.copies.extend(returned if is_fork else ())
+            result.ids.extend(each for each in part if is_fork or each in changed)
 
 
-def _changed(command: RunCommand, batch: list[str], order: CommandInput) -> list[str]:
-    try:
-        changed = set(command.act(batch, order))
-    except (TransitionRefused, WorkflowNotFound):
-        # These errors are raised only for a batch of one run. Larger batches skip such runs.
-        return []
-    return batch if command.name == "fork" else [each for each in batch if each in changed]
-
-
-def result_messages(command: RunCommand, result: CommandResult) -> Iterator[tuple[int, str]]:
-    """Yield the level and text of each result message."""
-    changed, left = len(result.ids), result.left
-    if changed:
-        text = ngettext(
-            "%(count)s run %(done)s.",
-            "%(count)s runs %(done)s.",
-            changed,
-        )
-        yield messages.SUCCESS, text % {"count": f"{changed:,}", "done": command.done}
-    others = left.total()
-    if others:
-        text = ngettext(
-            "%(count)s run was left as it is (%(statuses)s).",
-            "%(count)s runs were left as they are (%(statuses)s).",
-            others,
-        )
-        yield messages.WARNING, text % {"count": f"{others:,}", "statuses": by_status(left)}
+def report_result(request: HttpRequest, command: RunCommand, result: CommandResult) -> None:
+    """Tell the user how many runs were changed and skipped, and for how many the command failed."""
+    if result.ids:
+        messages.success(request, describe_changed(command, len(result.ids)))
+    if result.skipped:
+        messages.warning(request, describe_skipped(result.skipped))
     if result.failed:
-        yield messages.ERROR, failures_in_words(len(result.failed))
+        messages.error(request, describe_failures(len(result.failed)))
 
 
-def failures_in_words(count: int) -> str:
+def describe_changed(command: RunCommand, count: int) -> str:
+    text = ngettext("%(count)s run %(done)s.", "%(count)s runs %(done)s.", count)
+    return text % {"count": f"{count:,}", "done": command.done}
+
+
+def describe_skipped(counts: Counter[str]) -> str:
+    statuses = (f"{count:,} {str(WORDS[Status(status)]).lower()}" for status, count in sorted(counts.items()))
+    text = ngettext(
+        "%(count)s run was skipped (%(statuses)s).",
+        "%(count)s runs were skipped (%(statuses)s).",
+        counts.total(),
+    )
+    return text % {"count": f"{counts.total():,}", "statuses": ", ".join(statuses)}
+
+
+def describe_failures(count: int) -> str:
     return ngettext(
-        "The command failed for %(count)s run. The log has the error.",
-        "The command failed for %(count)s runs. The log has the errors.",
+        "The command failed for %(count)s run. See the log for the error.",
+        "The command failed for %(count)s runs. See the log for the errors.",
         count,
     ) % {"count": f"{count:,}"}
 
 
-def by_status(counts: Counter[str]) -> str:
-    return ", ".join(
-        f"{count:,} {str(WORDS[Status(status)]).lower()}" for status, count in sorted(counts.items())
-    )
+class ReasonForm(forms.Form):
+    reason = forms.CharField(required=False, label=gettext_lazy("Reason (optional)"), max_length=300)
 
 
-class MessageForm(forms.Form):
+class MessageForm(ReasonForm):
+    """Sends a message, or answers an agent's request for approval. Only a rejection uses the reason."""
+
     topic = forms.CharField(required=False, label=gettext_lazy("Topic"), max_length=200)
-    message = forms.JSONField(label=gettext_lazy("Message, as JSON"), initial=dict)
+    # A required JSONField would reject {}, [] and null.
+    message = forms.JSONField(required=False, label=gettext_lazy("Message, as JSON"), initial=dict)
+
+    def clean_message(self) -> Any:
+        if not self.data.get("message"):
+            raise forms.ValidationError(self.fields["message"].error_messages["required"], "required")
+        return self.cleaned_data["message"]
 
 
 class Indented(json.JSONEncoder):
@@ -261,7 +311,7 @@ class ArgumentsForm(forms.Form):
     arguments = forms.JSONField(
         label=gettext_lazy("Arguments, as JSON"),
         encoder=Indented,
-        widget=forms.Textarea(attrs={"rows": 16, "spellcheck": "false", "class": "durable-json"}),
+        widget=forms.Textarea(attrs={"rows": 16, "spellcheck": "false"}),
     )
 
     def clean_arguments(self) -> dict[str, Any]:
@@ -272,7 +322,7 @@ class ArgumentsForm(forms.Form):
             and isinstance(given.get("args", []), list)
             and isinstance(given.get("kwargs", {}), dict)
         ):
-            raise forms.ValidationError(_('Give {"args": […], "kwargs": {…}}.'))
+            raise forms.ValidationError(_('Enter {"args": […], "kwargs": {…}}.'))
         check_edited(given, self.initial["arguments"])
         return {"args": given.get("args", []), "kwargs": given.get("kwargs", {})}
 
@@ -286,96 +336,160 @@ class RunCommands:
         self.links = Links(admin.admin_site.name)
         require(request, "view_workflowstatus")
         pk = unquote(key)
-        rows = WorkflowStatus.objects.using(self.using)
-        found = rows.filter(pk=pk).first() if statements.is_storable(pk) else None
+        rows = WorkflowStatus.objects.using(self.using).defer("input", "output", "error")
+        found = (
+            rows.annotate(clock=ClockTimestamp()).filter(pk=pk).first()
+            if statements.is_storable(pk)
+            else None
+        )
         if found is None:
             raise Http404
         self.run: WorkflowStatus = found
 
     def do(self, name: str) -> HttpResponse:
-        """Apply a command, and redirect to the page that had the button."""
+        """Apply a command on POST. For a cancel or a fork, a GET request shows what it would do."""
         if name not in COMMANDS:
             raise Http404
+        if self.request.method != "POST" and name not in ("cancel", "fork"):
+            return HttpResponseNotAllowed(["POST"])
         require(self.request, COMMANDS[name].permission)
         step = self.request.GET.get("from_step", "1")
-        from_step = int(step) if step.isdecimal() and len(step) < 10 else 1
-        self.admin.give(self.request, COMMANDS[name], [self.run.pk], from_step)
-        return self._back()
+        from_step = int(step) if step.isdecimal() and len(step) < 11 and 0 < int(step) <= LAST_STEP else 1
+        form = ReasonForm(self.request.POST if self.request.method == "POST" else None)
+        if not form.is_valid():
+            return self._confirm_fork(from_step) if name == "fork" else self._confirm_cancel(form)
+        given = CommandInput(by=str(self.request.user), from_step=from_step, **form.cleaned_data)
+        result = self.admin.apply_command(self.request, COMMANDS[name], [self.run.pk], given)
+        return redirect(self.links.run(result.copies[0]) if result.copies else self._build_return_url())
+
+    def _confirm_cancel(self, form: ReasonForm) -> HttpResponse:
+        children = WorkflowStatus.objects.using(self.using).filter(parent=self.run.pk, completed_at=None)
+        return self._render(
+            "cancel",
+            _("Cancel this run?"),
+            form=form,
+            status=status_chip(self.run.status),
+            is_allowed=COMMANDS["cancel"].allows(self.run.status),
+            is_running=self.run.status == Status.PENDING,
+            children=children.count(),
+        )
+
+    def _confirm_fork(self, from_step: int) -> HttpResponse:
+        history = History(self.run, self.using, around=from_step)
+        repeated = [call for call in history.calls if call.number >= from_step]
+        return self._render(
+            "fork",
+            _("Fork this run from step %(number)s?") % {"number": from_step},
+            from_step=from_step,
+            rows=Steps(history, self.links, with_payloads=False).build_rows(repeated[:STEPS_PER_PAGE]),
+            has_more=len(repeated) > STEPS_PER_PAGE or not history.has_end,
+            is_unfinished=self.run.completed_at is None,
+        )
 
     def send(self) -> HttpResponse:
         require(self.request, "send_message")
         form = MessageForm(self.request.POST)
         if form.is_valid():
             try:
-                api.send(self.run.pk, form.cleaned_data["message"], form.cleaned_data["topic"] or None)
+                self._send(**form.cleaned_data)
             except DurableError as refusal:
                 form.add_error(None, str(refusal))
-        if form.is_valid():
-            self._log(_("Sent a message on topic '%(topic)s'.") % {"topic": form.cleaned_data["topic"]})
-            self.admin.message_user(self.request, _("The message is sent."), messages.SUCCESS)
-        for errors in form.errors.values():
-            self.admin.message_user(self.request, " ".join(map(str, errors)), messages.ERROR)
-        return self._back()
+            else:
+                return redirect(self._build_return_url())
+        return self._render("send", _("Send a message"), form=form)
+
+    def _send(self, topic: str, message: Any, reason: str) -> None:
+        tool = next(
+            (call.tool for call in calls_to_approve(self.run, self.using) if call.topic == topic), None
+        )
+        if tool is not None and message is False and reason:
+            message = reason  # An agent takes a string as a rejection with a reason.
+        api.send(self.run.pk, message, topic or None)
+        if tool is None:
+            text = self._record("send", topic=topic)
+        elif message is True:
+            text = self._record("approve", tool=tool)
+        else:
+            text = self._record("reject", tool=tool, reason=message if isinstance(message, str) else None)
+        messages.success(self.request, f"{text}.")
 
     def again(self) -> HttpResponse:
-        """Let the user edit the arguments and start a new run with them. The original run is unchanged."""
+        """Let the user edit the arguments and start a new run with them. The original run is not stopped."""
         require(self.request, "fork_workflow", "view_payload")
-        if refusal := cannot_run_again(self.run):
-            self.admin.message_user(self.request, refusal, messages.ERROR)
-            return self._back()
-        form = ArgumentsForm(self.request.POST or None, initial={"arguments": _stored(self.run)})
+        if refusal := explain_not_editable(self.run.serialization, len(self.run.input)):
+            messages.error(self.request, refusal)
+            return redirect(self._build_return_url())
+        form = ArgumentsForm(self.request.POST or None, initial={"arguments": _read_arguments(self.run)})
         if self.request.method == "POST" and form.is_valid():
             try:
-                return self._start(json.dumps(form.cleaned_data["arguments"]))
+                return self._start_again(json.dumps(form.cleaned_data["arguments"]))
             except (DurableError, TypeError, ValueError) as refusal:
                 form.add_error("arguments", str(refusal))
-        context = {
-            **self.admin.admin_site.each_context(self.request),
-            "title": _("Run again with other arguments"),
-            "opts": WorkflowStatus._meta,
-            "run": self.run,
-            "form": form,
-            "back": self.links.run(self.run.pk),
-            "media": self.admin.media,
-        }
-        return TemplateResponse(self.request, "admin/durable/workflowstatus/again.html", context)
+        return self._render("again", _("Run again with edited arguments"), form=form)
 
-    def _start(self, arguments: str) -> HttpResponse:
+    def _start_again(self, arguments: str) -> HttpResponse:
         args, kwargs = serializer.decode_call(arguments, self.run.serialization)
         kept = {name: getattr(self.run, name) for name in KEPT}
         options = Options(**kept, attributes=self.run.attributes)
         new = api.enqueue_by_name(self.run.name, *args, options=options, **kwargs)
-        self._log(_("Ran again with other arguments as %(id)s.") % {"id": new.id})
-        self.run = WorkflowStatus.objects.using(new.using).get(pk=new.id)
-        self._log(_("Started from the page of another run, with other arguments."))
-        self.admin.message_user(self.request, _("A new run is queued."), messages.SUCCESS)
+        self._record("again", run=new.id)
+        original, self.run = self.run, WorkflowStatus.objects.using(new.using).get(pk=new.id)
+        messages.success(self.request, _("The new run is queued."))
         # The queue may have moved to another database.
         with routing.DatabaseScope(new.using, pinned=True):
+            self._record("edited", run=original.pk)
             return redirect(self.links.run(new.id))
 
-    def _log(self, text: str) -> None:
+    def _record(self, event: str, **details: object) -> str:
+        """Add an entry to the run's activity and to the admin's log, and return its text."""
+        with acting_as(str(self.request.user)):
+            _record(event, [self.run.pk], **details)
+        text = f"{describe_event({'event': event, **details})} {details.get('run', '')}".rstrip()
         log(self.request, [self.run], text)
+        return text
 
-    def _back(self) -> HttpResponse:
-        """Redirect to the list if the URL carries its filters, or else to the run's page."""
+    def _render(self, template: str, title: str, **values: object) -> HttpResponse:
+        context = {
+            **self.admin.admin_site.each_context(self.request),
+            "title": title,
+            "opts": WorkflowStatus._meta,
+            "run": self.run,
+            "run_url": self.links.run(self.run.pk),
+            "back": self._build_return_url(),
+            "media": self.admin.media,
+            **values,
+        }
+        return TemplateResponse(self.request, f"admin/durable/workflowstatus/{template}.html", context)
+
+    def _build_return_url(self) -> str:
+        """Return the URL of the list if the request carries its filters, or else of the run's page."""
         filters = self.request.GET.get("list")
-        if filters is None:
-            return redirect(self.links.run(self.run.pk))
-        return redirect(with_query(self.links.runs(), filters))
+        return self.links.run(self.run.pk) if filters is None else with_query(self.links.runs(), filters)
 
 
-def cannot_run_again(run: WorkflowStatus) -> str:
-    """Return why the run's arguments cannot be edited, or an empty string if they can."""
-    if run.serialization != "json":
+def describe_event(entry: Mapping[str, Any]) -> str:
+    """Return the text for an entry of a run's activity. If the entry names another run, its id follows."""
+    event = str(entry.get("event"))
+    if event == "send" and not entry.get("topic"):
+        return _("Sent a message")
+    words = {key: entry.get(key) or "" for key in ("step", "topic", "tool", "worker")}
+    if event == "fork" and not words["step"]:
+        return _("Forked with its whole history as")
+    return str(EVENTS[event] % words) if event in EVENTS else event
+
+
+def explain_not_editable(serialization: str, size: int) -> str:
+    """Return why arguments of this format and size cannot be edited, or an empty string if they can."""
+    if serialization != "json":
         return _("Its arguments are not stored as JSON.")
     if redacts():
         return _("This project hides parts of the arguments.")
-    if len(run.input) > LONGEST_ARGUMENTS:
+    if size > LONGEST_ARGUMENTS:
         return _("Its arguments are too long for a form.")
     return ""
 
 
-def _stored(run: WorkflowStatus) -> Any:
+def _read_arguments(run: WorkflowStatus) -> Any:
     try:
         return json.loads(run.input)
     except (ValueError, RecursionError):

@@ -18,47 +18,24 @@ from django_durable.admin.display import Links
 from django_durable.admin.runs.actions import (
     COMMANDS,
     CommandInput,
+    CommandResult,
     RunCommand,
     RunCommands,
-    carry_out,
-    result_messages,
+    apply_command,
+    report_result,
 )
 from django_durable.admin.runs.bulk import ConfirmPage
 from django_durable.admin.runs.changelist import RunListAdmin
-from django_durable.admin.runs.detail import RunPage, RunPageFields, exactly, filled
+from django_durable.admin.runs.detail import RunPage
 from django_durable.admin.runs.payloads import LONGEST_RECORD, Payload
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.models import WorkflowStatus
 
-HEAVY = ("input", "output", "error", "attributes", "headers")
-ALWAYS_SHOWN = ("workflow_id", "function", "queue")
-WHERE_FILLED = (
-    "priority",
-    "claims",
-    "partition_key",
-    "limit_key",
-    "deduplication_id",
-    "app_version",
-    "executor_id",
-    "parent_id",
-    "forked_from",
-    "schedule_name",
-    "wait_topic",
-)
-INSTANTS = (
-    "created_at",
-    "delay_until",
-    "wake_at",
-    "started_at",
-    "completed_at",
-    "deadline",
-    "expires_at",
-)
-PAYLOADS = {"given": "input", "result": "output", "failure": "error"}
+HEAVY = ("input", "output", "error", "attributes", "headers", "activity", "failed_attempts")
 
 
-def _action(command: RunCommand) -> Any:
+def _build_action(command: RunCommand) -> Any:
     """Build an admin action for a command. Selecting all rows leads to the confirmation page."""
 
     @admin.action(description=_("%(command)s selected runs") % {"command": command.label})
@@ -66,7 +43,7 @@ def _action(command: RunCommand) -> Any:
         if request.POST.get("select_across") == "1":
             return redirect(model_admin.question_url(request, command, request.POST.get("shown_search")))
         ids = list(runs.order_by("created_at", "pk").values_list("pk", flat=True))
-        model_admin.give(request, command, ids)
+        model_admin.apply_command(request, command, ids, CommandInput(by=str(request.user)))
         return None
 
     act.__name__ = command.name
@@ -74,8 +51,8 @@ def _action(command: RunCommand) -> Any:
 
 
 @admin.register(WorkflowStatus)
-class RunAdmin(RunPageFields, RunListAdmin):
-    actions = [_action(COMMANDS[name]) for name in ("cancel", "resume", "retry")]
+class RunAdmin(RunListAdmin):
+    actions = [_build_action(COMMANDS[name]) for name in ("cancel", "resume", "retry")]
 
     def get_actions(self, request: HttpRequest, action_location: Any = None) -> Any:
         # Django 6.1 passes the location, and earlier versions do not accept it.
@@ -94,7 +71,7 @@ class RunAdmin(RunPageFields, RunListAdmin):
             (
                 "do",
                 "<path:key>/do/<str:name>/",
-                posted(lambda request, key, name: of_run(request, key).do(name)),
+                lambda request, key, name: of_run(request, key).do(name),
             ),
             ("send", "<path:key>/send/", posted(lambda request, key: of_run(request, key).send())),
             ("again", "<path:key>/again/", lambda request, key: of_run(request, key).again()),
@@ -122,27 +99,26 @@ class RunAdmin(RunPageFields, RunListAdmin):
         return rows.filter(pk=object_id).first()
 
     def get_fieldsets(self, request: HttpRequest, obj: Any = None) -> Any:
-        attempts = ["attempts"] if obj.attempt else []
-        times = [*map(exactly, filled(obj, INSTANTS)), "duration"]
-        details = [*ALWAYS_SHOWN, *attempts, *filled(obj, WHERE_FILLED), *times]
-        data = [field for field, column in PAYLOADS.items() if Payload.of(obj, column)]
-        data += ["notes"] if obj.attributes else []
-        return [
-            (_("Data"), {"fields": data if may(request, "view_payload") else ["hidden_data"]}),
-            (_("Details"), {"fields": details, "classes": ["durable-details"]}),
-        ]
+        """Return no fields, because the page of a run is not a form."""
+        return []
 
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        page = RunPage(kwargs["obj"], request, Links(self.admin_site.name), self.using)
-        return super().render_change_form(request, context | {"durable": page.context()}, *args, **kwargs)
+        run = kwargs["obj"]
+        page = RunPage(run, request, Links(self.admin_site.name), self.using)
+        own = {"durable": page.build_context(), "title": run.name, "subtitle": run.pk}
+        return super().render_change_form(request, context | own, *args, **kwargs)
 
-    def give(self, request: HttpRequest, command: RunCommand, ids: list[str], from_step: int = 1) -> None:
-        """Apply a command to runs, show the result as messages and add to each run's history."""
-        order = CommandInput(by=str(request.user), from_step=from_step)
-        changed = carry_out(command, ids, order, self.using)
-        runs = WorkflowStatus.objects.using(self.using).only("id", "name").filter(pk__in=changed.ids)
+    def apply_command(
+        self, request: HttpRequest, command: RunCommand, ids: list[str], given: CommandInput
+    ) -> CommandResult:
+        """Apply a command to runs, show the result as messages and add it to the admin's log."""
+        result = apply_command(command, ids, given, self.using)
+        runs = WorkflowStatus.objects.using(self.using).only("id", "name").filter(pk__in=result.ids)
         log(request, runs, str(command.done))
-        for level, text in result_messages(command, changed):
-            self.message_user(request, text, level)
+        report_result(request, command, result)
+        return result
+
+    class Media:
+        css = {"all": ["django_durable/run.css"]}

@@ -18,7 +18,7 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, ngettext
 
 from django_durable import step, workflow
 from django_durable.admin.base import log, log_once, require
@@ -27,17 +27,20 @@ from django_durable.admin.runs.actions import (
     BATCH,
     COMMANDS,
     CommandInput,
+    ReasonForm,
     RunCommand,
-    by_status,
-    carry_out,
-    failures_in_words,
-    result_messages,
+    apply_command,
+    describe_changed,
+    describe_failures,
+    describe_skipped,
+    report_result,
 )
 from django_durable.admin.runs.filters import ChosenRuns, instant
-from django_durable.core.states import FINAL
+from django_durable.admin.runs.history import LAST_STEP
+from django_durable.core.states import FINAL, Status
 from django_durable.core.validators import PRIORITIES
 from django_durable.database import routing, statements
-from django_durable.diagnostics.reasons import AbleWorkers
+from django_durable.diagnostics.reasons import AbleWorkers, format_time
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.history import StepOutput
 from django_durable.runs import enqueue
@@ -48,61 +51,77 @@ NAME = "django_durable.change_runs"
 AT_ONCE = 100
 
 MOST_COUNTED = 10_000
+MIN_FORMAT = 3  # Earlier workers would ignore the filters that they don't know, and change too many runs.
+TERMINAL_COMMANDS = ("cancel", "fork", "resume", "retry")  # the verbs that `durable_runs` has too
 
 
 @dataclass(frozen=True, slots=True)
 class BulkProgress:
-    """The progress of a bulk change. `of` is the initial number of runs, counted up to MOST_COUNTED + 1."""
+    """The progress of a bulk change. `total` is the initial number of runs, up to MOST_COUNTED + 1."""
 
     title: str
+    command: RunCommand | None
     changed: int
-    left: Counter[str]
+    skipped: Counter[str]
     failed: int
-    of: int
+    total: int
     is_over: bool
 
     @property
-    def done(self) -> int:
-        return self.changed + self.left.total() + self.failed
-
-    @property
     def percent(self) -> int:
-        return 100 if self.is_over else min(100 * self.done // max(self.of, 1), 99)
+        done = self.changed + self.skipped.total() + self.failed
+        return 100 if self.is_over else min(100 * done // max(self.total, 1), 99)
 
     @property
-    def left_in_words(self) -> str:
-        return by_status(self.left)
+    def summary(self) -> str:
+        if self.command is None:  # Earlier releases did not store the command with the attributes.
+            text = ngettext("%(count)s run changed.", "%(count)s runs changed.", self.changed)
+            changed = text % {"count": f"{self.changed:,}"}
+        else:
+            changed = describe_changed(self.command, self.changed)
+        return f"{changed} {describe_skipped(self.skipped)}" if self.skipped else changed
 
     @property
-    def failed_in_words(self) -> str:
-        return failures_in_words(self.failed)
+    def failures(self) -> str:
+        return describe_failures(self.failed) if self.failed else ""
 
 
-def ids_if_few(chosen: ChosenRuns, using: str) -> list[str] | None:
+def list_ids_if_few(chosen: ChosenRuns, using: str) -> list[str] | None:
     """Return the ids of the chosen runs, or None if there are too many to change during the request."""
-    ids = list(ordered(chosen.rows(using)).values_list("pk", flat=True)[: AT_ONCE + 1])
+    ids = list(sort_oldest_first(chosen.rows(using)).values_list("pk", flat=True)[: AT_ONCE + 1])
     return ids if len(ids) <= AT_ONCE else None
 
 
-def start(command: str, chosen: ChosenRuns, order: CommandInput, count: int) -> Handle:
+def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> Handle:
     """Enqueue the bulk change, preferably in a queue that a worker serves."""
     using = routing.current()
     change = f"{COMMANDS[command].label}: {chosen.in_words(using)}"
-    words = {"change": change, "count": count, "by": order.by}
-    line = change_runs.using(queue=_queue(using), priority=PRIORITIES[-1], attributes=words)
-    given = enqueue.encoded(NAME, ((command, dict(chosen.filters), chosen.at, order.by, order.from_step), {}))
+    attributes = {"change": change, "command": command, "count": count, "by": given.by}
+    options = change_runs.using(
+        queue=_choose_queue(using), priority=PRIORITIES[-1], attributes=attributes
+    ).options
+    args = (command, dict(chosen.filters), chosen.at, given.by, given.from_step, given.reason)
     # Bypass database routing. The change acts on the database that it runs in, which must be the one that the
     # user was shown.
-    run = enqueue.enqueue_one(NAME, line.options, given, using=using, makes_queue=routing.has_several())
+    run = enqueue.enqueue_one(
+        NAME,
+        options,
+        enqueue.encoded(NAME, (args, {})),
+        headers={"min_format": MIN_FORMAT},
+        using=using,
+        makes_queue=routing.has_several(),
+    )
     return Handle(run.id, using)
 
 
 @workflow(name=NAME)
-def change_runs(command: str, filters: dict[str, str], at: datetime, by: str, from_step: int) -> str:
+def change_runs(
+    command: str, filters: dict[str, str], at: datetime, by: str, from_step: int, reason: str = ""
+) -> str:
     """Apply a command to every run that an admin list showed."""
     so_far: dict[str, Any] = {"changed": 0, "left": {}, "after": None}
     while True:
-        so_far = change_batch(command, [filters, at, by, from_step], so_far)
+        so_far = change_batch(command, [filters, at, by, from_step, reason], so_far)
         if so_far["after"] is None:
             return _("%(count)s changed.") % {"count": so_far["changed"]}
 
@@ -110,20 +129,20 @@ def change_runs(command: str, filters: dict[str, str], at: datetime, by: str, fr
 @step(atomic=True, name="django_durable.change_batch")
 def change_batch(command: str, selection: list[Any], so_far: dict[str, Any]) -> dict[str, Any]:
     """Change the next batch of runs, oldest first. Return the totals and the position to continue from."""
-    filters, at, by, from_step = selection
-    rows = ordered(ChosenRuns(filters, at).rows(routing.current()), so_far["after"])
+    filters, at, by, from_step, reason = selection
+    rows = sort_oldest_first(ChosenRuns(filters, at).rows(routing.current()), so_far["after"])
     found = list(rows.values_list("pk", "created_at")[:BATCH])
-    order = CommandInput(by=by, from_step=from_step)
-    changed = carry_out(COMMANDS[command], [pk for pk, _created in found], order, routing.current())
+    given = CommandInput(by=by, from_step=from_step, reason=reason)
+    changed = apply_command(COMMANDS[command], [pk for pk, _created in found], given, routing.current())
     return {
         "changed": so_far["changed"] + len(changed.ids),
-        "left": dict(Counter(so_far["left"]) + changed.left),
+        "left": dict(Counter(so_far["left"]) + changed.skipped),
         "failed": so_far.get("failed", 0) + len(changed.failed),
         "after": [found[-1][1], found[-1][0]] if len(found) == BATCH else None,
     }
 
 
-def ordered(rows: QuerySet[Any], after: list[Any] | None = None) -> QuerySet[Any]:
+def sort_oldest_first(rows: QuerySet[Any], after: list[Any] | None = None) -> QuerySet[Any]:
     """Sort runs oldest first, so that they keep their order when they are queued again."""
     if after is not None:
         created, pk = after
@@ -131,33 +150,49 @@ def ordered(rows: QuerySet[Any], after: list[Any] | None = None) -> QuerySet[Any
     return rows.order_by("created_at", "pk")
 
 
-def progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
+def read_progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
     """Return the progress of a bulk change, or None for any other run."""
     if run.name != NAME:
         return None
     steps = StepOutput.objects.using(using).filter(workflow_id=run.pk, output__isnull=False)
     last = steps.order_by("-step").values_list("output", flat=True).first()
     found: dict[str, Any] = json.loads(last) if last else {"changed": 0, "left": {}}
-    of = run.attributes.get("count", 0)
-    title = run.attributes.get("change", "")
-    failed = found.get("failed", 0)  # Steps recorded by an older release lack this count.
-    return BulkProgress(title, found["changed"], Counter(found["left"]), failed, of, run.status in FINAL)
+    return BulkProgress(
+        title=run.attributes.get("change", ""),
+        command=COMMANDS.get(str(run.attributes.get("command"))),
+        changed=found["changed"],
+        skipped=Counter(found["left"]),
+        failed=found.get("failed", 0),  # Steps recorded by an older release lack this count.
+        total=run.attributes.get("count", 0),
+        is_over=run.status in FINAL,
+    )
 
 
-def _queue(using: str) -> str:
+def _choose_queue(using: str) -> str:
     """Choose an unpaused queue that a worker serves, preferably the default one."""
-    names = list(Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True))
-    workers = AbleWorkers(using)
-    served = [name for name in sorted(names, key=lambda name: name != DEFAULT_QUEUE) if workers.serving(name)]
-    if served:
+    if served := _list_served_queues(using):
         return served[0]
-    return DEFAULT_QUEUE if routing.holds_queue(using, DEFAULT_QUEUE) or not names else names[0]
+    first = Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True).first()
+    return DEFAULT_QUEUE if routing.holds_queue(using, DEFAULT_QUEUE) or first is None else first
+
+
+def _list_served_queues(using: str) -> list[str]:
+    """Return the unpaused queues in which a worker would execute a bulk change, the default one first."""
+    names = Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True)
+    workers = AbleWorkers(using)
+    served = [name for name in names if any(worker.format >= MIN_FORMAT for worker in workers.serving(name))]
+    return sorted(served, key=lambda name: name != DEFAULT_QUEUE)
 
 
 class FromStep(forms.Form):
     """Asks for the step at which a fork starts."""
 
-    from_step = forms.IntegerField(min_value=1, initial=1, label=gettext_lazy("From step number"))
+    from_step = forms.IntegerField(
+        min_value=1, max_value=LAST_STEP, initial=1, label=gettext_lazy("From step number")
+    )
+
+
+FORMS: dict[str, type[forms.Form]] = {"fork": FromStep, "cancel": ReasonForm}
 
 
 class ConfirmPage:
@@ -171,9 +206,9 @@ class ConfirmPage:
         self.admin, self.request = admin, request
         self.using = routing.current()
         self.links = Links(admin.admin_site.name)
-        at = instant(request.GET.get("at", "")) or _now(self.using)
+        at = instant(request.GET.get("at", "")) or _read_time(self.using)
         self.chosen = ChosenRuns.from_request(request, at, self.using)
-        self.form = FromStep(request.POST or None) if name == "fork" else None
+        self.form = FORMS.get(name, forms.Form)(request.POST if request.method == "POST" else None)
 
     def answer(self) -> HttpResponse:
         """Show the confirmation page, or apply the command after a valid POST."""
@@ -181,23 +216,30 @@ class ConfirmPage:
             text = _("Filter the list first: a command cannot be applied to all runs.")
             messages.error(self.request, text)
             return redirect(self.links.runs())
-        if self.request.method != "POST" or (self.form is not None and not self.form.is_valid()):
+        if not self.form.is_valid():
             return self._render()
-        return self._do(self.form.cleaned_data["from_step"] if self.form is not None else 1)
+        return self._apply(CommandInput(by=str(self.request.user), **self.form.cleaned_data))
 
     def _render(self) -> HttpResponse:
-        statuses = self._counted()
-        fit = sum(count for status, count in statuses.items() if self.command.allows(status))
+        statuses, command = self._count_statuses(), self.command
+        allowed = sum(count for status, count in statuses.items() if command.allows(status))
+        count = f"{allowed:,}" if statuses.total() <= MOST_COUNTED else f"{min(allowed, MOST_COUNTED):,}+"
+        button = command.button % {"number": allowed, "count": count}
         context = {
             **self.admin.admin_site.each_context(self.request),
-            "title": _("%(command)s these runs?") % {"command": self.command.label},
+            "title": f"{button}?",
             "opts": WorkflowStatus._meta,
-            "command": self.command,
+            "command": command,
+            "button": button,
+            "is_dangerous": command.name in FORMS,
             "words": self.chosen.in_words(self.using),
-            "at": self.chosen.at,
-            "fit": fit,
-            "others": statuses.total() - fit,
-            "is_more": statuses.total() > MOST_COUNTED,
+            "at": format_time(self.chosen.at),
+            "allowed": allowed,
+            "running": statuses[Status.PENDING] if command.name == "cancel" else 0,
+            "others": statuses.total() - allowed,
+            "lacks_worker": statuses.total() > AT_ONCE and not _list_served_queues(self.using),
+            "at_once": AT_ONCE,
+            "has_terminal_command": command.name in TERMINAL_COMMANDS,
             "form": self.form,
             "address": self.links.to(
                 "workflowstatus",
@@ -206,37 +248,30 @@ class ConfirmPage:
                 **self.chosen.filters,
                 at=self.chosen.at.isoformat(),
             ),
-            "list": self.links.runs(**self.chosen.filters),
+            "back": self.links.runs(**self.chosen.filters),
             "media": self.admin.media,
         }
         return TemplateResponse(self.request, "admin/durable/workflowstatus/question.html", context)
 
-    def _do(self, from_step: int) -> HttpResponse:
-        ids = ids_if_few(self.chosen, self.using)
-        order = CommandInput(by=str(self.request.user), from_step=from_step)
+    def _apply(self, given: CommandInput) -> HttpResponse:
+        ids = list_ids_if_few(self.chosen, self.using)
         title = f"{self.command.label}: {self.chosen.in_words(self.using)}"
-        if ids is not None:
-            self._do_at_once(ids, order, title)
-            return redirect(self.links.runs(**self.chosen.filters))
-        count = self._counted().total()
-        handle = start(self.command.name, self.chosen, order, count)
-        run = WorkflowStatus.objects.using(self.using).get(pk=handle.id)
-        log(self.request, [run], title)
-        return redirect(self.links.run(handle.id))
-
-    def _do_at_once(self, ids: list[str], order: CommandInput, title: str) -> None:
-        result = carry_out(self.command, ids, order, self.using)
+        if ids is None:
+            handle = start(self.command.name, self.chosen, given, self._count_statuses().total())
+            log(self.request, [WorkflowStatus.objects.using(self.using).get(pk=handle.id)], title)
+            return redirect(self.links.run(handle.id))
+        result = apply_command(self.command, ids, given, self.using)
         if result.ids:
             log_once(self.request, WorkflowStatus, title, f"{title}: {', '.join(result.ids)}")
-        for level, text in result_messages(self.command, result):
-            self.admin.message_user(self.request, text, level)
+        report_result(self.request, self.command, result)
+        return redirect(self.links.runs(**self.chosen.filters))
 
-    def _counted(self) -> Counter[str]:
+    def _count_statuses(self) -> Counter[str]:
         rows = self.chosen.rows(self.using).order_by()
         return Counter(rows.values_list("status", flat=True)[: MOST_COUNTED + 1])
 
 
-def _now(using: str) -> datetime:
+def _read_time(using: str) -> datetime:
     ((now,),) = statements.fetch("select_time", {}, using)
     found: datetime = now
     return found

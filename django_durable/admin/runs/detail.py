@@ -1,48 +1,56 @@
-"""The page of a run: its reasons, buttons, fields, events, streams and messages."""
+"""The page of a run: its state, buttons, arguments, timeline, activity and details."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections import Counter
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import Any
+from datetime import datetime, timedelta
+from functools import cached_property
+from typing import Any, NamedTuple
 
-from django.contrib import admin
 from django.contrib.admin.models import LogEntry
 from django.contrib.contenttypes.models import ContentType
 from django.http import HttpRequest
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import ngettext
 
 from django_durable.admin.base import may
-from django_durable.admin.display import NOTHING, Links, ReasonsOnPage, exact, length, moment, status_chip
-from django_durable.admin.runs.actions import COMMANDS, MessageForm, cannot_run_again
-from django_durable.admin.runs.bulk import progress
+from django_durable.admin.display import WORDS, Links, ReasonsOnPage, exact, length, moment, run_chip, short
+from django_durable.admin.runs.actions import COMMANDS, MessageForm, describe_event, explain_not_editable
+from django_durable.admin.runs.bulk import read_progress
 from django_durable.admin.runs.filters import calls_to_approve
-from django_durable.admin.runs.payloads import HIDDEN, INDENTED, Payload
-from django_durable.admin.runs.steps import Steps, time_of
-from django_durable.core.states import FINAL
+from django_durable.admin.runs.history import LAST_STEP, RETRIES, History, parse_time, to_utc
+from django_durable.admin.runs.payloads import Payload, format_value, parse_failure, redact_failure
+from django_durable.admin.runs.steps import (
+    StepPage,
+    Steps,
+    describe_call,
+    find_position,
+    find_start_near,
+)
+from django_durable.core.durations import in_words
+from django_durable.core.states import FINAL, PARKED, Status
+from django_durable.diagnostics.reasons import Cause, describe_cancellation, format_time, has_timed_out
 from django_durable.diagnostics.waiting import why_waiting
-from django_durable.models import Message, WorkflowStatus
-from django_durable.models.history import Event, StreamEntry
+from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
+from django_durable.models.history import Event, StepOutput, StreamEntry
+from django_durable.payloads.errors import Failure
 from django_durable.registry import workflows
 from django_durable.runs import enqueue
+from django_durable.runs.restart import origin_in
 from django_durable.workflows.calls.events import SET_EVENT
 from django_durable.workflows.calls.messages import RECV
 from django_durable.workflows.calls.streams import WRITE
 
-MOST_SHOWN = 20  # events, streams and messages shown
+MOST_SHOWN = 20  # events, streams, messages and entries of the admin's log
 MOST_OF_STREAM = 5
+MOST_CHILDREN = 10_000  # how many children are counted
+MOST_RETRYING = 5  # how many retrying steps are described at the top of the page
 VALUE_CHARACTERS = 2_000
-
-REFRESH = 5  # seconds between reloads while a bulk change runs
-MOST_ENTRIES = 5
-MESSAGE_CHARACTERS = 300  # characters of the error message shown at the top of the page
-BUTTONS = ("retry", "resume", "start_now", "cancel")
-
-SHORT = 300  # A payload with more characters than this is collapsed.
-LONGEST_SUMMARY = 80
+REFRESH = 5  # seconds between updates of the page of an unfinished run
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,23 +63,23 @@ class PublishedValue:
 
 
 class PublishedValues:
-    """Loads the events, streams and unread messages for the page of one run."""
+    """Loads the events, streams and pending messages for the page of one run."""
 
     def __init__(self, run: Any, using: str, *, with_payloads: bool) -> None:
         self.run, self.using, self.with_payloads = run, using, with_payloads
 
-    def published(self) -> list[PublishedValue]:
+    def read_published(self) -> list[PublishedValue]:
         """Return the run's events and the last entries of each stream."""
         events = [
-            self._value(_("Event '%(key)s'") % {"key": row.key}, row.updated_at, row, SET_EVENT)
-            for row in self._rows(Event, "value", "key")
+            self._build_value(_("Event '%(key)s'") % {"key": row.key}, row.updated_at, row, SET_EVENT)
+            for row in self._select(Event, "value", "key")
         ]
         return events + [
-            self._value(_("Stream '%(key)s'") % {"key": row.key}, row.written_at, row, WRITE)
-            for row in self._ends_of_streams()
+            self._build_value(_("Stream '%(key)s'") % {"key": row.key}, row.written_at, row, WRITE)
+            for row in self._read_streams()
         ]
 
-    def _ends_of_streams(self) -> Iterator[Any]:
+    def _read_streams(self) -> Iterator[Any]:
         """Yield the last entries of each stream.
 
         This skips from one stream to the next in the primary key index, because a window function would read
@@ -79,24 +87,31 @@ class PublishedValues:
         """
         wanted: dict[str, Any] = {"closes": False}
         for _stream in range(MOST_SHOWN):
-            rows = list(self._rows(StreamEntry, "value", "-key", "-position", **wanted)[:MOST_OF_STREAM])
+            rows = list(self._select(StreamEntry, "value", "-key", "-position", **wanted)[:MOST_OF_STREAM])
             if not rows:
                 return
             yield from (row for row in rows if row.key == rows[0].key)
             wanted["key__lt"] = rows[0].key
 
-    def unread(self) -> list[PublishedValue]:
-        """Return unread messages, and the dropped arguments of later enqueues with the same id."""
-        return [
-            self._value(_sent(row.topic), row.sent_at, row, None if _is_dropped(row.topic) else RECV)
-            for row in self._rows(Message, "payload", "-id", consumed_step__isnull=True)
-        ]
+    def read_pending(self) -> list[PublishedValue]:
+        """Return the pending messages, and the ignored arguments of later enqueues with the same id."""
+        values = []
+        for row in self._select(Message, "payload", "-id", consumed_step__isnull=True):
+            step: str | None = RECV
+            if row.topic == enqueue.DROPPED_ARGUMENTS:
+                what, step = _("Ignored arguments of a later call with the same id"), None
+            elif row.topic:
+                what = _("Message on topic '%(topic)s'") % {"topic": row.topic}
+            else:
+                what = _("Message without a topic")
+            values.append(self._build_value(what, row.sent_at, row, step))
+        return values
 
-    def _rows(self, model: Any, column: str, *order: str, **wanted: Any) -> Any:
+    def _select(self, model: Any, column: str, *order: str, **wanted: Any) -> Any:
         rows = model.objects.using(self.using).filter(workflow_id=self.run.pk, **wanted).order_by(*order)
         return rows.defer(column).annotate(**Payload.columns(column, VALUE_CHARACTERS))[:MOST_SHOWN]
 
-    def _value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
+    def _build_value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
         """Build one value, redacted as the output of `step`, or as the run's input if `step` is None."""
         column = "payload" if isinstance(row, Message) else "value"
         payload = Payload.of(row, column) if self.with_payloads else None
@@ -104,198 +119,370 @@ class PublishedValues:
         return PublishedValue(what, moment(at), payload and payload.text(self.run.name, kind, step))
 
 
-def _is_dropped(topic: str) -> bool:
-    return topic == enqueue.DROPPED_ARGUMENTS
-
-
-def _sent(topic: str) -> str:
-    if _is_dropped(topic):
-        return _("Arguments of a later call with the same id: they were dropped")
-    return _("Message on topic '%(topic)s'") % {"topic": topic} if topic else _("Message without a topic")
-
-
-@dataclass(frozen=True, slots=True)
-class Button:
-    """A button on a run's page. `why_not` explains why it is disabled, and is empty if it is enabled."""
+class Button(NamedTuple):
+    """A button on a run's page. If it `asks`, it leads to a confirmation page instead of acting at once."""
 
     name: str
     label: str
     address: str
-    why_not: str
+    asks: bool = False
+    style: str = ""
+    why_disabled: str = ""
+
+
+class Problem(NamedTuple):
+    """A failure that is shown at the top of the page. `outlook` says what happens next."""
+
+    title: str
+    failure: Failure | None
+    outlook: str = ""
+    is_final: bool = False
+    url: str = ""  # of the child that failed
+
+
+class Activity(NamedTuple):
+    """Something that happened to a run besides its steps. `link` leads to another run."""
+
+    at: datetime
+    text: str
+    by: str = ""
+    link: SafeString | str = ""
+    failure: Failure | None = None  # the error of an attempt, or the one that a retry erased
+    reason: str = ""
+
+    @property
+    def time(self) -> SafeString | str:
+        return moment(self.at)
 
 
 class RunPage:
     def __init__(self, run: Any, request: HttpRequest, links: Links, using: str) -> None:
         self.run, self.request, self.links, self.using = run, request, links, using
+        self.may_see_payloads = may(request, "view_payload")
+        self.error = Payload.of(run, "error")
 
-    def context(self) -> dict[str, Any]:
-        run, request = self.run, self.request
-        may_see = may(request, "view_payload")
-        reasons = ReasonsOnPage(self.links, may_pause=may(request, "pause_queue"))
-        change = progress(run, self.using)
-        steps = Steps(run, self.using, self.links, with_results=may_see)
+    def build_context(self) -> dict[str, Any]:
+        run, request, may_see = self.run, self.request, self.may_see_payloads
+        run.reasons = () if run.status in FINAL else why_waiting(run.pk, self.using)
+        problems = list(self._list_problems())
+        # A problem says more about a retry than its reason does.
+        reasons = [reason for reason in run.reasons if not (problems and reason.cause == Cause.RETRY)]
         values = PublishedValues(run, self.using, with_payloads=may_see)
-        message = self._message()
+        message, steps = self._build_message_form(), self._build_step_page()
+        given, output = Payload.of(run, "input"), Payload.of(run, "output")
         return {
-            "status": status_chip(run.status),
-            "error": error_of(run, may_see=may_see),
-            "reasons": reasons.shown(why_waiting(run.pk, self.using)),
-            "buttons": self._buttons(),
-            "again": self._again(),
-            "progress": change,
-            "refresh": REFRESH if change is not None and not change.is_over else 0,
-            "steps": steps.page(self._number(), only_failed="failed" in request.GET),
+            "status": run_chip(run),
+            "headline": self._write_headline(),
+            "has_code": run.name in workflows,
+            "problems": problems,
+            "reasons": ReasonsOnPage(self.links, may_pause=may(request, "pause_queue")).shown(reasons),
+            "buttons": self._list_buttons(),
+            "progress": read_progress(run, self.using),
+            "refresh": 0 if run.status in FINAL else REFRESH,
+            "times": self._list_times(),
+            "children": self._count_children(steps),
             "may_see_payloads": may_see,
-            "fork": self._fork(),
+            "arguments": given.list_arguments(run.name) if given and may_see else [],
+            "result": output.text(run.name, "output") if output and may_see else None,
+            "attributes": format_value(run.attributes) if run.attributes and may_see else None,
+            "steps": steps,
+            "failed_steps": self._count_failed_steps(),
+            "last_step": LAST_STEP,
+            "fork": self._link_to_command("fork") if may(request, COMMANDS["fork"].permission) else "",
             "message": message,
             "approvals": calls_to_approve(run, self.using) if message and may_see else [],
-            "published": values.published(),
-            "unread": values.unread(),
-            "history": self._history(),
-            "whole_history": self.links.to("workflowstatus", self.run.pk, page="history"),
+            "published": values.read_published(),
+            "unread": values.read_pending(),
+            "activity": self._list_activity(),
+            "details": [(label, value) for label, value in self._list_details() if value],
         }
 
-    def _number(self) -> int:
-        page = self.request.GET.get("steps", "")
-        return max(int(page), 1) if page.isdecimal() and len(page) < 7 else 1
+    @cached_property
+    def _requested_step(self) -> int | None:
+        text = self.request.GET.get("step", "")
+        return min(max(int(text), 1), LAST_STEP) if text.isdecimal() and len(text) < 11 else None
 
-    def _buttons(self) -> list[Button]:
-        return [
-            Button(name, str(command.label), self._do(name), command.why_not(self.run.status))
-            for name in BUTTONS
-            if may(self.request, (command := COMMANDS[name]).permission)
+    @cached_property
+    def _failed_step(self) -> int | None:
+        """The number of the step that made the run fail, if it was a step."""
+        if self.run.status != Status.ERROR or self.error is None:
+            return None
+        origin = origin_in(self.error.beginning)
+        return origin.steps[0] if origin and origin.steps else None
+
+    @cached_property
+    def _current(self) -> History:
+        """The part of the history that explains the run's state: its failure, or else its latest calls."""
+        start = self._failed_step or (1 if self.run.status == Status.SUCCESS else LAST_STEP)
+        return History(self.run, self.using, around=start)
+
+    def _build_step_page(self) -> StepPage:
+        history, wanted, only_failed = self._current, self._requested_step, "failed" in self.request.GET
+        if only_failed:
+            wanted = self._failed_records.filter(step__gte=wanted or 1).values_list("step", flat=True).first()
+        if wanted and not (history.has_start and history.has_end):
+            history = History(self.run, self.using, around=wanted)
+        if only_failed:
+            start = sum(call.failed for call in history.calls[: find_position(history, wanted or 1)])
+        elif wanted:
+            start = find_position(history, wanted)
+        elif self._failed_step:
+            start = find_start_near(history, self._failed_step)
+        else:
+            start = 0 if self.run.status == Status.SUCCESS else len(history.calls)
+        steps = Steps(history, self.links, with_payloads=self.may_see_payloads)
+        return steps.build_page(start, only_failed=only_failed)
+
+    @property
+    def _failed_records(self) -> Any:
+        steps = StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk, step__gt=0)
+        return steps.filter(error__isnull=False).order_by("step")
+
+    def _count_failed_steps(self) -> int:
+        history = self._current
+        if history.has_start and history.has_end:
+            return sum(call.failed for call in history.calls)
+        return int(self._failed_records.count())
+
+    def _write_headline(self) -> str:
+        run, history = self.run, self._current
+        words = {"time": format_time(history.end)}
+        last = history.activity[-1] if history.activity else {}
+        if run.status == Status.CANCELLED:
+            if last.get("event") == "cancel" and last.get("by") and not has_timed_out(run):
+                return _("Cancelled by %(user)s at %(time)s") % {**words, "user": last["by"]}
+            message = self.error.failure(run.name).message if self.error and self.may_see_payloads else None
+            return describe_cancellation(run, message)
+        if run.status == PARKED:
+            # Unless recovery parked the run, a worker did, and that worker's claim is counted too.
+            count = run.claims - (last.get("event") != "park")
+            return ngettext("Lost its worker %(count)s time", "Lost its worker %(count)s times", count) % {
+                "count": count
+            }
+        if run.status in FINAL:
+            return _("%(ago)s ago, at %(time)s") % {**words, "ago": length(history.now - history.end)}
+        if run.status != Status.PENDING or any(call.end is None for call in history.calls):
+            return ""
+        since = max(history.last_progress, history.claimed_at or history.created_at)
+        words = {"duration": length(history.now - since)}
+        if history.calls and not (last_call := history.calls[-1]).child:
+            return _("for %(duration)s since %(step)s") % {**words, "step": describe_call(last_call.name)[0]}
+        return _("for %(duration)s") % words
+
+    def _list_problems(self) -> Iterator[Problem]:
+        run, history = self.run, self._current
+        failure = self.error.failure(run.name) if self.error else None
+        steps = Steps(history, self.links, with_payloads=False)
+        if run.status == Status.ERROR:
+            yield self._describe_failure(failure, steps)
+        elif run.status == PARKED:
+            outlook = _(
+                "The run may be killing them, for example by using too much memory. Fix that, then resume it."
+            )
+            title = _("Its workers died before it had finished a step")
+            if history.calls:
+                last = describe_call(history.calls[-1].name)[0]
+                title = _("Its workers died after step %(step)s") % {"step": last}
+            yield Problem(title, None, outlook, is_final=True)
+        elif run.status not in FINAL:
+            retrying = [call for call in history.calls if call.name == RETRIES][:MOST_RETRYING]
+            for row in steps.build_rows(retrying) if retrying else ():
+                most = row.retries and row.retries.max_attempts
+                words = {"step": row.title if row.name else row.number, "attempt": row.attempts, "most": most}
+                title = _("Step %(step)s failed (attempt %(attempt)s of %(most)s)")
+                title = title if most else _("Step %(step)s failed (attempt %(attempt)s)")
+                yield Problem(title % words, row.failure, self._describe_next_attempt(row.next_attempt))
+            if run.attempt and run.status == Status.DELAYED:
+                title = _("Attempt %(attempt)s of %(most)s failed")
+                words = {"attempt": run.attempt, "most": run.max_attempts}
+                yield Problem(title % words, failure, self._describe_next_attempt(to_utc(run.delay_until)))
+
+    def _describe_failure(self, failure: Failure | None, steps: Steps) -> Problem:
+        history = self._current
+        position = find_position(history, self._failed_step or LAST_STEP)
+        if not (calls := [call for call in history.calls[position : position + 1] if call.failed]):
+            return Problem(_("The workflow raised an error"), failure, is_final=True)
+        (row,) = steps.build_rows(calls)
+        if row.kind == "child":
+            title = _("Child run %(step)s failed")
+        elif row.attempts > 1:
+            title = _("Step %(step)s failed after %(count)s attempts")
+        else:
+            title = _("Step %(step)s failed")
+        return Problem(
+            title % {"step": row.title, "count": row.attempts}, failure, is_final=True, url=row.url
+        )
+
+    def _describe_next_attempt(self, due: datetime | None) -> str:
+        now = self._current.now
+        if due is not None and due > now:
+            words = {"time": format_time(due), "duration": length(due - now)}
+            return _("Next attempt at %(time)s, in %(duration)s.") % words
+        if self.run.status == Status.PENDING:
+            return _("A worker is retrying it now.")
+        return _("The next attempt starts when a worker is free.")
+
+    def _list_buttons(self) -> list[Button]:
+        """Return the buttons that apply to the run. The one that gets it going again comes first."""
+        run, history = self.run, self._current
+        is_backing_off = run.attempt > 0 and run.status == Status.DELAYED
+        is_backing_off |= any(
+            call.name == RETRIES and call.until and call.until > history.now for call in history.calls
+        )
+        names = ["retry", "resume", "retry_now" if is_backing_off else "start_now"]
+        buttons = [
+            Button(name, str(COMMANDS[name].label), self._link_to_command(name), style="main")
+            for name in names
+            if self._offers(name)
         ]
+        if may(self.request, "fork_workflow") and self.may_see_payloads:
+            address = self.links.to("workflowstatus", run.pk, page="again")
+            why_disabled = explain_not_editable(run.serialization, run.input_size)
+            buttons.append(Button("again", _("Run again…"), address, asks=True, why_disabled=why_disabled))
+        if self._offers("cancel"):
+            buttons.append(
+                Button("cancel", _("Cancel run…"), self._link_to_command("cancel"), asks=True, style="risky")
+            )
+        return buttons
 
-    def _do(self, name: str) -> str:
+    def _offers(self, name: str) -> bool:
+        return COMMANDS[name].allows(self.run.status) and may(self.request, COMMANDS[name].permission)
+
+    def _link_to_command(self, name: str) -> str:
         return self.links.to("workflowstatus", self.run.pk, name, page="do")
 
-    def _again(self) -> Button | None:
-        if not (may(self.request, "fork_workflow") and may(self.request, "view_payload")):
-            return None
-        address = self.links.to("workflowstatus", self.run.pk, page="again")
-        return Button("again", "", address, cannot_run_again(self.run))
+    def _list_times(self) -> list[tuple[str, str]]:
+        spent = self._current.measure()
+        total = _("Total") if self.run.status in FINAL else _("Total so far")
+        labels = (_("In queue"), _("Working"), _("Waiting"), total)
+        return [(label, length(time)) for label, time in zip(labels, spent, strict=True) if time is not None]
 
-    def _fork(self) -> str:
-        return self._do("fork") if may(self.request, COMMANDS["fork"].permission) else ""
+    def _count_children(self, page: StepPage) -> dict[str, Any] | None:
+        children = WorkflowStatus.objects.using(self.using).filter(parent=self.run.pk)
+        counts = Counter(children.values_list("status", flat=True)[: MOST_CHILDREN + 1])
+        total = counts.total()
+        if total <= min(sum(row.kind == "child" for row in page.rows), 1):
+            return None  # There is nothing to sum up.
+        shown = f"{total:,}" if total <= MOST_CHILDREN else f"{MOST_CHILDREN:,}+"
+        return {
+            "text": ngettext("%(count)s child", "%(count)s children", total) % {"count": shown},
+            "url": self.links.runs(parent=self.run.pk),
+            "statuses": [
+                {
+                    "text": f"{count:,} {str(WORDS[Status(status)]).lower()}",
+                    "url": self.links.runs(parent=self.run.pk, status=status),
+                    "is_bad": status in (Status.ERROR, PARKED),
+                }
+                for status, count in counts.most_common()
+            ],
+        }
 
-    def _message(self) -> dict[str, Any] | None:
+    def _build_message_form(self) -> dict[str, Any] | None:
         if self.run.status in FINAL or not may(self.request, "send_message"):
             return None
-        topic = (self.run.wait_topic or "").partition(" ")
-        form = MessageForm(initial={"topic": topic[2] if topic[0] == "message" else ""})
+        kind, _space, topic = (self.run.wait_topic or "").partition(" ")
+        form = MessageForm(initial={"topic": topic if kind == "message" else ""})
         return {"form": form, "address": self.links.to("workflowstatus", self.run.pk, page="send")}
 
-    def _history(self) -> list[LogEntry]:
+    def _list_activity(self) -> list[Activity]:
+        """Return what happened to the run besides its steps, newest first."""
+        history = self._current
+        found = [
+            self._describe_entry(entry, at)
+            for entry in history.activity
+            if (at := parse_time(entry.get("at")))
+        ]
+        # Earlier releases recorded commands only in the admin's log.
         kind = ContentType.objects.get_for_model(WorkflowStatus)
-        entries = LogEntry.objects.filter(content_type=kind, object_id=self.run.pk).select_related("user")
-        return list(entries.order_by("-action_time")[:MOST_ENTRIES])
+        log = LogEntry.objects.filter(content_type=kind, object_id=self.run.pk).select_related("user")
+        signed = [each.at for each in found if each.by]
+        for entry in log.order_by("-action_time")[:MOST_SHOWN]:
+            at = to_utc(entry.action_time)
+            if not signed or at < signed[0] - timedelta(seconds=1):  # The two clocks may differ a little.
+                found.append(Activity(at, entry.get_change_message().rstrip("."), str(entry.user)))
+        first = (
+            max(self.run.attempt - (self.run.status == Status.ERROR) - len(history.failed_attempts), 0) + 1
+        )
+        for number, attempt in enumerate(history.failed_attempts, first):
+            if ended_at := parse_time(attempt.get("ended_at") or attempt.get("started_at")):
+                failure = parse_failure(str(attempt.get("error")), self.run.name)
+                text = _("Attempt %(number)s failed") % {"number": number}
+                found.append(Activity(ended_at, text, failure=failure))
+        if self.run.forked_from:
+            found.append(
+                Activity(history.created_at, _("Forked from"), link=self._link(self.run.forked_from))
+            )
+        return sorted(found, key=lambda each: each.at, reverse=True)
+
+    def _describe_entry(self, entry: dict[str, Any], at: datetime) -> Activity:
+        failure = None
+        if "error" in entry:
+            stored = Failure(str(entry["error"]), str(entry.get("message", "")), "")
+            failure = redact_failure(stored, self.run.name)
+        reason = ""
+        if entry.get("reason") and self.may_see_payloads:
+            reason = redact_failure(Failure("", str(entry["reason"]), ""), self.run.name).message
+        return Activity(
+            at=at,
+            text=describe_event(entry),
+            by=str(entry.get("by") or ""),
+            link=self._link(str(entry["run"])) if entry.get("run") else "",
+            failure=failure,
+            reason=reason,
+        )
+
+    def _link(self, run_id: str) -> SafeString:
+        return format_html('<a href="{}"><code>{}</code></a>', self.links.run(run_id), short(run_id))
+
+    def _list_details(self) -> Iterator[tuple[str, Any]]:
+        run, links, history = self.run, self.links, self._current
+        yield _("Workflow"), _link(links.runs(name=run.name), run.name)
+        yield _("Queue"), _link(links.to("queue", run.queue), run.queue)
+        yield _("Worker"), self._describe_worker()
+        yield _("Parent"), run.parent_id and links.link("workflowstatus", run.parent_id)
+        yield _("Forked from"), run.forked_from and links.link("workflowstatus", run.forked_from)
+        yield (
+            _("Schedule"),
+            run.schedule_name and _link(links.to("schedule", run.schedule_name), run.schedule_name),
+        )
+        yield _("Priority"), run.priority
+        if run.limit_key:
+            has_limit = Limit.objects.using(self.using).filter(pk=run.limit_key).exists()
+            address = (
+                links.to("limit", run.limit_key) if has_limit else links.runs(q=f"limit:{run.limit_key}")
+            )
+            yield _("Limit key"), _link(address, run.limit_key)
+        if run.partition_key:
+            yield _("Partition key"), _link(links.runs(q=f"partition:{run.partition_key}"), run.partition_key)
+        yield _("Deduplication id"), run.deduplication_id
+        yield _("App version"), run.app_version
+        if run.attempt and run.max_attempts > 1:
+            yield (
+                _("Failed attempts"),
+                _("%(count)s of %(most)s") % {"count": run.attempt, "most": run.max_attempts},
+            )
+        yield _("Timeout"), run.timeout and in_words(run.timeout)
+        times = {
+            _("Created"): run.created_at,
+            _("Scheduled for"): run.delay_until,
+            _("First started"): history.first_start,
+            _("Finished"): run.completed_at,
+            _("Deadline"): run.deadline,
+            _("Expires"): run.expires_at,
+        }
+        yield from ((label, exact(time)) for label, time in times.items() if time)
+
+    def _describe_worker(self) -> SafeString | str:
+        """Name the worker that is executing the run, or the last one that did."""
+        worker_id = self.run.executor_id or self.run.last_executor
+        if worker_id is None:
+            return ""
+        if worker := Executor.objects.using(self.using).filter(pk=worker_id).first():
+            return _link(self.links.to("executor", worker_id), str(worker))
+        if lost := LostWorker.objects.using(self.using).filter(pk=worker_id).first():
+            return _("%(worker)s (lost)") % {"worker": lost}
+        return format_html('<span title="{}">{}</span>', worker_id, _("No longer running"))
 
 
-def error_of(run: Any, *, may_see: bool) -> SafeString | str:
-    """Render the type of the run's error and, if permitted, the beginning of its message."""
-    error = Payload.of(run, "error")
-    if error is None:
-        return ""
-    kind, message, _traceback = error.failure(run.name)
-    return format_html(
-        "<strong>{}</strong> {}", kind.rpartition(":")[2], message[:MESSAGE_CHARACTERS] if may_see else ""
-    )
-
-
-class RunPageFields:
-    """A ModelAdmin mixin with the read-only fields of a run's page."""
-
-    admin_site: Any
-
-    @admin.display(description=gettext_lazy("id"))
-    def workflow_id(self, run: WorkflowStatus) -> SafeString:
-        return format_html("<code>{}</code>", run.id)
-
-    @admin.display(description=gettext_lazy("workflow"))
-    def function(self, run: WorkflowStatus) -> SafeString | str:
-        if run.name in workflows:
-            return run.name
-        return format_html('{} <span class="durable-quiet">{}</span>', run.name, _("no code here"))
-
-    @admin.display(description=gettext_lazy("status"))
-    def state(self, run: WorkflowStatus) -> SafeString:
-        return status_chip(run.status)
-
-    @admin.display(description=gettext_lazy("failed attempts"))
-    def attempts(self, run: WorkflowStatus) -> str:
-        return _("%(count)s of %(most)s") % {"count": run.attempt, "most": run.max_attempts}
-
-    @admin.display(description=gettext_lazy("took"))
-    def duration(self, run: Any) -> str:
-        """Show the time from the run's first start to its end (or now), and the part not spent waiting."""
-        whole, at_work = time_of(run, run._state.db) or (None, None)
-        if at_work == whole:
-            return length(whole)
-        return _("%(time)s, %(work)s of it at work") % {"time": length(whole), "work": length(at_work)}
-
-    @admin.display(description=gettext_lazy("worker"))
-    def executor_id(self, run: WorkflowStatus) -> SafeString:
-        return Links(self.admin_site.name).link("executor", run.executor_id)
-
-    @admin.display(description=gettext_lazy("parent"))
-    def parent_id(self, run: WorkflowStatus) -> SafeString:
-        return Links(self.admin_site.name).link("workflowstatus", run.parent_id)
-
-    @admin.display(description=gettext_lazy("input"))
-    def given(self, run: WorkflowStatus) -> SafeString | str:
-        return _block(run, "input")
-
-    @admin.display(description=gettext_lazy("output"))
-    def result(self, run: WorkflowStatus) -> SafeString | str:
-        return _block(run, "output")
-
-    @admin.display(description=gettext_lazy("error"))
-    def failure(self, run: WorkflowStatus) -> SafeString | str:
-        error = Payload.of(run, "error")
-        if error is None:
-            return NOTHING
-        kind, message, traceback = error.failure(run.name)
-        return format_html("<strong>{}</strong>{}{}", kind, _folded(message), _folded(traceback))
-
-    @admin.display(description=gettext_lazy("attributes"))
-    def notes(self, run: WorkflowStatus) -> SafeString:
-        return _folded(INDENTED.encode(run.attributes))
-
-    @admin.display(description=gettext_lazy("input, output and error"))
-    def hidden_data(self, run: WorkflowStatus) -> str:
-        return HIDDEN
-
-
-def filled(run: Any, names: tuple[str, ...]) -> list[str]:
-    return [name for name in names if getattr(run, name, None)]
-
-
-def exactly(name: str) -> Callable[[WorkflowStatus], SafeString | str]:
-    """Build a read-only field that shows a datetime with milliseconds, like the times of steps."""
-
-    field: Any = WorkflowStatus._meta.get_field(name)
-
-    @admin.display(description=field.verbose_name)
-    def instant(run: WorkflowStatus) -> SafeString | str:
-        return exact(getattr(run, name))
-
-    return instant
-
-
-def _block(run: WorkflowStatus, name: str) -> SafeString | str:
-    payload = Payload.of(run, name)
-    if payload is None:
-        return NOTHING
-    return _folded(payload.text(run.name, name))
-
-
-def _folded(text: str) -> SafeString:
-    """Render a block of text. Long text is collapsed to a summary that expands when it is clicked."""
-    shown = format_html('<pre class="durable-payload">{}</pre>', text)
-    if len(text) <= SHORT:
-        return shown
-    summary = _("%(beginning)s… (%(count)s characters)") % {
-        "beginning": " ".join(text[:SHORT].split())[:LONGEST_SUMMARY],
-        "count": f"{len(text):,}",
-    }
-    return format_html('<details class="durable-fold"><summary>{}</summary>{}</details>', summary, shown)
+def _link(address: str, text: str) -> SafeString:
+    return format_html('<a href="{}">{}</a>', address, text)

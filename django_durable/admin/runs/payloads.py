@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from functools import partial
+from inspect import Parameter
 from typing import Any, NamedTuple
 
 from django.core.exceptions import ValidationError
@@ -12,18 +14,17 @@ from django.db.models.functions import Left, Length
 from django.utils.translation import gettext as _
 
 from django_durable.exceptions.messages import excerpt, legible, quoted
-from django_durable.payloads.errors import Failure, summary
+from django_durable.payloads.errors import Failure, root_cause
 from django_durable.payloads.redaction import redacted, redacted_failure, redacts
 from django_durable.payloads.supported_types import PLAIN_TAGS
 from django_durable.payloads.values import DATA, MARK
+from django_durable.registry import get_signature, workflows
 
 PAYLOAD_CHARACTERS = 20_000  # characters of a payload shown on a page
-LONGEST_INDENTED = 60_000
 LONGEST_RECORD = 1_000_000  # characters read from a recorded error
 LONGEST_TRACEBACK = 70_000
-INDENTED = json.JSONEncoder(indent=2, ensure_ascii=False)
-HIDDEN = "Hidden: your account may not see payloads."
-TOO_LONG = "Hidden: {} characters are too many to be redacted on this page."
+LINE_WIDTH = 72
+DEEPEST = 20  # levels of nesting that are shown
 UNREADABLE = object()
 
 
@@ -47,32 +48,125 @@ class Payload(NamedTuple):
     def is_whole(self) -> bool:
         return self.size == len(self.beginning)
 
-    def text(self, workflow: str, what: str, step: str | None = None) -> str:
-        """Return the redacted text, indented if it is complete JSON and otherwise as stored."""
-        if not self.is_whole:
-            return self._beginning()
-        value = _parsed(self.beginning)
-        if not redacts():
-            return legible(_indented(value) or self.beginning)
-        shown = redacted(self.beginning if value is UNREADABLE else value, workflow, what, step)
-        return legible(excerpt(_indented(shown) or f"{shown}", PAYLOAD_CHARACTERS))
+    def parse(self) -> Any:
+        """Return the payload as plain JSON data, or UNREADABLE if it is truncated or not JSON."""
+        return _parse(self.beginning) if self.is_whole else UNREADABLE
 
-    def _beginning(self) -> str:
+    def text(self, workflow: str, what: str, step: str | None = None) -> str:
+        """Return the redacted text. Complete JSON is formatted, and anything else is shown as stored."""
+        return self._format(self._redact(workflow, what, step)) if self.is_whole else self._truncate()
+
+    def list_arguments(self, workflow: str) -> list[tuple[str, str]]:
+        """Return the name and redacted value of each argument of a call.
+
+        If the payload cannot be read as a call, return all of it under an empty name.
+        """
+        if not self.is_whole:
+            return [("", self._truncate())]
+        match call := self._redact(workflow, "input", None):
+            case {"args": list(args), "kwargs": dict(kwargs)} if MARK not in kwargs:
+                named = [*zip(_name_parameters(workflow, len(args)), args, strict=True), *kwargs.items()]
+                return [(legible(f"{name}"), self._format(value)) for name, value in named]
+        return [("", self._format(call))]
+
+    def _redact(self, workflow: str, what: str, step: str | None) -> Any:
+        value = self.parse()
+        if not redacts():
+            return value
+        return redacted(self.beginning if value is UNREADABLE else value, workflow, what, step)
+
+    def _format(self, value: Any) -> str:
+        text = self.beginning if value is UNREADABLE else format_value(value)
+        return legible(excerpt(text, PAYLOAD_CHARACTERS))
+
+    def _truncate(self) -> str:
         if redacts():
-            return TOO_LONG.format(self.size)
+            return _("Hidden: %(count)s characters are too many to be redacted on this page.") % {
+                "count": f"{self.size:,}"
+            }
         shown = self.beginning[:PAYLOAD_CHARACTERS]
-        return f"{legible(shown)}\n… {self.size - len(shown)} more characters"
+        rest = _("… %(count)s more characters") % {"count": f"{self.size - len(shown):,}"}
+        return f"{legible(shown)}\n{rest}"
 
     def failure(self, workflow: str, step: str | None = None) -> Failure:
         """Parse the payload as a recorded error. If it was truncated, use its beginning as the message."""
-        if not self.is_whole:
-            return Failure("", self._beginning(), "")
-        kind, message, traceback = redacted_failure(summary(self.beginning), workflow, step)
-        return Failure(
-            legible(kind),
-            legible(excerpt(message, PAYLOAD_CHARACTERS)),
-            legible(excerpt(traceback, LONGEST_TRACEBACK)),
+        return (
+            parse_failure(self.beginning, workflow, step)
+            if self.is_whole
+            else Failure("", self._truncate(), "")
         )
+
+
+def parse_failure(record: str, workflow: str, step: str | None = None) -> Failure:
+    """Return the redacted cause of a recorded error."""
+    return redact_failure(root_cause(record), workflow, step)
+
+
+def redact_failure(failure: Failure, workflow: str, step: str | None = None) -> Failure:
+    kind, message, traceback = redacted_failure(failure, workflow, step)
+    return Failure(
+        legible(kind),
+        legible(excerpt(message, PAYLOAD_CHARACTERS)),
+        legible(excerpt(traceback, LONGEST_TRACEBACK)),
+    )
+
+
+def _name_parameters(workflow: str, count: int) -> list[str]:
+    """Name the first `count` positional arguments as the function does, if this process has its code."""
+    parameters: list[Parameter] = []
+    if workflow in workflows:
+        declaration = workflows.get(workflow)
+        task = getattr(declaration, "task", None)
+        parameters = list(get_signature(task.func if task else declaration.function).parameters.values())
+        del parameters[: bool(task and task.takes_context)]
+    names = [each.name for each in parameters if each.kind < Parameter.VAR_POSITIONAL][:count]
+    rest = next((each.name for each in parameters if each.kind == Parameter.VAR_POSITIONAL), None)
+    first = len(names) if rest else 0
+    return names + [f"{rest or 'args'}[{position - first}]" for position in range(len(names), count)]
+
+
+def format_value(value: Any, depth: int = 0) -> str:
+    """Format stored JSON for reading. Tagged values are written as in Python, but are never decoded."""
+    if depth > DEEPEST and isinstance(value, list | dict):
+        return "…"
+    inner = partial(format_value, depth=depth + 1)
+    match value:
+        case {
+            "$": "decimal" | "uuid" | "date" | "time" | "datetime" | "float",
+            "v": str(text) | {"iso": str(text)},
+        }:
+            return text
+        case {"$": "timedelta", "v": [int(days), int(seconds), int(micro)]}:
+            parts = {"days": days, "seconds": seconds, "microseconds": micro}
+            return f"timedelta({', '.join(f'{unit}={count}' for unit, count in parts.items() if count) or 0})"
+        case {"$": "model" | "model.lazy", "v": [str(label), key, _]}:
+            return f"{label}(pk={inner(key)})"
+        case {"$": "enum", "v": [str(path), member]}:
+            return f"{path.rpartition(':')[2]}.{member}"
+        case {"$": "dataclass" | "namedtuple", "v": [str(path), dict(fields)]}:
+            return _enclose(
+                f"{path.rpartition(':')[2]}(", [f"{k}={inner(v)}" for k, v in fields.items()], ")"
+            )
+        case {"$": "tuple", "v": list(items)}:
+            return _enclose("(", [*map(inner, items)], ")")
+        case {"$": "dict", "v": list(pairs)} if all(isinstance(each, list) for each in pairs):
+            return _enclose("{", [": ".join(map(inner, pair)) for pair in pairs], "}")
+        case {"$": str(tag), "v": data}:
+            return f"{tag}({inner(data)})"
+        case dict():
+            return _enclose("{", [f"{inner(key)}: {inner(item)}" for key, item in value.items()], "}")
+        case list():
+            return _enclose("[", [*map(inner, value)], "]")
+    return json.dumps(value, ensure_ascii=False, default=str)
+
+
+def _enclose(opening: str, items: list[str], closing: str) -> str:
+    """Put the items on one line if they fit, or else each on a line of its own."""
+    line = f"{opening}{', '.join(items)}{closing}"
+    if len(line) <= LINE_WIDTH and "\n" not in line:
+        return line
+    body = ",\n".join(items).replace("\n", "\n  ")
+    return f"{opening}\n  {body}\n{closing}"
 
 
 def check_edited(edited: Any, stored: Any) -> None:
@@ -81,8 +175,8 @@ def check_edited(edited: Any, stored: Any) -> None:
     Permission to edit arguments must not let a user load arbitrary classes or rows, or mark a string as safe
     HTML.
     """
-    known = {*_special_types(stored)}
-    for kind in _special_types(edited):
+    known = {*_find_special_types(stored)}
+    for kind in _find_special_types(edited):
         if kind not in known:
             message = _(
                 "The form cannot add %(type)s. Use plain values, or the types that are already there."
@@ -90,7 +184,7 @@ def check_edited(edited: Any, stored: Any) -> None:
             raise ValidationError(message, params={"type": kind[0]})
 
 
-def _special_types(value: Any) -> Iterator[tuple[str, str]]:
+def _find_special_types(value: Any) -> Iterator[tuple[str, str]]:
     """Yield each tag that is not a plain type, with the part of its data that a form may not change."""
     waiting = [value]
     while waiting:
@@ -100,10 +194,10 @@ def _special_types(value: Any) -> Iterator[tuple[str, str]]:
         elif isinstance(each, dict):
             waiting += each.values()
             if MARK in each and f"{each[MARK]}" not in PLAIN_TAGS:
-                yield quoted(each[MARK]), json.dumps(_fixed_part(each[MARK], each.get(DATA)))
+                yield quoted(each[MARK]), json.dumps(_get_fixed_part(each[MARK], each.get(DATA)))
 
 
-def _fixed_part(tag: Any, data: Any) -> Any:
+def _get_fixed_part(tag: Any, data: Any) -> Any:
     match tag, data:
         case "enum" | "dataclass" | "namedtuple", [path, _]:
             return path
@@ -114,28 +208,8 @@ def _fixed_part(tag: Any, data: Any) -> Any:
     return None
 
 
-def _parsed(text: str) -> Any:
+def _parse(text: str) -> Any:
     try:
         return json.loads(text)
     except (ValueError, RecursionError):
         return UNREADABLE
-
-
-def _indented(value: Any) -> str | None:
-    """Return the value as indented JSON.
-
-    Return None if the value is not JSON, or if the result is too long, as it can be with deep nesting.
-    """
-    if value is UNREADABLE:
-        return None
-    parts: list[str] = []
-    remaining = LONGEST_INDENTED
-    try:
-        for part in INDENTED.iterencode(value):
-            parts.append(part)
-            remaining -= len(part)
-            if remaining < 0:
-                return None
-    except (TypeError, ValueError, RecursionError):
-        return None
-    return "".join(parts)

@@ -1,193 +1,416 @@
-"""Shows a run's steps page by page, with their results, a timeline and child runs."""
+"""Turns a run's history into the rows of its timeline: one for each step, sleep, wait and child."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
-from dataclasses import dataclass
-from datetime import datetime, timedelta
-from typing import Any
+from dataclasses import dataclass, field
+from datetime import date, datetime, timedelta
+from typing import Any, NamedTuple
 
-from django.db.models import F, Q, QuerySet, Sum
 from django.utils.safestring import SafeString
+from django.utils.timezone import localtime
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, ngettext
 
-from django_durable.admin.charts import TimelineBar, TimeRange, TimeScale, timeline
-from django_durable.admin.display import Links, length, second, status_chip
-from django_durable.admin.runs.payloads import Payload
-from django_durable.core.states import Status
+from django_durable.admin.display import Links, explain, length, run_chip, second, short
+from django_durable.admin.runs.history import (
+    GET_EVENT,
+    GIVEN_UP,
+    RECV,
+    RESULT,
+    RETRIES,
+    SLEEP,
+    WAIT_FIRST,
+    WAITS,
+    Call,
+    History,
+    Record,
+    to_utc,
+)
+from django_durable.admin.runs.payloads import Payload, parse_failure
+from django_durable.admin.runs.timeline import TimelineBar, TimeRange, TimeScale, draw_timeline
+from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import ClockTimestamp
+from django_durable.diagnostics.reasons import format_time
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import StepOutput
 from django_durable.payloads.errors import Failure
+from django_durable.workflows.replay.records import ENQUEUE_MANY, PATCH
 
-STEPS_PER_PAGE = 50  # rows on a page
+STEPS_PER_PAGE = 50
+STEPS_BEFORE_FAILURE = 10  # how many rows a page shows above the failure at which it opens
 LONGEST_RESULT = 2_000
 LONGEST_ERROR = 100_000
-WAITS = frozenset(
-    {"durable.sleep", "durable.recv", "durable.get_event", "durable.result", "durable.wait_first"}
+LONGEST_RETRIES = 300_000
+
+# For each magnitude of a duration, the smallest unit that is displayed.
+ROUNDING = (
+    (timedelta(days=1), timedelta(hours=1)),
+    (timedelta(minutes=59), timedelta(minutes=1)),
+    (timedelta(seconds=59), timedelta(seconds=1)),
+)
+TITLES = {
+    SLEEP: gettext_lazy("Sleep"),
+    RECV: gettext_lazy("Wait for message"),
+    GET_EVENT: gettext_lazy("Wait for event"),
+    RESULT: gettext_lazy("Wait for run"),
+    WAIT_FIRST: gettext_lazy("Wait for first run"),
+    GIVEN_UP: gettext_lazy("Cancelled call"),
+    ENQUEUE_MANY: gettext_lazy("Enqueue runs"),
+    "durable.send": gettext_lazy("Send message"),
+    "durable.set_event": gettext_lazy("Set event"),
+    "durable.write_stream": gettext_lazy("Write to stream"),
+    "durable.close_stream": gettext_lazy("Close stream"),
+}
+# pydantic-ai names its steps after the agent, the toolset and the operation.
+TOOL_CALL = re.compile(r"(?P<agent>.+?)__.+\.call_tool:(?P<tool>.+)")
+MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?")
+CHILD_COLUMNS = (
+    *("id", "name", "status", "created_at", "started_at", "completed_at"),
+    *("deadline", "timeout", "attempt"),
 )
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ChildRow:
-    """A run that a step started or awaited."""
+class Retries(NamedTuple):
+    """The failed attempts of a step. Records of earlier releases lack its name and `max_attempts`."""
 
-    url: str
-    name: str
-    state: SafeString
-    bar: SafeString
+    step: str | None
+    failures: int
+    max_attempts: int | None
+    errors: list[tuple[int, Failure]]  # the latest errors with the numbers of their attempts, newest first
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(slots=True, kw_only=True)
 class StepRow:
-    """One recorded step. `result` is None if the step failed or the user may not see it."""
+    """One row of the timeline. `number` is None for a row about something that has no record yet."""
 
-    number: int
-    name: str
-    result: str | None
-    failure: Failure | None
-    child: ChildRow | None
-    child_id: str | None
-    attempts: int
-    began: SafeString | str
-    duration: str
-    bar: SafeString
-    is_wait: bool
+    number: int | None
+    title: str
+    kind: str  # "step", "wait", "child", or "call" for the package's other calls
+    begin: datetime
+    end: datetime | None
+    last_number: int | None = None
+    name: str = ""  # the recorded name, or the id of a child
+    detail: str = ""  # shown beside the title
+    url: str = ""
+    status: SafeString | str = ""  # of a child
+    note: str = ""
+    result: str | None = None
+    failure: Failure | None = None
+    attempts: int = 1
+    retries: Retries | None = None
+    next_attempt: datetime | None = None
+    is_in_progress: bool = False
+    is_copied: bool = False
+    day: date | None = None  # set if the row is the first of its day
+    bars: list[TimelineBar] = field(default_factory=list)
+    timeline: SafeString | str = ""
+
+    @property
+    def started(self) -> SafeString | str:
+        return second(self.begin)
+
+    @property
+    def failures(self) -> int:
+        """The number of failed attempts. The last attempt of a finished step is not in `retries`."""
+        return max(self.retries.failures if self.retries else 0, self.attempts - (self.failure is None))
+
+    @property
+    def errors(self) -> list[tuple[int, Failure]]:
+        earlier = self.retries.errors if self.retries else []
+        is_listed = self.retries is not None and self.retries.failures >= self.attempts
+        return earlier if is_listed or self.failure is None else [(self.attempts, self.failure), *earlier]
+
+    @property
+    def duration(self) -> str:
+        if self.end is None:
+            return ""
+        span = self.end - self.begin
+        if self.kind == "wait" and not self.is_in_progress:
+            # A timer is recorded just after it starts. Without rounding, three days would be "2 d 23 h".
+            unit = next((unit for least, unit in ROUNDING if span >= least), None)
+            span = span if unit is None else round(span / unit) * unit
+        return length(span)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StepPage:
-    """One page of a run's steps. `unfinished` is the timeline bar for a run that has not ended."""
+    """One page of rows. `earlier` and `later` are the step numbers at which the adjacent pages start."""
 
     rows: list[StepRow]
-    number: int
-    has_more: bool
-    failed: int
-    cut: str
-    unfinished: SafeString | str
+    earlier: int | None
+    later: int | None
+    is_shortened: bool
+
+    @property
+    def numbers(self) -> list[int]:
+        return [row.number for row in self.rows if row.number]
+
+
+def find_position(history: History, number: int) -> int:
+    """Return the index of the first call at or after step `number`. A child's result belongs to its call."""
+    for position, call in enumerate(history.calls):
+        if call.record is not None and call.record.step == number:
+            return position
+    return next((at for at, call in enumerate(history.calls) if call.number >= number), len(history.calls))
+
+
+def find_start_near(history: History, number: int) -> int:
+    """Return the index at which a page starts that shows step `number` after some of the calls before it."""
+    position = find_position(history, number)
+    return position - STEPS_BEFORE_FAILURE if position >= STEPS_PER_PAGE else 0
+
+
+def describe_call(name: str) -> tuple[str, str]:
+    """Return the title for a recorded name, and a detail to show beside it."""
+    if name in TITLES:
+        return str(TITLES[name]), ""
+    if name.startswith(PATCH):
+        return _("Patch"), name.removeprefix(PATCH)
+    if found := TOOL_CALL.fullmatch(name):
+        return _("Tool %(tool)s") % {"tool": found["tool"]}, found["agent"]
+    if found := MODEL_REQUEST.fullmatch(name):
+        return _("Model request"), found["agent"]
+    return name, ""
 
 
 class Steps:
-    """Reads the steps of one run for its page."""
+    """Builds the rows for some calls of a history. Only these calls have their payloads loaded."""
 
-    def __init__(self, run: Any, using: str, links: Links, *, with_results: bool) -> None:
-        self.run, self.using, self.links, self.with_results = run, using, links, with_results
+    def __init__(self, history: History, links: Links, *, with_payloads: bool) -> None:
+        self.history, self.run = history, history.run
+        self.links, self.with_payloads = links, with_payloads
 
-    def page(self, number: int, *, only_failed: bool = False) -> StepPage:
-        """Return page `number`, starting at 1, with a count of the failed steps for the link to them."""
-        recorded = StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk, step__gt=0)
-        failed = recorded.filter(error__isnull=False)
-        columns = {**Payload.columns("output", LONGEST_RESULT), **Payload.columns("error", LONGEST_ERROR)}
-        wanted = (failed if only_failed else recorded).order_by("step").defer("output", "error")
-        start = (number - 1) * STEPS_PER_PAGE
-        found: list[Any] = list(wanted.annotate(**columns)[start : start + STEPS_PER_PAGE + 1])
-        steps, has_more = found[:STEPS_PER_PAGE], len(found) > STEPS_PER_PAGE
-        whole = self._whole(steps, is_last=not has_more)
-        children = self._children(steps)
-        at_work = [TimeRange(step.started_at, step.completed_at) for step in steps if not _waits(step)]
-        at_work += [
-            TimeRange(child.started_at, child.completed_at or child.clock)
-            for child in children.values()
-            if child.started_at and child.status != Status.WAITING
-        ]
-        scale = TimeScale(whole, at_work)
+    def build_page(self, start: int, *, only_failed: bool = False) -> StepPage:
+        """Return the page that begins at index `start` of the calls, or the last page if that is too high."""
+        history = self.history
+        calls = [call for call in history.calls if call.failed] if only_failed else history.calls
+        if start >= len(calls):
+            start = max(len(calls) - STEPS_PER_PAGE, 0)
+        shown, rest = calls[start : start + STEPS_PER_PAGE], calls[start + STEPS_PER_PAGE :]
+        rows = self.build_rows(shown)
+        if not rest and history.has_end and not only_failed and (last := self._build_last_row(rows)):
+            rows.append(last)
+        numbers = [abs(record.step) for record in history.records]
+        earlier = None if history.has_start else max(numbers[0] - STEPS_PER_PAGE, 1)
+        later = None if history.has_end else numbers[-1] + 1
         return StepPage(
-            rows=[self._row(step, scale, children.get(step.child)) for step in steps],
-            number=number,
-            has_more=has_more,
-            failed=failed.count() if len(found) > 1 else 0,
-            cut=length(sum((gap.end - gap.begin for gap in scale.cuts), timedelta())) if scale.cuts else "",
-            unfinished=self._unfinished(steps, scale) if not has_more and not only_failed else "",
+            rows=rows,
+            earlier=calls[max(start - STEPS_PER_PAGE, 0)].number if start else earlier,
+            later=rest[0].number if rest else later,
+            is_shortened=self._draw(rows),
         )
 
-    def _whole(self, steps: Sequence[Any], *, is_last: bool) -> TimeRange:
-        """Return the time range of these steps. On the last page of an unfinished run, it extends to now."""
-        instants = [instant for step in steps for instant in (step.started_at, step.completed_at)]
-        if is_last and self.run.completed_at is None:
-            instants.append(self.run.clock)
-        return (
-            TimeRange(min(instants), max(instants)) if instants else TimeRange(self.run.clock, self.run.clock)
+    def build_rows(self, calls: Sequence[Call]) -> list[StepRow]:
+        records = [call.record.step for call in calls if call.record]
+        columns = {**Payload.columns("output", LONGEST_RESULT), **Payload.columns("error", LONGEST_ERROR)}
+        payloads = self._read_payloads(records, columns)
+        retried = [call.retries.step for call in calls if call.retries]
+        payloads |= self._read_payloads(retried, Payload.columns("output", LONGEST_RETRIES))
+        children = self._read_children([call.child for call in calls if call.child])
+        return [self._build_row(call, payloads, children.get(call.child or "")) for call in calls]
+
+    def _read_payloads(self, numbers: list[int], columns: dict[str, Any]) -> dict[int, Any]:
+        steps = StepOutput.objects.using(self.history.using).filter(workflow_id=self.run.pk, step__in=numbers)
+        rows: Any = steps.annotate(**columns).values_list("step", *columns, named=True)
+        return {row.step: row for row in rows}
+
+    def _read_children(self, ids: list[str]) -> dict[str, Any]:
+        runs = WorkflowStatus.objects.using(self.history.using).filter(pk__in=ids)
+        children = list(runs.only(*CHILD_COLUMNS).annotate(clock=ClockTimestamp()))
+        explain([child for child in children if child.status in (Status.WAITING, Status.DELAYED)], runs.db)
+        return {child.pk: child for child in children}
+
+    def _build_row(self, call: Call, payloads: dict[int, Any], child: Any) -> StepRow:
+        title, detail = describe_call(call.name)
+        is_wait = call.name == SLEEP or call.name in WAITS
+        is_ours = call.name.startswith("durable.") and call.name != RETRIES
+        row = StepRow(
+            number=call.number,
+            last_number=call.last_number,
+            name=call.name,
+            title=title,
+            detail=call.topic or detail,
+            kind="wait" if is_wait else "call" if is_ours else "step",
+            begin=call.begin,
+            end=call.end or self.history.end,
+            attempts=call.record.attempts if call.record else 1,
+            is_in_progress=call.end is None and self.run.completed_at is None,
+            is_copied=self.history.is_copied(call),
         )
+        # The run may have been retried since its records were read, and then a payload is missing.
+        if call.record and call.record.step in payloads:
+            self._add_outcome(row, call, payloads[call.record.step])
+        if call.retries:
+            self._add_retries(row, call, call.retries, payloads.get(call.retries.step))
+        if call.child:
+            self._add_child(row, call, child)
+        elif is_wait:
+            self._add_wait(row, call)
+        elif not row.bars:
+            row.bars = [TimelineBar(row.begin, row.end or row.begin, "bad" if call.failed else "work")]
+        return row
 
-    def _unfinished(self, steps: Sequence[Any], scale: TimeScale) -> SafeString | str:
-        """Draw the time since the last checkpoint, dashed because nothing is recorded about it yet."""
-        if self.run.completed_at is not None or not steps:
-            return ""
-        since = max(step.completed_at for step in steps)
-        return _bar(scale, since, self.run.clock, "open")
+    def _add_outcome(self, row: StepRow, call: Call, payloads: Any) -> None:
+        output, error = Payload.of(payloads, "output"), Payload.of(payloads, "error")
+        name = call.record.name if call.record else call.name
+        if name == GIVEN_UP:
+            kept = output.parse() if output else None
+            row.detail = str(kept.get("call", "")) if isinstance(kept, dict) else ""
+            row.note = _("The workflow cancelled this call.")
+        elif error:
+            row.failure = error.failure(self.run.name, name)
+        elif name == ENQUEUE_MANY:
+            row.url = self.links.runs(parent=self.run.pk)
+            if output and isinstance(ids := output.parse(), list):
+                row.note = ngettext("%(count)s run", "%(count)s runs", len(ids)) % {"count": len(ids)}
+        elif output and output.beginning == "null":
+            has_timed_out = call.until is not None and call.end == call.until and name in (RECV, GET_EVENT)
+            row.note = _("Timed out") if has_timed_out else ""
+        elif output and self.with_payloads and name != SLEEP and (name == RESULT or not call.child):
+            row.result = output.text(self.run.name, "output", name)
 
-    def _children(self, steps: Sequence[Any]) -> dict[str, Any]:
-        ids = {step.child for step in steps if step.child}
-        if not ids:
-            return {}
-        runs: QuerySet[Any] = WorkflowStatus.objects.using(self.using).filter(pk__in=ids)
-        few = runs.only("id", "name", "status", "created_at", "started_at", "completed_at")
-        return {run.pk: run for run in few.annotate(clock=ClockTimestamp())}
+    def _add_retries(self, row: StepRow, call: Call, record: Record, payloads: Any) -> None:
+        stored = payloads and Payload.of(payloads, "output")
+        row.retries = retries = self._parse_retries(stored, record.attempts, call)
+        end, first_failure = row.end or call.begin, max(record.started_at, call.begin)
+        row.bars = [TimelineBar(call.begin, first_failure, "bad")]
+        if call.record is not None:
+            # The last attempt began after the last back-off. The end of a short one is not recorded.
+            resumed = min(max(call.record.started_at, record.completed_at), end)
+            kind = "bad" if call.failed else "work"
+            row.bars += [TimelineBar(first_failure, resumed, "retry"), TimelineBar(resumed, end, kind)]
+            return
+        row.title, row.detail = describe_call(retries.step or _("Step %(number)s") % {"number": call.number})
+        row.name = retries.step or ""
+        row.failure = retries.errors[0][1] if retries.errors else None
+        row.attempts = retries.failures
+        row.next_attempt = call.until
+        is_running = self.run.status == Status.PENDING and (call.until is None or call.until <= end)
+        resumed = max(record.completed_at, self.history.claimed_at or end) if is_running else end
+        row.bars += [TimelineBar(first_failure, resumed, "retry")]
+        row.bars += [TimelineBar(resumed, end, "open")] if is_running else []
 
-    def _row(self, step: Any, scale: TimeScale, child: Any) -> StepRow:
-        output, error = Payload.of(step, "output"), Payload.of(step, "error")
-        workflow = self.run.name
-        kind = "bad" if error else "wait" if _waits(step) else "work"
+    def _parse_retries(self, stored: Payload | None, failures: int, call: Call) -> Retries:
+        kept = stored.parse() if stored else None
+        kept = kept if isinstance(kept, dict) else {}
+        name, most, errors = kept.get("step"), kept.get("max_attempts"), kept.get("errors")
+        name = call.name if call.record else name if isinstance(name, str) else None
+        texts = [str(each) for each in errors] if isinstance(errors, list) else []
+        numbered = zip(range(failures, 0, -1), reversed(texts), strict=False)
+        parsed = [(number, parse_failure(text, self.run.name, name or RETRIES)) for number, text in numbered]
+        return Retries(name, failures, most if isinstance(most, int) else None, parsed)
+
+    def _add_wait(self, row: StepRow, call: Call) -> None:
+        if row.is_in_progress and call.name == RECV:
+            row.detail = self._find_awaited("message") or ""
+        if call.end is None and call.until and call.until > self.history.end:
+            text = _("Until %(time)s") if call.name == SLEEP else _("Times out at %(time)s")
+            row.note = text % {"time": format_time(call.until)} if row.is_in_progress else _("Interrupted")
+        row.bars = [TimelineBar(row.begin, row.end or row.begin, "waiting" if row.is_in_progress else "wait")]
+
+    def _add_child(self, row: StepRow, call: Call, child: Any) -> None:
+        row.kind = "child"
+        result = call.record if call.record and call.record.name == RESULT else None
+        if child is None:
+            row.title, row.detail = _("Deleted run"), short(call.child or "")
+            row.end = result.completed_at if result else None
+            row.bars = [TimelineBar(row.begin, row.end or row.begin, "wait")]
+            return
+        row.title, row.name, row.url = child.name, child.pk, self.links.run(child.pk)
+        suffix = child.pk.removeprefix(f"{self.run.pk}-")  # By default, a child's id extends its parent's.
+        row.detail = short(child.pk) if suffix == child.pk else f"…-{suffix}"
+        row.status = run_chip(child)
+        if call.name == RESULT and not row.is_copied:  # The call that started it is not in this row.
+            row.begin = max(to_utc(child.created_at), self.history.created_at)
+        end = to_utc(child.completed_at or child.clock)
+        # If the child was retried after this run had taken its result, that is not part of this call.
+        row.end = end = max(min(end, result.completed_at) if result else end, row.begin)
+        row.is_in_progress = result is None and child.completed_at is None
+        started = min(max(to_utc(child.started_at), row.begin), end) if child.started_at else end
+        is_executing = child.status == Status.PENDING or not row.is_in_progress
+        row.bars = [TimelineBar(row.begin, started if is_executing else end, "wait")]
+        if is_executing and started < end:
+            kind = "open" if row.is_in_progress else "bad" if child.status == Status.ERROR else "work"
+            row.bars.append(TimelineBar(started, end, kind))
+
+    @property
+    def _wait_topic(self) -> str:
+        """What the run waits for. A wait for an event may also end when the event's run does."""
+        match self.run.wait_topic, self.run.wait_topics:
+            case "any", [str(event), str(run)] if event.startswith(f"event {run.removeprefix('run ')} "):
+                return event
+        return self.run.wait_topic or ""
+
+    def _find_awaited(self, kind: str) -> str | None:
+        """Return the topic, event or run that the run is waiting for, if its wait is of this kind."""
+        waits_for, _space, what = self._wait_topic.partition(" ")
+        return what if self.run.status == Status.WAITING and waits_for == kind else None
+
+    def _build_last_row(self, rows: list[StepRow]) -> StepRow | None:
+        """Describe the time since the last record, unless another row already covers it."""
+        history, status = self.history, self.run.status
+        begin = history.last_progress
+        if status == Status.PENDING:
+            if any(row.is_in_progress and row.kind != "child" for row in rows):
+                return None
+            title, kind, bar = _("Running"), "step", "open"
+            begin = max(begin, history.claimed_at or begin)
+            note = _("A step is recorded when it finishes.")
+        elif status == Status.WAITING and not self.run.wait_topic:
+            if any(row.is_in_progress and row.kind != "child" for row in rows):
+                return None
+            title, kind, bar, note = _("Queued"), "wait", "waiting", ""  # Its sleep is over.
+        elif status == Status.WAITING:
+            if (title := self._name_unrecorded_wait(rows)) is None:
+                return None
+            kind, bar, note = "wait", "waiting", ""
+            begin = begin if history.records else history.claimed_at or begin
+        elif status == PARKED:
+            title, kind, bar = _("Never finished"), "step", "bad"
+            note = _("The run lost its worker here, in the next step or in the workflow's own code.")
+        elif status in (Status.ENQUEUED, Status.DELAYED) and rows:
+            title, kind, bar = _("Queued") if status == Status.ENQUEUED else _("Delayed"), "wait", "waiting"
+            begin, note = max(begin, to_utc(self.run.updated_at)), ""
+        else:
+            return None
+        begin = min(begin, history.end)
         return StepRow(
-            number=step.step,
-            name=step.name,
-            result=output.text(workflow, "output", step.name) if output and self.with_results else None,
-            failure=error.failure(workflow, step.name) if error else None,
-            child=None if child is None else self._child(child, scale),
-            child_id=step.child,
-            attempts=step.attempts,
-            began=second(step.started_at),
-            duration=length(step.completed_at - step.started_at),
-            bar=_bar(scale, step.started_at, step.completed_at, kind),
-            is_wait=_waits(step),
+            number=None,
+            title=title,
+            detail=self._find_awaited("message") or self._find_awaited("event") or "",
+            kind=kind,
+            note=note,
+            begin=begin,
+            end=history.end,
+            is_in_progress=status != PARKED,
+            bars=[TimelineBar(begin, history.end, bar)],
         )
 
-    def _child(self, run: Any, scale: TimeScale) -> ChildRow:
-        end = run.completed_at or run.clock
-        begin = min(run.started_at or end, end)
-        return ChildRow(
-            url=self.links.run(run.pk),
-            name=run.name,
-            state=status_chip(run.status),
-            bar=timeline(
-                scale,
-                [
-                    TimelineBar(run.created_at, begin, "wait"),
-                    TimelineBar(begin, end, "work" if run.completed_at else "open"),
-                ],
-            ),
-        )
+    def _name_unrecorded_wait(self, rows: list[StepRow]) -> str | None:
+        kind = self._wait_topic.partition(" ")[0]
+        pending = {row.name for row in rows if row.is_in_progress}
+        if kind in ("run", "children"):
+            has_row = any(row.is_in_progress and row.kind == "child" for row in rows) or RESULT in pending
+            return None if has_row else _("Wait for runs")
+        name = {"message": RECV, "event": GET_EVENT}.get(kind)
+        if name is not None:
+            return None if name in pending else str(TITLES[name])
+        return None if pending else _("Wait")
 
-
-def _bar(scale: TimeScale, begin: datetime, end: datetime, kind: str) -> SafeString:
-    return timeline(scale, [TimelineBar(begin, end, kind)])
-
-
-def _waits(step: Any) -> bool:
-    return step.name in WAITS or bool(step.child)
-
-
-def time_of(run: Any, using: str) -> tuple[timedelta, timedelta] | None:
-    """Return how long a run took from its first start, and how much of that time it was not waiting.
-
-    Return None if the run has not started. This reads the run's steps, because its own row has only the time
-    of the last claim.
-    """
-    began = first_starts([run], using).get(run.pk)
-    if began is None:
-        return None
-    whole = (run.completed_at or run.clock) - began
-    waits = (
-        StepOutput.objects.using(using)
-        .filter(workflow_id=run.pk)
-        .filter(Q(name__in=WAITS) | Q(child__isnull=False))
-    )
-    waited = waits.aggregate(sum=Sum(F("completed_at") - F("started_at")))["sum"] or timedelta()
-    return whole, max(whole - waited, timedelta())
-
-
-def first_starts(runs: Sequence[Any], using: str) -> dict[str, datetime]:
-    """Return when each run first started: the time of its first step, or else of its last claim."""
-    firsts = StepOutput.objects.using(using).filter(workflow_id__in=[run.pk for run in runs], step=1)
-    starts = dict(firsts.values_list("workflow_id", "started_at"))
-    taken_up = {run.pk: run.started_at for run in runs if run.started_at is not None}
-    return taken_up | {pk: min(start, taken_up.get(pk, start)) for pk, start in starts.items()}
+    def _draw(self, rows: list[StepRow]) -> bool:
+        """Draw the timeline of each row, and return whether idle periods were shortened."""
+        day = localtime(self.history.now).date()
+        for row in rows:
+            if (began := localtime(row.begin).date()) != day:
+                row.day = day = began
+        drawn = [row for row in rows if row.bars and not row.is_copied]
+        bars = [bar for row in drawn for bar in row.bars]
+        if not bars:
+            return False
+        whole = TimeRange(min(bar.begin for bar in bars), max(bar.end for bar in bars))
+        scale = TimeScale(whole, [TimeRange(bar.begin, bar.end) for bar in bars if bar.is_busy])
+        for row in drawn:
+            row.timeline = draw_timeline(scale, row.bars)
+        return bool(scale.cuts)

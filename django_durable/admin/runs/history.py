@@ -1,0 +1,417 @@
+"""Works out what a run did, and when, from the records that the engine keeps for replays.
+
+The records do not map one to one to calls. A child has one record for its start and one for its result, a
+wait may have a timer, and a step keeps its failed attempts under its negated number. A sleep is recorded when
+it begins and any other wait when it ends, so neither has its length in the columns of its record.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from enum import IntEnum
+from functools import cached_property
+from itertools import pairwise
+from typing import Any, NamedTuple
+
+from django.db.models import Case, Q, TextField, When
+from django.db.models.functions import Left
+
+from django_durable.conf import settings
+from django_durable.core.states import PARKED, Status
+from django_durable.database.statements import aware
+from django_durable.models import Message
+from django_durable.models.history import StepOutput
+from django_durable.workflows.replay import numbering
+
+SLEEP, RETRIES = "durable.sleep", "durable.retries"
+RECV, GET_EVENT, RESULT = "durable.recv", "durable.get_event", "durable.result"
+WAIT_FIRST, GIVEN_UP = "durable.wait_first", "durable.given_up"
+WAITS = frozenset({RECV, GET_EVENT, RESULT, WAIT_FIRST})
+TIMERS = frozenset(f"{name}.timer" for name in (RECV, GET_EVENT, RESULT))
+REQUEUES = frozenset({"retry", "resume", "rewind", "recover"})  # entries of the activity that queue the run
+
+RECORDS_READ = 500  # in each direction from the step that a page shows
+LAST_STEP = numbering.LAST
+UNIX_TIME = re.compile(r'(?:^|"until": ?)(\d{1,11}(?:\.\d+)?)(?![\d.e])')
+TIME_CHARACTERS = 2_000  # The time is near the start of an output, at most after the name of a step.
+
+
+class State(IntEnum):
+    """What a run was doing. Where periods overlap, the highest value counts."""
+
+    OTHER = 0  # executing workflow code between calls
+    SUSPENDED = 1  # away from a worker for a reason that was not recorded
+    QUEUED = 2
+    WAITING = 3
+    WORKING = 4
+    UNKNOWN = 5
+
+
+class Period(NamedTuple):
+    begin: datetime
+    end: datetime
+    state: State
+
+
+class Record(NamedTuple):
+    """A checkpoint without its payloads. `until` is when its sleep, timer or back-off ends."""
+
+    step: int
+    name: str
+    key: str | None
+    child: str | None
+    attempts: int
+    failed: bool
+    started_at: datetime
+    completed_at: datetime
+    until: datetime | None
+
+    @property
+    def branch(self) -> str:
+        """Identify the asyncio task that made the call. The workflow function's own name is empty."""
+        if self.key is not None:
+            return self.key.rpartition(":")[0]
+        return str(abs(self.step) // numbering.WIDTH) if abs(self.step) >= numbering.FIRST else ""
+
+
+@dataclass(slots=True, kw_only=True)
+class Call:
+    """One call that the workflow made. `end` is None if it never finished or is still in progress.
+
+    `record` holds its outcome, which for a child is the record of its result. `name` is the recorded name,
+    and is RETRIES for a step that has only failed attempts so far.
+    """
+
+    number: int
+    name: str
+    begin: datetime
+    end: datetime | None = None
+    record: Record | None = None
+    retries: Record | None = None
+    until: datetime | None = None
+    child: str | None = None
+    topic: str | None = None
+
+    @property
+    def last_number(self) -> int:
+        """The last step number that the call takes. A wait reserves the next one for its timer."""
+        has_result = self.record is not None and self.record.step == self.number + 1
+        return self.number + (has_result or self.name in (RECV, GET_EVENT))
+
+    @property
+    def failed(self) -> bool:
+        return self.record is not None and self.record.failed and self.record.name != GIVEN_UP
+
+
+class Durations(NamedTuple):
+    """How a run has spent its time. `working` and `waiting` are None if its history is too long to read."""
+
+    queued: timedelta | None
+    working: timedelta | None
+    waiting: timedelta | None
+    total: timedelta
+
+
+class History:
+    """The calls of a run around one step number. Most histories are short enough to be read whole."""
+
+    def __init__(self, run: Any, using: str, *, around: int = 1) -> None:
+        self.run, self.using = run, using
+        self.now, self.created_at = to_utc(run.clock), to_utc(run.created_at)
+        self.end = to_utc(run.completed_at or run.clock)
+        self.claimed_at = run.started_at and to_utc(run.started_at)
+        before = self._read(Q(step__gt=0, step__lt=around), "-step") if around > 1 else []
+        after = self._read(Q(step__gte=around), "step") if around < LAST_STEP else []
+        self.has_start, self.has_end = len(before) < RECORDS_READ, len(after) < RECORDS_READ
+        first = 1 if self.has_start else before[-1].step
+        last = LAST_STEP if self.has_end else after[-1].step
+        retries = self._read(Q(step__range=(-last, -first)), "step")
+        self.records = sorted([*before, *after, *retries], key=lambda record: abs(record.step))
+        self.calls: list[Call] = []
+        self._periods: list[Period] = []
+        self._ready_at: list[datetime] = []  # when a wait ended, so that the run needed a worker again
+        self._reached: dict[str, datetime] = {}  # when the last call of each branch ended
+        self._build_calls()
+
+    def _read(self, wanted: Q, order: str) -> list[Record]:
+        has_time = When(name__in=[SLEEP, RETRIES, *TIMERS], then=Left("output", TIME_CHARACTERS))
+        rows = (
+            StepOutput.objects.using(self.using)
+            .filter(wanted, workflow_id=self.run.pk)
+            .annotate(failed=Q(error__isnull=False), until=Case(has_time, output_field=TextField()))
+            .order_by(order)
+            .values_list(*Record._fields)
+        )
+        return [
+            Record._make((*columns, to_utc(started), to_utc(completed), _parse_unix_time(until)))
+            for *columns, started, completed, until in rows[:RECORDS_READ]
+        ]
+
+    def is_copied(self, call: Call | Record) -> bool:
+        """Return whether a fork took the call over from its original."""
+        begin = call.begin if isinstance(call, Call) else call.started_at
+        return self.run.forked_from is not None and begin < self.created_at
+
+    def _build_calls(self) -> None:
+        by_number = {record.step: record for record in self.records}
+        children: dict[str, Call] = {}
+        for record in self.records:
+            if record.name in TIMERS:
+                if record.step - 1 not in by_number:
+                    self._add_unfinished_wait(record)
+            elif record.step < 0:
+                if -record.step not in by_number:
+                    self._add_unfinished_step(record)
+            elif record.name == SLEEP:
+                self._add_sleep(record)
+            elif record.name in WAITS:
+                call = self._build_wait(record, by_number.get(record.step + 1))
+                if record.child in children:
+                    children[record.child].record = record
+                else:
+                    self.calls.append(call)
+            else:
+                call = self._add_step(record, by_number.get(-record.step))
+                if record.child:
+                    children[record.child] = call
+
+    def _find_begin(self, record: Record) -> datetime:
+        """Return when the workflow reached a call whose start is not recorded: after the call before it."""
+        reached = self._reached.get(record.branch) or self._reached.get("")
+        if record.started_at >= self.created_at:
+            reached = max(reached or self.created_at, self._first_due)
+        return min(reached or record.started_at, record.started_at)
+
+    def _finish(self, record: Record, call: Call, state: State) -> Call:
+        end = call.end or self.end
+        self._reached[record.branch] = max(end, self._reached.get(record.branch, end))
+        self._periods.append(Period(call.begin, end, state))
+        return call
+
+    def _add_step(self, record: Record, retries: Record | None) -> Call:
+        # The record of a cancelled call covers its whole execution, and not just the call.
+        begin = self._find_begin(record._replace(started_at=record.completed_at))
+        call = Call(
+            number=record.step,
+            name=record.name,
+            begin=max(begin, record.started_at) if record.name == GIVEN_UP else record.started_at,
+            end=record.completed_at,
+            record=record,
+            retries=retries,
+            child=record.child,
+        )
+        first_begin = None if retries is None else self._find_first_attempt(retries)
+        self.calls.append(self._finish(record, call, State.WORKING))
+        if retries is not None and first_begin is not None and retries.started_at < record.started_at:
+            # The run was suspended between attempts, so the record covers only the last execution.
+            call.begin = first_begin
+            self._add_back_off(first_begin, retries, min(retries.until or self.end, record.started_at))
+        return call
+
+    def _add_unfinished_step(self, retries: Record) -> None:
+        begin = self._find_first_attempt(retries)
+        until = retries.until if retries.until and retries.until > retries.completed_at else None
+        self.calls.append(Call(number=-retries.step, name=RETRIES, begin=begin, retries=retries, until=until))
+        if until is not None:
+            self._add_back_off(begin, retries, min(until, self.end))
+
+    def _find_first_attempt(self, retries: Record) -> datetime:
+        begin = self._find_begin(retries)
+        return max([begin, *(claim for claim in self._claims if claim <= retries.started_at)])
+
+    def _add_back_off(self, begin: datetime, retries: Record, until: datetime) -> None:
+        until = max(until, retries.completed_at)
+        self._periods.append(Period(begin, retries.started_at, State.WORKING))
+        self._periods.append(Period(retries.started_at, until, State.WAITING))
+        self._ready_at.append(until)
+
+    def _add_sleep(self, record: Record) -> None:
+        until = max(record.until or record.completed_at, record.started_at)
+        end = until if until <= self.end else None
+        call = Call(
+            number=record.step, name=SLEEP, begin=record.started_at, end=end, record=record, until=until
+        )
+        self.calls.append(self._finish(record, call, State.WAITING))
+        if end and (end - call.begin).total_seconds() > settings().suspend_after:
+            self._ready_at.append(end)
+
+    def _build_wait(self, record: Record, timer: Record | None) -> Call:
+        if timer is not None and timer.name != f"{record.name}.timer":
+            timer = None
+        begin = timer.started_at if timer else self._find_begin(record)
+        topic, sent_at = (
+            self._received.get(record.step, (None, None)) if record.name == RECV else (None, None)
+        )
+        until = timer and timer.until
+        end = max(begin, min(record.completed_at, sent_at or until or record.completed_at))
+        call = Call(
+            number=record.step,
+            name=record.name,
+            begin=begin,
+            end=end,
+            record=record,
+            until=until,
+            child=record.child,
+            topic=topic,
+        )
+        self._ready_at.append(end)
+        self._finish(record, call, State.WAITING)
+        self._reached[record.branch] = max(self._reached[record.branch], record.completed_at)
+        return call
+
+    def _add_unfinished_wait(self, timer: Record) -> None:
+        name = timer.name.removesuffix(".timer")
+        self.calls.append(Call(number=timer.step - 1, name=name, begin=timer.started_at, until=timer.until))
+        if self.run.status == Status.WAITING or self.run.completed_at:
+            self._periods.append(Period(timer.started_at, self.end, State.WAITING))
+
+    @cached_property
+    def _received(self) -> dict[int, tuple[str, datetime]]:
+        """Map the number of each recv() to the topic of its message and the time when that was sent."""
+        numbers = [record.step for record in self.records if record.name == RECV]
+        messages = Message.objects.using(self.using).filter(
+            workflow_id=self.run.pk, consumed_step__in=numbers
+        )
+        rows: Any = messages.values_list("consumed_step", "topic", "sent_at")
+        return {number: (topic, to_utc(sent_at)) for number, topic, sent_at in rows}
+
+    @cached_property
+    def activity(self) -> list[dict[str, Any]]:
+        return _read_entries(self.run.activity)
+
+    @cached_property
+    def failed_attempts(self) -> list[dict[str, Any]]:
+        return _read_entries(self.run.failed_attempts)
+
+    @cached_property
+    def _claims(self) -> list[datetime]:
+        """Return the known times at which a worker claimed the run. Those before a wait are overwritten."""
+        earlier = [parse_time(entry.get("started_at")) for entry in (*self.activity, *self.failed_attempts)]
+        return sorted(claim for claim in (*earlier, self.claimed_at) if claim)
+
+    @cached_property
+    def _seen_running(self) -> list[datetime]:
+        own = [record.started_at for record in self.records if not self.is_copied(record)]
+        return sorted([*own, *self._claims])
+
+    @cached_property
+    def _first_due(self) -> datetime:
+        """Return when the run could first have started."""
+        due = self.run.due_at and to_utc(self.run.due_at)
+        is_first = due and not any(seen < due for seen in self._seen_running[:1])
+        return max(due, self.created_at) if is_first else self.created_at
+
+    @property
+    def first_start(self) -> datetime | None:
+        """Return when the run first started, or None if it has not, or if that is no longer known."""
+        first = next((call for call in self.calls if not self.is_copied(call)), None)
+        if not self.has_start or not self._seen_running:
+            return None
+        # If the run began with a wait that suspended it, the only claim on record is the one after the wait.
+        is_lost = (
+            first and first.name in WAITS and first.end and first.begin < first.end <= self._seen_running[0]
+        )
+        return None if is_lost else self._seen_running[0]
+
+    @property
+    def last_progress(self) -> datetime:
+        """Return the last time at which the run is known to have made progress."""
+        ends = [min(reached, self.end) for reached in self._reached.values()]
+        return max([self._first_due, *ends, *(record.completed_at for record in self.records)])
+
+    def measure(self) -> Durations:
+        """Divide the time since the run was created into queueing, working and waiting."""
+        total = self.end - self.created_at
+        if not (self.has_start and self.has_end):
+            first = self.first_start
+            return Durations(first and first - self._first_due, None, None, total)
+        spent = _add_up([*self._periods, *self._list_idle_periods()], self.created_at, self.end)
+        working = spent[State.WORKING] + spent[State.OTHER]
+        return Durations(spent[State.QUEUED], working, spent[State.WAITING] + spent[State.SUSPENDED], total)
+
+    def _list_idle_periods(self) -> Iterator[Period]:
+        """Yield the periods in which the run was queued, delayed or stopped outside of any call."""
+        ready = [self._first_due, *self._ready_at]
+        yield Period(self.created_at, self._first_due, State.WAITING)
+        for entry in self.activity:
+            at, stopped_at = parse_time(entry.get("at")), parse_time(entry.get("ended_at"))
+            if at and str(entry.get("event")) in REQUEUES:
+                ready.append(at)
+                yield Period(stopped_at or at, at, State.WAITING)
+            if at and entry.get("event") == "recover":
+                yield Period(parse_time(entry.get("started_at")) or at, at, State.WORKING)
+        for attempt in self.failed_attempts:
+            if ended_at := parse_time(attempt.get("ended_at") or attempt.get("started_at")):
+                yield Period(
+                    ended_at, self._find_next_start(ended_at + timedelta.resolution), State.SUSPENDED
+                )
+        if self.run.due_at:
+            ready.append(to_utc(self.run.due_at))
+        for instant in ready:
+            yield Period(instant, self._find_next_start(instant), State.QUEUED)
+        yield from self._list_last_periods()
+
+    def _list_last_periods(self) -> Iterator[Period]:
+        run, progress, changed_at = self.run, self.last_progress, to_utc(self.run.updated_at)
+        if self.records and self.claimed_at:
+            yield Period(progress, self.claimed_at, State.SUSPENDED)
+        if run.status == Status.ENQUEUED:
+            yield Period(changed_at, self.end, State.QUEUED)
+        elif run.status == Status.DELAYED:
+            yield Period(
+                min(changed_at, self.end) if self._seen_running else progress, self.end, State.WAITING
+            )
+        elif run.status == Status.WAITING:
+            woken_at = min(to_utc(run.wake_at or run.clock), self.end)
+            yield Period(max(progress, self.claimed_at or progress), woken_at, State.WAITING)
+            yield Period(woken_at, self.end, State.QUEUED)
+        elif run.status in (Status.CANCELLED, PARKED) and self._seen_running:
+            # The run may have been working or waiting. A wait that is on record is the exception.
+            waits = [period.end for period in self._periods if period.state == State.WAITING]
+            yield Period(max([progress, self._seen_running[-1], *waits]), self.end, State.UNKNOWN)
+
+    def _find_next_start(self, instant: datetime) -> datetime:
+        position = bisect_left(self._seen_running, instant)
+        return self._seen_running[position] if position < len(self._seen_running) else self.end
+
+
+def _add_up(periods: Sequence[Period], begin: datetime, end: datetime) -> dict[State, timedelta]:
+    """Return how much of the time from `begin` to `end` was spent in each state."""
+    changes = [(begin, State.OTHER, 1), (end, State.OTHER, 0)]
+    for period in periods:
+        left, right = max(period.begin, begin), min(period.end, end)
+        if left < right:
+            changes += [(left, period.state, 1), (right, period.state, -1)]
+    spent = dict.fromkeys(State, timedelta())
+    active: Counter[State] = Counter()
+    for (instant, state, change), (until, _state, _change) in pairwise(sorted(changes)):
+        active[state] += change
+        spent[max(+active, default=State.OTHER)] += until - instant
+    return spent
+
+
+def to_utc(instant: datetime) -> datetime:
+    return aware(instant).astimezone(UTC)
+
+
+def parse_time(text: object) -> datetime | None:
+    """Parse a time that PostgreSQL wrote into a JSON column. Return None for anything else."""
+    try:
+        return to_utc(datetime.fromisoformat(text)) if isinstance(text, str) else None
+    except (OverflowError, ValueError):
+        return None
+
+
+def _parse_unix_time(text: str | None) -> datetime | None:
+    found = UNIX_TIME.search(text or "")
+    return datetime.fromtimestamp(float(found[1]), UTC) if found else None
+
+
+def _read_entries(column: object) -> list[dict[str, Any]]:
+    """Return the entries of a JSON column. An imported run may have anything there."""
+    return [entry for entry in column if isinstance(entry, dict)] if isinstance(column, list) else []
