@@ -40,15 +40,26 @@ def strict_csp(get_response: Callable[[Any], Any]) -> Callable[[Any], Any]:
     return middleware
 
 
-@pytest.fixture(scope="module")
-def chromium() -> Iterator[Any]:
-    playwright = pytest.importorskip("playwright.sync_api", reason="needs the package playwright")
+def launch_chromium(playwright: Any) -> Any:
     found = next(filter(None, map(shutil.which, NAMES)), None)
     if found is None:
         pytest.skip(f"needs a Chromium; none of {', '.join(NAMES)} is on the path")
+    return playwright.chromium.launch(executable_path=found, args=list(QUIET))
+
+
+def log_in(user: User, server: str) -> dict[str, str]:
+    """Return the cookie of a new session."""
+    client, name = Client(), settings.SESSION_COOKIE_NAME
+    client.force_login(user)
+    return {"name": name, "value": client.cookies[name].value, "url": server}
+
+
+@pytest.fixture(scope="module")
+def chromium() -> Iterator[Any]:
+    playwright = pytest.importorskip("playwright.sync_api", reason="needs the package playwright")
     with pytest.MonkeyPatch.context() as patched, playwright.sync_playwright() as started:
         patched.setenv("DJANGO_ALLOW_ASYNC_UNSAFE", "yes")  # Playwright keeps this thread
-        browser = started.chromium.launch(executable_path=found, args=list(QUIET))
+        browser = launch_chromium(started)
         yield browser
         browser.close()
         connections.close_all()  # those of Playwright's event loop, which ends here

@@ -1,0 +1,1 @@
+"""A shop in the middle of an incident, executed by real workers, for browser tests and screenshots."""

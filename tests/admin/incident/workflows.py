@@ -1,0 +1,172 @@
+"""The shop's workflows. Its carrier and its mail server are down, and some of its work never finishes."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import threading
+import time
+from datetime import timedelta
+from decimal import Decimal
+from importlib import import_module
+from smtplib import SMTPRecipientsRefused
+
+from django_durable import gather, recv, set_event, sleep, step, step_context, workflow
+
+LARGE_IMPORT = 140  # rows; the last but five is damaged
+
+
+def hang():
+    threading.Event().wait()
+
+
+@workflow(name="orders.fulfil", queue="orders")
+def fulfil(order, *, total):
+    reserve_stock(order)
+    charge_card(order, total)
+    recv("packed", timeout=timedelta(days=1))
+    label = print_label(order)
+    sleep(timedelta(days=3))
+    ask_for_review(order)
+    return label
+
+
+@step(name="reserve_stock")
+def reserve_stock(order):
+    time.sleep(0.15)
+    return {"warehouse": "Leipzig", "items": 2}
+
+
+@step(name="charge_card", max_attempts=5, interval=0.2)
+def charge_card(order, total):
+    time.sleep(0.2)
+    if step_context().attempt == 1:
+        raise TimeoutError("payments.example did not answer")
+    return {"payment": f"pay_{order}", "amount": total}
+
+
+@workflow(name="shipping.print_label", queue="orders")
+def print_label(order):
+    time.sleep(0.3)
+    return f"LBL-{order}"
+
+
+@step(name="ask_for_review")
+def ask_for_review(order):
+    time.sleep(0.2)
+    return "sent"
+
+
+@workflow(name="shipping.book", queue="orders")
+def book(order, *, weight=Decimal("1.25")):
+    weigh_parcel(order, weight)
+    return call_carrier(order)
+
+
+@step(name="weigh_parcel")
+def weigh_parcel(order, weight):
+    return {"kg": weight, "size": "M"}
+
+
+@step(name="call_carrier", max_attempts=8, interval=1800, backoff=1)
+def call_carrier(order):
+    raise ConnectionError("api.carrier.example:443: connection refused")
+
+
+@workflow(name="mail.send", queue="mail")
+def send_mail(customer, template="receipt"):
+    return deliver(customer, render(customer, template))
+
+
+@step(name="render")
+def render(customer, template):
+    return {"subject": f"Your {template}", "bytes": 18_234}
+
+
+@step(name="deliver", max_attempts=3, interval=0)
+def deliver(customer, message):
+    if customer >= 9000:
+        raise SMTPRecipientsRefused({f"customer{customer}@example.org": (550, "No such user")})
+    if customer >= 8000:
+        raise ConnectionError("smtp.example.org:587: connection refused")
+    return "accepted"
+
+
+@workflow(name="billing.run", queue="billing")
+def bill_customers(customers):
+    return len(gather(*write_invoice.enqueue_many([((customer,), {}) for customer in range(customers)])))
+
+
+@workflow(name="billing.invoice", queue="billing")
+def write_invoice(customer):
+    if customer % 7 == 6:
+        raise ValueError(f"customer {customer} has no VAT number")
+    return Decimal(customer) + Decimal("19.90")
+
+
+@workflow(name="billing.export", queue="billing")
+def export_invoice(invoice):
+    load_invoice(invoice)
+    upload_invoice(invoice)
+
+
+@step(name="load_invoice")
+def load_invoice(invoice):
+    return {"invoice": invoice, "pages": 412}
+
+
+@step(name="upload_invoice")
+def upload_invoice(invoice):
+    if invoice == "large" or "DOOMED" in os.environ:
+        hang()
+
+
+@workflow(name="catalogue.thumbnails", queue="images")
+def make_thumbnails(product):
+    download_image(product)
+    hang()
+
+
+@step(name="download_image")
+def download_image(product):
+    return {"width": 48_000, "height": 32_000}
+
+
+@workflow(name="catalogue.import")
+def import_catalogue(file):
+    for row in range(1, LARGE_IMPORT + 1):
+        import_row(row)
+
+
+@step(name="import_row")
+def import_row(row):
+    if row == LARGE_IMPORT - 5:
+        raise KeyError("price")
+    return row
+
+
+@workflow(name="orders.confirm", queue="orders")
+def confirm_order(order):
+    set_event("state", "waiting for the customer")
+    return recv("confirmation")
+
+
+@workflow(name="crm.sync", queue="crm")
+def sync_contact(contact):
+    return "synced"
+
+
+@workflow(name="reports.build", queue="reports")
+def build_report(customer):
+    return "built"
+
+
+@workflow(name="reports.nightly", schedulable=True)
+def send_nightly_report():
+    raise PermissionError("the bucket 'reports' is read-only")
+
+
+@workflow(name="support.answer", queue="orders")
+async def answer_customer(question):
+    module = await asyncio.to_thread(import_module, "tests.admin.incident.agent")  # It is slow to import.
+    return (await module.agent.run(question)).output
