@@ -90,6 +90,13 @@ def abort_queries_on_disconnect(connection: Any, **_: object) -> None:
             cursor.execute(sql.load("set_connection_check"), {"pid": connection.connection.info.backend_pid})
 
 
+def close_idle_connections() -> None:
+    """Close this thread's connections, which it no longer needs, unless they are in a transaction."""
+    for connection in connections.all(initialized_only=True):
+        if not connection.in_atomic_block:
+            connection.close()
+
+
 def cancel_queries() -> None:
     """Cancel the queries that a signal handler has interrupted, so that their connections stay usable."""
     from psycopg import OperationalError, pq  # This module is imported before the driver has been checked.

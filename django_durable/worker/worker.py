@@ -19,13 +19,16 @@ from functools import partial
 from pathlib import Path
 
 from django.core.exceptions import ImproperlyConfigured
+from django.dispatch import Signal
 
 from django_durable.conf import Settings, settings
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import record_disruption
+from django_durable.database.sessions import close_idle_connections
 from django_durable.maintenance.retention import Pruner
+from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.pool.suspects import Suspects
@@ -363,6 +366,11 @@ def check_gevent() -> None:
         )
 
 
+def _send_signal(signal: Signal) -> None:
+    if signal.send_robust(None, isolated=False):
+        close_idle_connections()  # A receiver may have used the database.
+
+
 class Worker:
     """A worker. When asked to stop, it drains and then releases the runs that are left.
 
@@ -385,12 +393,14 @@ class Worker:
         began = time.monotonic()
         if self.options.core is not None:
             pin_to_core(self.options.core)
+        _send_signal(process_started)
         self.threads.start()
         self._log_start()
         while not (self.requests.wants_stop or self.exit_condition.is_met() or self._check_stuck()):
             self.requests.wakeup.wait(QUICK_CHECK_INTERVAL if self.options.burst else CHECK_INTERVAL)
             self._watch()
         is_hung = not self._stop()
+        _send_signal(process_stopping)
         self._log_end(time.monotonic() - began)
         return ExitStatus(STUCK_EXIT_CODE if self.is_stuck else self.requests.exit_code, is_hung)
 

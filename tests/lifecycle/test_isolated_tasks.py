@@ -87,6 +87,8 @@ def test_a_cancel_kills_the_task_its_programs_and_its_query(start, jobs):
     until(count_sleeping_queries, 90)
     probe = Probe.objects.get(run_id=result.id)
 
+    with connection.cursor() as cursor:  # This fails if the task's transaction has locked the run.
+        cursor.execute("SELECT 1 FROM durable_workflow_status FOR NO KEY UPDATE NOWAIT")
     retrieve(result.id).cancel()
     until(lambda: not (is_running(probe.pid) or is_running(probe.step) or count_sleeping_queries()))
     assert (get_errors(result), get_writes(result)) == (["WorkflowCancelled"], [])

@@ -7,7 +7,7 @@ from datetime import date, timedelta
 
 import pytest
 
-from django_durable import schedules, workflow
+from django_durable import get_event, schedules, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, eager, shift
@@ -93,6 +93,12 @@ def test_eager_mode_runs_isolated_tasks_and_steps_in_the_process_of_the_test(job
     with eager():
         result, run = jobs.describe.enqueue(), body.enqueue()
     assert jobs.describe.get_result(result.id).return_value[0] == run.result()[0] == os.getpid()
+
+
+def test_an_isolated_task_reports_progress(jobs):
+    results = jobs.report.enqueue(), jobs.report_async.enqueue()
+    drain(raise_errors=True)
+    assert [get_event(result.id, "progress") for result in results] == ["half", "half"]
 
 
 def test_a_task_that_has_recorded_steps_continues_after_the_project_turns_on_isolation(jobs, configure):

@@ -13,7 +13,7 @@ from django.db import connection, transaction
 from django.dispatch import receiver
 from django.utils import translation
 
-from django_durable import Fail, Snooze, sleep, step, step_context, workflow, workflow_id
+from django_durable import Fail, Snooze, aprogress, progress, sleep, step, step_context, workflow, workflow_id
 from django_durable.exceptions import SoftTimeout
 from django_durable.signals import process_started, process_stopping
 from django_durable.tasks import task
@@ -110,8 +110,20 @@ def hold_transaction():
     with transaction.atomic():
         write("work")
         follow_up.enqueue()
+        progress(0.5)
         Probe.note(workflow_id(), str(subprocess.Popen(["sleep", "60"]).pid))
         query_for_a_minute()
+
+
+@task(isolated=True)
+def report():
+    with transaction.atomic():
+        progress("half")
+
+
+@task(isolated=True)
+async def report_async():
+    await aprogress("half")
 
 
 @step

@@ -11,6 +11,7 @@ from django.db import connections
 
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Executor, Queue
+from django_durable.signals import process_started, process_stopping
 from django_durable.worker.in_web_server import BackgroundWorker, with_worker
 from tests.testapp.workflows import echo
 
@@ -26,6 +27,27 @@ def test_a_background_worker_executes_runs_between_start_and_stop():
     finally:
         worker.stop()
     assert not Executor.objects.exists()
+
+
+def test_a_worker_sends_its_signals_before_and_after_its_runs_even_if_a_receiver_raises():
+    Queue.objects.get_or_create(name="default")
+    run, seen = echo.enqueue("here"), []
+
+    def record(signal, isolated, **kwargs):
+        seen.append((signal, isolated, run.status))
+        raise ConnectionError
+
+    process_started.connect(record)
+    process_stopping.connect(record)
+    worker = BackgroundWorker(slots=1)
+    try:
+        worker.start()
+        run.result(timeout=30)
+    finally:
+        worker.stop()
+        process_started.disconnect(record)
+        process_stopping.disconnect(record)
+    assert seen == [(process_started, False, "ENQUEUED"), (process_stopping, False, "SUCCESS")]
 
 
 def enqueue_and_wait(value):

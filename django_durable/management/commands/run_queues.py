@@ -25,6 +25,7 @@ from django_durable import logs
 from django_durable.checks import REMEDY, fault_of_driver
 from django_durable.database import routing
 from django_durable.database.errors import get_sqlstate
+from django_durable.database.sessions import close_idle_connections
 from django_durable.exceptions.messages import first_line
 from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
 from django_durable.worker import supervisor
@@ -118,7 +119,7 @@ class Command(BaseCommand):
             raise CommandError(str(error)) from None
         except OperationalError as error:  # The database is down, and the worker will wait for it.
             logger.warning("Could not count the available connections: %s", first_line(error))
-        _close_idle_connections()
+        close_idle_connections()
         if options["child"]:
             supervisor.watch_parent(self.requests, supervisor.detach_stdin())
             if options["reload"]:
@@ -131,7 +132,7 @@ class Command(BaseCommand):
     def _run_supervisor(self, options: dict[str, Any]) -> ExitStatus:
         using = _parse_options(options).using
         self._require_databases(using, waits=not options["burst"])
-        _close_idle_connections()
+        close_idle_connections()
         reloads = self._reloads(options)
         commands = [
             supervisor.build_command(
@@ -186,13 +187,6 @@ def _set_connection_timeouts() -> None:
     for alias in _postgres_aliases():
         options = connections[alias].settings_dict["OPTIONS"]
         options.update(TIMEOUTS | options)
-
-
-def _close_idle_connections() -> None:
-    """Close this thread's connections, which it no longer needs, unless they are in a transaction."""
-    for connection in connections.all(initialized_only=True):
-        if not connection.in_atomic_block:
-            connection.close()
 
 
 def _serve_metrics(port: int) -> None:

@@ -6,6 +6,8 @@ import time
 from datetime import timedelta
 from typing import Any
 
+from django.db import connections, transaction
+
 from django_durable.core.run import Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
@@ -27,7 +29,12 @@ from django_durable.workflows.calls.base import (
 )
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import DurableCall, Operation, at_once, converted, replayed
-from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current,
+    enclosing_workflow,
+    required,
+)
 from django_durable.workflows.runtime.driver import is_on_loop
 
 SET_EVENT = "durable.set_event"
@@ -139,7 +146,11 @@ def _report(done: float | str) -> None:
     now = time.monotonic()
     if isinstance(done, str) or done >= 1 or now - context.reported_at >= INTERVAL:
         context.reported_at = now
-        set_from_step(PROGRESS, done)
+        if context.is_isolated and connections[context.using].in_atomic_block:
+            # The write locks the run, which would block a cancel until this transaction ends.
+            transaction.on_commit(lambda: set_from_step(PROGRESS, done), using=context.using)
+        else:
+            set_from_step(PROGRESS, done)
 
 
 def is_cancelled() -> bool:

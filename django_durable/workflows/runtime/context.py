@@ -189,6 +189,7 @@ class WorkflowContext:
     due: float | None = None  # the deadline on the monotonic clock
     atomic_depth: int = 0
     is_async: bool = False
+    is_isolated: bool = False  # whether this is the process of an isolated step or task
     # The topics that had messages at the last read, or None if they haven't been read yet.
     topics: frozenset[str] | None = None
     topics_until: float = 0.0  # monotonic time at which `topics` must be read again
