@@ -39,7 +39,7 @@ from django_durable.registry import (
 )
 from django_durable.workflows.runtime.context import current
 from django_durable.workflows.runtime.driver import call_hooks, perform, twin
-from django_durable.workflows.steps.attempts import call_plainly
+from django_durable.workflows.steps.attempts import call_unrecorded
 
 if TYPE_CHECKING:
     from django_durable.workflows.calls.handle import Handle
@@ -345,7 +345,7 @@ class Step(Generic[P, R]):
         context = current()
         result: R
         if context is None:
-            result = call_plainly(self.declaration, args, kwargs)
+            result = call_unrecorded(self.declaration, args, kwargs)
         else:
             result = context.call_step(context, self.declaration, args, kwargs)
         return result

@@ -145,7 +145,7 @@ class StepCall:
             report(Span("step.failed", facts, self.seconds, error))
 
 
-def call_plainly(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+def call_unrecorded(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """Call a step outside a workflow or inside another step, with retries but without recording it.
 
     Each call gets a new idempotency key, unless the function has a default for that parameter.

@@ -1,6 +1,9 @@
 """Replays a step from its checkpoint, or calls the step and records its result.
 
 An error is a result too. It is recorded and raised, and every replay raises it again.
+
+Most steps succeed at once, so `execute_now` and `execute_on_loop` make the first attempt directly, which is
+cheaper. Anything that may have to wait is an `Operation`, which serves both sync and async bodies.
 """
 
 from __future__ import annotations
@@ -45,7 +48,7 @@ from django_durable.workflows.runtime.context import (
     running_step,
     step_here,
 )
-from django_durable.workflows.runtime.driver import adrive, perform
+from django_durable.workflows.runtime.driver import LOST, adrive, drive, note_loss, perform, wants_coroutine
 from django_durable.workflows.runtime.threads import committed
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
 
@@ -54,8 +57,15 @@ def call_step(
     context: WorkflowContext, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> Any:
     """Return the step's recorded result, or run the step and record its result."""
-    begin = partial(_begin, context, step, args, kwargs)
-    return perform(step.title, begin, is_async=step.is_async, instead=step.async_call)
+    if context.is_async or step.is_async or step.isolated or wants_coroutine.get():
+        begin = partial(_begin, context, step, args, kwargs)
+        return perform(step.title, begin, is_async=step.is_async, instead=step.async_call)
+    number, recorded = context.begin_call(step.name, step.title)
+    if recorded is not None:
+        return context.unwrap(replayed(recorded))
+    return (AtomicStepCall if step.atomic else RecordedStepCall)(
+        context, number, step, args, kwargs
+    ).execute_now()
 
 
 def _begin(
@@ -64,8 +74,6 @@ def _begin(
     number, recorded = context.begin_call(step.name, step.title)
     if recorded is not None:
         return FromRecord(recorded) if is_light(recorded) else at_once(lambda: replayed(recorded))
-    if step.lacks_idempotency_key(args, kwargs):
-        kwargs = {**kwargs, "idempotency_key": idempotency_key(context.run, number, step.name)}
     call = (AtomicStepCall if step.atomic else RecordedStepCall)(context, number, step, args, kwargs)
     if context.is_async and step.is_async and -number not in context.history:
         return OnLoop(call.execute_on_loop)
@@ -87,6 +95,8 @@ class RecordedStepCall(StepCall):
         args: tuple[Any, ...],
         kwargs: dict[str, Any],
     ) -> None:
+        if step.lacks_idempotency_key(args, kwargs):
+            kwargs = {**kwargs, "idempotency_key": idempotency_key(context.run, number, step.name)}
         super().__init__(step, args, kwargs)
         self.context = context
         self.number = number
@@ -101,6 +111,20 @@ class RecordedStepCall(StepCall):
         if self.receipt is not None:
             yield Commit(self.receipt)
         return result
+
+    def execute_now(self) -> Any:
+        """Run a sync step of a sync body, and return its value or raise its error."""
+        context = self.context
+        if -self.number in context.history:
+            return drive(context, self.execute())
+        try:
+            value, error = self.attempt()
+            if error is None:
+                return context.unwrap(self.finish(value, None))
+        except LOST as loss:
+            note_loss(loss, context)
+            raise
+        return drive(context, self.execute((value, error)))
 
     async def execute_on_loop(self, on_cancel: Callable[[], None]) -> Any:
         """Run an async step of an async body, and leave the event loop only if something may block."""
