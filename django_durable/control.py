@@ -27,7 +27,7 @@ from django_durable.exceptions.messages import quoted, suggestion
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.executor import set_latest
 from django_durable.models.queue import QueueQuerySet
-from django_durable.runs import commands, restart
+from django_durable.runs import commands
 from django_durable.runs.enqueue import attributes_text
 from django_durable.workflows import dry_run
 from django_durable.workflows.calls import base as calls
@@ -57,17 +57,17 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
     """Resume cancelled, parked or queued runs, and move them to `queue` if it is given."""
-    return _change("resume", ids, partial(restart.resume, queue=queue))
+    return _change("resume", ids, partial(commands.resume, queue=queue))
 
 
 def retry(ids: Runs) -> list[str]:
     """Retry failed runs, continuing from the step that failed."""
-    return _change("retry", ids, restart.retry)
+    return _change("retry", ids, commands.retry)
 
 
 def rewind(ids: Runs, *, to_step: int | None = None) -> list[str]:
     """Restart finished runs from step `to_step`. If it is None, keep their whole history."""
-    return _change("rewind", ids, partial(restart.rewind, to_step=to_step))
+    return _change("rewind", ids, partial(commands.rewind, to_step=to_step))
 
 
 def fork(

@@ -16,7 +16,6 @@ from django_durable.core.validators import (
     check_duration,
     check_identifier,
     check_integer,
-    check_optional_duration,
     check_priority,
     invalid,
 )
@@ -100,7 +99,7 @@ class Options:
 NAMES = tuple(f.name for f in fields(Options) if f.name != "inherits_deadline")
 
 
-duration, given_duration = check_optional_duration, check_duration
+given_duration = check_duration
 
 
 def _check_attributes(attributes: object) -> None:

@@ -41,14 +41,14 @@ from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.steps.call import call_step
 
 
-class End(NamedTuple):
+class BodyResult(NamedTuple):
     """The result or error of the body in the dry run."""
 
     output: str | None = None
     error: BaseException | None = None
 
 
-def against(row: WorkflowStatus, end: End) -> str:
+def _compare_outcomes(row: WorkflowStatus, end: BodyResult) -> str:
     """Describe how the dry run's outcome differs from the recorded one.
 
     Return an empty string if they match, or if the body has no recorded outcome.
@@ -57,25 +57,26 @@ def against(row: WorkflowStatus, end: End) -> str:
         return ""  # The run is still active, or it was ended from outside.
     settled = RunResult(row.id, row.status, row.output, row.error, row.serialization)
     recorded = settled.failure(WorkflowCancelled)
+    if recorded is None and end.error is None:
+        return "" if _has_same_value(end.output, row) else "the replay returned a different value"
     if recorded is not None and end.error is not None:
-        same = summary(row.error or "").type in _types(end.error)
-        return "" if same else f"it raised {_shown(recorded, row)}, and here {_shown(end.error, row)}"
-    if recorded is not None or end.error is not None:
-        ends = [
-            "it returned" if error is None else f"it raised {_shown(error, row)}"
-            for error in (recorded, end.error)
-        ]
-        return f"when it was recorded {ends[0]}, and here {ends[1]}"
-    return "" if _same_value(end.output, row) else "it returned another value than here"
+        type_name = summary(row.error or "").type
+        if type_name in _get_type_names(end.error):
+            return ""
+    before, now = (
+        "returned" if error is None else f"raised {_format_error(error, row)}"
+        for error in (recorded, end.error)
+    )
+    return f"the recorded run {before}, but the replay {now}"
 
 
-def _types(error: BaseException) -> set[str]:
+def _get_type_names(error: BaseException) -> set[str]:
     """Return the error's type name and, for a StepFailed, also that of the original error."""
     own = summary(describe(error)).type
     return {own, error.path} if isinstance(error, StepFailed) else {own}
 
 
-def _same_value(output: str | None, row: WorkflowStatus) -> bool:
+def _has_same_value(output: str | None, row: WorkflowStatus) -> bool:
     """Return whether the dry run's result equals the recorded one.
 
     The encoded strings are compared first, because a value may not equal itself. The decoded values are
@@ -88,14 +89,14 @@ def _same_value(output: str | None, row: WorkflowStatus) -> bool:
     )
 
 
-def _shown(error: BaseException | None, row: WorkflowStatus) -> str:
-    if not redacts() or error is None:
+def _format_error(error: BaseException, row: WorkflowStatus) -> str:
+    if not redacts():
         return repr(error)
     failure = redacted_failure(summary(describe(error)), row.name)
     return f"{failure.type}: {failure.message}"
 
 
-class Refusals:
+class RejectedWrites:
     """Collects the first words of each write that the database rejects, even if the error is caught."""
 
     def __init__(self) -> None:
@@ -111,14 +112,14 @@ class Refusals:
 
 
 @contextmanager
-def writing_nothing(using: str) -> Iterator[Refusals]:
+def _read_only(using: str) -> Iterator[RejectedWrites]:
     """Make the database `using` read-only within the block. `on_commit` callbacks are not run."""
-    refusals = Refusals()
+    rejected = RejectedWrites()
     with transaction.atomic(using=using):
         statements.fetch("set_read_only", {}, using)
         try:
-            with connections[using].execute_wrapper(refusals.watch):
-                yield refusals
+            with connections[using].execute_wrapper(rejected.watch):
+                yield rejected
         finally:
             transaction.set_rollback(True, using=using)
 
@@ -183,9 +184,9 @@ def replay(workflow_id: str, using: str) -> Replay:
         raise WorkflowNotFound(workflow_id)
     declaration = workflows.get(row.name)
     history = read_history(workflow_id, using)
-    with writing_nothing(using) as refusals:
+    with _read_only(using) as rejected:
         context = ReplayContext(
-            _run(row),
+            _build_run(row),
             history,
             NoWriter(using),
             using,
@@ -194,47 +195,47 @@ def replay(workflow_id: str, using: str) -> Replay:
             is_async=declaration.is_async,
         )
         body = Body(context, declaration)
-        end = _end(body)
+        end = _call_body(body)
     if body.argument_error is not None:
         raise body.argument_error
-    divergence = _written(refusals, context) or _divergence(row, context, end)
+    divergence = _describe_write(rejected, context) or _find_divergence(row, context, end)
     stopped_at = "" if context.stopped_at is None else str(context.stopped_at)
     count = sum(number > 0 for number in history)
     return Replay(workflow_id, row.name, count, min(context.calls, count), divergence, stopped_at)
 
 
-def _end(body: Body) -> End:
+def _call_body(body: Body) -> BodyResult:
     try:
-        return End(serializer.encode(body.call(), "the result", body.context.run.serialization))
+        return BodyResult(serializer.encode(body.call(), "the result", body.context.run.serialization))
     except BaseException as error:
-        return End(error=error)
+        return BodyResult(error=error)
 
 
-def _written(refusals: Refusals, context: ReplayContext) -> str:
-    if not refusals.statements:
+def _describe_write(rejected: RejectedWrites, context: ReplayContext) -> str:
+    if not rejected.statements:
         return ""
     return (
-        f"after call {context.calls} the body itself writes to the database or locks rows "
-        f"({refusals.statements[0]} ...), which a replay refuses: let a step do it, and replay a run of that"
+        f"after call {context.calls} the body writes to the database or locks rows "
+        f"({rejected.statements[0]} ...), which a replay does not allow. Move that into a step"
     )
 
 
-def _divergence(row: WorkflowStatus, context: ReplayContext, end: End) -> str:
+def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResult) -> str:
     if isinstance(end.error, UnexpectedStep | UnknownPatch) and end.error is context.broken_by:
         return str(end.error)
     if context.stopped_at is not None:
-        return "" if context.is_async else _left_over(context)
-    return _left_over(context) or against(row, end)
+        return "" if context.is_async else _find_skipped_call(context)
+    return _find_skipped_call(context) or _compare_outcomes(row, end)
 
 
-def _left_over(context: ReplayContext) -> str:
+def _find_skipped_call(context: ReplayContext) -> str:
     for number, recorded in sorted(context.history.items()):
         if number > 0 and not context.numbering.has_taken(number):
-            return f"the history goes on with {recorded.name!r} as number {number}, the body does not"
+            return f"the history continues with {recorded.name!r} as step {number}, but the body ends"
     return ""
 
 
-def _run(row: WorkflowStatus) -> Run:
+def _build_run(row: WorkflowStatus) -> Run:
     """Build a `Run` as a claim would, but without a deadline and with a token that owns nothing."""
     return Run(
         row.id,

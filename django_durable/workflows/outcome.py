@@ -16,7 +16,6 @@ from datetime import timedelta
 from functools import partial
 from typing import Any
 
-from django_durable.core.options import duration
 from django_durable.core.run import (
     Cancelled,
     Completed,
@@ -27,6 +26,7 @@ from django_durable.core.run import (
     Run,
     Waiting,
 )
+from django_durable.core.validators import check_duration
 from django_durable.database.retry import is_outage, retry_on_outage, transaction, wait_for_database
 from django_durable.diagnostics.starvation import warn_of_starvation
 from django_durable.exceptions import (
@@ -51,7 +51,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.classes import type_name
 from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.checkpoints import FailureOrigin
-from django_durable.runs.restart import go_on
+from django_durable.runs.commands import reset_failed_steps
 from django_durable.runs.writes import Change, ChildrenRejected, Ending, Evidence
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.enqueues import mark_suspended
@@ -173,9 +173,7 @@ def _classify(
 
 def _snooze(delay: Any) -> Outcome:
     try:
-        length = duration("the delay of Snooze", delay)
-        if length is None:
-            raise InvalidOption("the delay of Snooze must be a timedelta or a number of seconds; it is None")
+        length = check_duration("the delay of Snooze", delay)
     except InvalidOption as refused:
         return Failed(serializer.encode_error(refused), refused)
     return Deferred(length.total_seconds(), forgiven=1)
@@ -192,7 +190,7 @@ def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: float) -
     """
     with context.writer.joining() as write, transaction(context.using):
         write(Change(context.fence, evidence=Evidence.DELETION))
-        go_on({context.run.id: origin}, context.using, delay=timedelta(seconds=delay))
+        reset_failed_steps({context.run.id: origin}, context.using, delay=timedelta(seconds=delay))
 
 
 class Deferrals:

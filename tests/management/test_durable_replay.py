@@ -87,9 +87,9 @@ def test_the_replay_of_an_unfinished_run_names_its_next_call():
     ("changed", "told"),
     [
         (lambda: (set_event("stage", 1), sleep(0), second()), "second"),
-        (lambda: set_event("stage", 1), "the history goes on with 'durable.sleep'"),
-        (lambda: (set_event("stage", 1), sleep(0), first(), second()), "another value"),
-        (lambda: (set_event("stage", 1), sleep(0), 1 / (first() + second() - 3)), "it raised"),
+        (lambda: set_event("stage", 1), "the history continues with 'durable.sleep'"),
+        (lambda: (set_event("stage", 1), sleep(0), first(), second()), "different value"),
+        (lambda: (set_event("stage", 1), sleep(0), 1 / (first() + second() - 3)), "replay raised"),
     ],
 )
 def test_the_first_divergence_is_reported(changed, told):

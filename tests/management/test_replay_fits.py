@@ -96,7 +96,7 @@ def test_a_set_that_is_written_in_another_order_fits():
 def test_a_set_with_other_members_is_reported_as_another_value(now):
     run = recorded(lambda: {"text"})
     deploy(lambda: now)
-    with pytest.raises(CommandError, match="another value"):
+    with pytest.raises(CommandError, match="different value"):
         replay(run)
 
 
@@ -104,7 +104,7 @@ def test_a_set_with_other_members_is_reported_as_another_value(now):
 def test_another_error_is_still_reported(now):
     run = recorded(lambda: raises(ValueError("no")))
     deploy(lambda: raises(now))
-    with pytest.raises(CommandError, match="it raised"):
+    with pytest.raises(CommandError, match="raised"):
         replay(run)
 
 

@@ -9,7 +9,7 @@ from django_durable.core.run import Fence
 from django_durable.core.states import ACTIVE, FINAL, PARKED, TRANSITIONS, sources
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.runs import restart
+from django_durable.runs import commands
 from tests.factories import StepFactory, WorkflowFactory
 from tests.worker_jobs import free_slot
 
@@ -133,7 +133,7 @@ def test_runs_stand_in_line_in_the_order_in_which_they_are_named():
 
 
 def test_the_history_of_many_runs_is_cut_some_at_a_time(monkeypatch):
-    monkeypatch.setattr(restart, "RUNS_A_STATEMENT", 2)
+    monkeypatch.setattr(commands, "RUNS_PER_STATEMENT", 2)
     runs = [one(Status.ERROR).id for _ in range(5)]
     for run in runs:
         for number in (1, 2):

@@ -306,10 +306,16 @@ def beside() -> None:
         cursor.execute("SELECT set_config('durable.test', '1', false)")
 
 
+def send_prepared_and_plain_settings() -> None:
+    fetch("select_is_read_only", {}, "default")
+    fetch("select_is_read_only", {}, "default")
+    fetch("set_statement_timeout", {"statement": "1000", "idle": None}, "default")
+
+
 @pytest.mark.parametrize(
     "body",
-    [beside, lambda: fetch("select_is_read_only", {}, "default")],
-    ids=["one beside", "own statements"],
+    [beside, lambda: fetch("select_is_read_only", {}, "default"), send_prepared_and_plain_settings],
+    ids=["one beside", "own statements", "prepared statements"],
 )
 def test_a_connection_is_kept_after_queries_that_do_not_change_its_session(house, body):
     seen: list[int] = []

@@ -40,7 +40,7 @@ from django_durable.models.history import Event, StepOutput, StreamEntry
 from django_durable.payloads.errors import Failure
 from django_durable.registry import workflows
 from django_durable.runs import enqueue
-from django_durable.runs.restart import origin_in
+from django_durable.runs.commands import read_origin
 from django_durable.workflows.calls.events import SET_EVENT
 from django_durable.workflows.calls.messages import RECV
 from django_durable.workflows.calls.streams import WRITE
@@ -207,7 +207,7 @@ class RunPage:
         """The number of the step that made the run fail, if it was a step."""
         if self.run.status != Status.ERROR or self.error is None:
             return None
-        origin = origin_in(self.error.beginning)
+        origin = read_origin(self.error.beginning)
         return origin.steps[0] if origin and origin.steps else None
 
     @cached_property

@@ -14,8 +14,13 @@ from typing import Any
 
 from django.db import transaction
 
-from django_durable.core.options import Options, duration
-from django_durable.core.validators import MAX_BYTES, check_identifier
+from django_durable.core.options import Options
+from django_durable.core.validators import (
+    MAX_BYTES,
+    check_duration,
+    check_identifier,
+    check_optional_duration,
+)
 from django_durable.database import routing, statements
 from django_durable.exceptions import Deduplicated, InvalidOption, OutsideWorkflow
 from django_durable.registry import Call
@@ -148,11 +153,8 @@ class Debounce:
 
     def __init__(self, key: str, period: timedelta | float, max_wait: timedelta | float | None) -> None:
         self.key = check_identifier("debounce key", key)
-        length = duration("period", period)
-        self.max_wait = duration("max_wait", max_wait)
-        if not length:
-            raise InvalidOption("period must be longer than zero")
-        self.period = length
+        self.period = check_duration("period", period, positive=True)
+        self.max_wait = check_optional_duration("max_wait", max_wait)
 
     def deduplication_id(self, name: str) -> str:
         """Build the deduplication id from the workflow name and the key; hash it if it is too long."""

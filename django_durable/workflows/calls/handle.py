@@ -21,7 +21,7 @@ from django_durable.exceptions import (
 from django_durable.exceptions.messages import quoted
 from django_durable.models.history import StepOutput
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.runs import commands, restart
+from django_durable.runs import commands
 from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls import results
 from django_durable.workflows.calls.base import RunAddress, find, observe
@@ -204,11 +204,11 @@ class Handle(Generic[R]):
 
     def resume(self, *, queue: str | None = None) -> None:
         """Put a cancelled or parked run back in its queue, keeping its recorded steps."""
-        return self._do("resume", lambda ids: restart.resume(ids, queue=queue, using=self.using))
+        return self._do("resume", lambda ids: commands.resume(ids, queue=queue, using=self.using))
 
     def retry(self) -> None:
         """Put a failed run back in its queue, to continue from the step that failed."""
-        return self._do("retry", lambda ids: restart.retry(ids, using=self.using))
+        return self._do("retry", lambda ids: commands.retry(ids, using=self.using))
 
     def steps(self) -> list[RecordedStep]:
         """Return the durable calls that the run has recorded, in the order in which it made them."""
@@ -220,7 +220,7 @@ class Handle(Generic[R]):
 
         Without `to_step` nothing is deleted: the body replays its whole history and continues.
         """
-        return self._do("rewind", lambda ids: restart.rewind(ids, to_step=to_step, using=self.using))
+        return self._do("rewind", lambda ids: commands.rewind(ids, to_step=to_step, using=self.using))
 
     def fork(
         self, from_step: int | None = 1, *, new_id: str | None = None, app_version: str | None = None

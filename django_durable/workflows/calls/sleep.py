@@ -11,9 +11,9 @@ from itertools import count
 from typing import Any
 
 from django_durable.conf import settings
-from django_durable.core.options import given_duration
 from django_durable.core.retry import Backoff
 from django_durable.core.run import Wait
+from django_durable.core.validators import check_duration
 from django_durable.database import clock
 from django_durable.database.retry import retry_on_outage
 from django_durable.runs.checkpoints import Checkpoint
@@ -91,7 +91,7 @@ def start_timer(context: WorkflowContext, number: int, name: str, seconds: float
 
 def to_seconds(name: str, delay: timedelta | float) -> float:
     """Convert a duration to seconds. Raise InvalidOption if it is invalid."""
-    return given_duration(name, delay).total_seconds()
+    return check_duration(name, delay).total_seconds()
 
 
 def check_timeout(call: str, timeout: timedelta | float | None) -> float | None:

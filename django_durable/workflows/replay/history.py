@@ -25,19 +25,19 @@ CHECKPOINT_SIZE = 400  # bytes, without its payloads
 
 def read_history(workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:
     """Return all checkpoints of a run, by step number."""
-    return _checkpoints(_rows_after(START, workflow_id, using), workflow_id, using)
+    return _build_checkpoints(_fetch_rows_after(START, workflow_id, using), workflow_id, using)
 
 
-def _rows_after(mark: int, workflow_id: str, using: str) -> Rows:
+def _fetch_rows_after(mark: int, workflow_id: str, using: str) -> Rows:
     return statements.fetch("select_steps", {"id": workflow_id, "mark": mark, "large": LARGE_RESULT}, using)
 
 
-def _checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:
-    def later(step: int) -> StoredCheckpoint:
+def _build_checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, StoredCheckpoint]:
+    def load(step: int) -> StoredCheckpoint:
         return retry_on_outage(lambda: read_step(workflow_id, step, using), using)
 
     return {
-        row[0]: StoredCheckpoint(*row[:-2], later=partial(later, row[0]) if row[-2] else None)  # type: ignore[misc]
+        row[0]: StoredCheckpoint(*row[:-2], later=partial(load, row[0]) if row[-2] else None)  # type: ignore[misc]
         for row in rows
     }
 
@@ -66,15 +66,15 @@ class HistoryCache:
     def read(self, workflow_id: str) -> dict[int, StoredCheckpoint]:
         """Return all checkpoints of a run, by step number."""
         cached = self._take(workflow_id)
-        rows = _rows_after(cached.mark, workflow_id, self.using)
+        rows = _fetch_rows_after(cached.mark, workflow_id, self.using)
         if settled := rows[:-UNSETTLED]:
-            new = _checkpoints(settled, workflow_id, self.using)
+            new = _build_checkpoints(settled, workflow_id, self.using)
             size = sum(CHECKPOINT_SIZE + len(row.output or row.error or "") for row in new.values())
             checksum = cached.checksum + sum(row[-1] for row in settled)
             cached = CachedHistory(cached.checkpoints | new, max(new), checksum, cached.size + size)
         if 0 < cached.size <= CACHE_SIZE:
             self._keep(workflow_id, cached)
-        return cached.checkpoints | _checkpoints(rows[-UNSETTLED:], workflow_id, self.using)
+        return cached.checkpoints | _build_checkpoints(rows[-UNSETTLED:], workflow_id, self.using)
 
     def _take(self, workflow_id: str) -> CachedHistory:
         """Remove and return the run's cache entry. Return an empty one if it is missing or out of date."""
