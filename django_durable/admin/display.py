@@ -70,13 +70,17 @@ def moment(instant: datetime | None, shown: str = "") -> SafeString | str:
     return format_html('<time datetime="{}" title="{}">{}</time>', local.isoformat(), full, shown or full)
 
 
+def format_age(age: timedelta | None) -> str:
+    """Format an age or a wait coarsely: "40 s", "12 min" or "3 h 5 min". None becomes an empty string."""
+    if age is None:
+        return ""
+    seconds = max(int(age.total_seconds()), 0)
+    return f"{seconds} s" if seconds < 60 else length(timedelta(minutes=seconds // 60))
+
+
 def ago(instant: datetime, now: datetime) -> SafeString | str:
-    """Render how long ago a time was, in whole seconds or larger units, with the time as its tooltip."""
-    parts = _parts(max(int((now - instant).total_seconds()), 0)) or ["0 s"]
-    time = " ".join(
-        [parts[0], *(part for part in parts[1:2] if part.endswith(("h", "min")) and part[0] != "0")]
-    )
-    return moment(instant, _("%(time)s ago") % {"time": time})
+    """Render how long ago a time was, with the time as its tooltip."""
+    return moment(instant, _("%(time)s ago") % {"time": format_age(now - instant)})
 
 
 def second(instant: datetime) -> SafeString | str:

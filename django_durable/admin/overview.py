@@ -25,7 +25,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import ReadOnlyAdmin, may
-from django_durable.admin.display import MOST_COUNTED, TONES, LinkedCount, Links, ago, length
+from django_durable.admin.display import MOST_COUNTED, TONES, LinkedCount, Links, ago, format_age
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
 from django_durable.admin.runs.filters import APPROVAL, IN_FLIGHT, SPANS, STATUS_NAMES, waits_for_approval
@@ -226,7 +226,7 @@ class Overview:
         resume = (
             self.links.to("queue", problem.queue, page="unpause") if problem.cause == Cause.PAUSED else ""
         )
-        return ProblemRow(problem, runs, "" if problem.waited is None else length(problem.waited), resume)
+        return ProblemRow(problem, runs, format_age(problem.waited), resume)
 
     def count_approvals(self) -> LinkedCount:
         found = WorkflowStatus.objects.using(self.using).filter(waits_for_approval()).order_by()
@@ -343,7 +343,7 @@ class Overview:
             url=self.links.to("queue", name),
             paused=queue.is_paused,
             waiting=self._link(queue.waiting, status=Status.ENQUEUED, queue=name),
-            oldest="" if queue.waited is None else length(queue.waited),
+            oldest=format_age(queue.waited),
             oldest_url=self.links.run(queue.oldest) if queue.oldest else "",
             running=self._link(queue.running, status=Status.PENDING, queue=name),
             in_flight=self._link(queue.in_flight, status=IN_FLIGHT, queue=name),

@@ -27,7 +27,7 @@ from django_durable.admin.display import (
     ReasonsOnPage,
     back,
     chip,
-    length,
+    format_age,
 )
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
@@ -195,7 +195,7 @@ class QueueAdmin(DurableAdmin):
     @admin.display(description=gettext_lazy("queued"))
     def queued(self, queue: Any) -> SafeString:
         waited = queue.load.waited
-        oldest = "" if waited is None else _("oldest %(time)s") % {"time": length(waited)}
+        oldest = "" if waited is None else _("oldest %(time)s") % {"time": format_age(waited)}
         return self._render_count(queue, queue.load.waiting, Status.ENQUEUED, oldest)
 
     @admin.display(description=gettext_lazy("running"))

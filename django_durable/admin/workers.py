@@ -14,7 +14,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin
-from django_durable.admin.display import Links, ago, chip, length, moment
+from django_durable.admin.display import Links, ago, chip, format_age, moment
 from django_durable.admin.runs.changelist import MOST_CHOICES
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
@@ -116,7 +116,7 @@ class ExecutorAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("uptime"))
     def up_for(self, executor: Any) -> SafeString | str:
-        return moment(executor.started_at, length(executor.clock - executor.started_at))
+        return moment(executor.started_at, format_age(executor.clock - executor.started_at))
 
     @admin.display(description=_("last heartbeat"))
     def heartbeat(self, executor: Any) -> SafeString | str:

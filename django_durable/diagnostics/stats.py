@@ -215,8 +215,13 @@ def _find_missing_queues(using: str, most: int) -> Iterator[Problem]:
 
 def _find_stuck_runs(counts: dict[str, Tally]) -> Iterator[Problem]:
     if counts[WITHOUT_CODE].number:
-        text, todo = _("No worker has the code for some runs."), _("deploy the code, or cancel the runs.")
+        text, todo = _("The workers lack the code for a workflow."), _("deploy it, or cancel its runs.")
         yield Problem(Cause.NO_CODE, text, todo, counts[WITHOUT_CODE], WITHOUT_CODE)
-    if counts[PARKED].number:
-        text = _("Runs were parked because they kept crashing their workers.")
-        yield Problem("parked", text, _("fix the cause, then resume them."), counts[PARKED], PARKED)
+    if count := counts[PARKED].number:
+        text = ngettext(
+            "A run was parked because its workers kept crashing.",
+            "Runs were parked because their workers kept crashing.",
+            count,
+        )
+        todo = ngettext("fix the cause, then resume it.", "fix the cause, then resume them.", count)
+        yield Problem("parked", text, todo, counts[PARKED], PARKED)

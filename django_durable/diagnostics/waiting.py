@@ -54,7 +54,7 @@ def why_delayed(run: Any) -> Reason:
         text = _("Due, and waiting for a worker to queue it.")
         return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
     if run.attempt:
-        text = _describe_attempt(run.attempt, run.max_attempts, run.error)
+        text = _describe_attempt(_("Failed"), run.attempt, run.max_attempts, run.error)
         return Reason(cause=Cause.RETRY, text=text, until=run.delay_until)
     text = _("Scheduled for %(time)s.") % {"time": format_time(run.delay_until)}
     return Reason(cause=Cause.DELAYED, text=text, until=run.delay_until)
@@ -70,18 +70,18 @@ def why_retrying(run: Any, record: str | None) -> Reason:
     """Explain a step's retry record. The records of earlier releases do not name the step."""
     state = json.loads(record or "{}")
     errors = state.get("errors") or [None]
-    text = _describe_attempt(state.get("failures", len(errors)), state.get("max_attempts"), errors[-1])
-    if "step" in state:
-        text = _("Step %(step)s: %(attempt)s") % {"step": state["step"], "attempt": text}
+    failed = _("Step %(step)s failed") % state if "step" in state else _("A step failed")
+    text = _describe_attempt(
+        failed, state.get("failures", len(errors)), state.get("max_attempts"), errors[-1]
+    )
     until = datetime.fromtimestamp(state.get("until", 0), UTC)
     return Reason(cause=Cause.RETRY, text=text, until=until if until > aware(run.clock) else None)
 
 
-def _describe_attempt(attempt: int, most: int | None, error: str | None) -> str:
-    words = {"attempt": attempt, "most": most}
-    text = _("Attempt %(attempt)s of %(most)s failed") if most else _("Attempt %(attempt)s failed")
-    cause = f" ({format_error_type(root_cause(error).type)})" if error else ""
-    return f"{text % words}{cause}."
+def _describe_attempt(failed: str, attempt: int, most: int | None, error: str | None) -> str:
+    number = _("attempt %(attempt)s of %(most)s") if most else _("attempt %(attempt)s")
+    cause = f": {format_error_type(root_cause(error).type)}" if error else ""
+    return f"{failed} ({number % {'attempt': attempt, 'most': most}}){cause}."
 
 
 def why_suspended(run: Any, using: str) -> Reason:

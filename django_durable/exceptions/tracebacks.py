@@ -43,13 +43,14 @@ def leave_out_package(error: BaseException) -> None:
     """Remove this package's frames from the tracebacks of an error and its causes.
 
     Keep the frames that follow the project's last frame, because they may reveal a bug in the package. Remove
-    those too for a DurableError or an error injected by a test, since both are raised deliberately.
+    those too for errors that are raised on purpose: DurableError, recorded errors and test faults.
     """
     for each in walk_chain(error):
         entries = list(_walk_traceback(each))
         is_injected = bool(entries) and entries[-1].tb_frame.f_code.co_filename.startswith(TESTING)
         last = max((index for index, entry in enumerate(entries) if not _is_ours(entry)), default=-1)
-        keeps_end = last < 0 or not (isinstance(each, DurableError) or is_injected)
+        is_recorded = "__durable_traceback__" in vars(each)
+        keeps_end = last < 0 or not (isinstance(each, DurableError) or is_injected or is_recorded)
         kept = None
         for index, entry in reversed(list(enumerate(entries))):
             if not _is_ours(entry) or (index > last and keeps_end):

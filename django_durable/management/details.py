@@ -64,7 +64,8 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         yield printable(f"schedule {run.schedule_name}, for {_format_occurrence(occurrence)}")
     if worker_id := run.executor_id or run.last_executor:
         worker = Executor.objects.using(run._state.db).filter(pk=worker_id).first()
-        yield printable(f"worker: {worker or f'{worker_id} (no longer running)'}")
+        label = "worker" if run.executor_id else "last worker"
+        yield printable(f"{label}: {worker or f'{worker_id} (no longer running)'}")
     yield from _format_reasons(reasons)
     for what in ("input", "output"):
         if getattr(run, what) is not None:

@@ -223,7 +223,7 @@ class TestWhatIsNotInLine:
             run.refresh_from_db()
             (reason,) = control.why_waiting(run.pk)
             assert (reason.cause, reason.until) == (cause, run.delay_until)
-        assert "Attempt 2 of 5 failed" in str(reason)
+        assert "attempt 2 of 5" in str(reason)
 
     def test_a_delayed_run_tells_also_that_its_queue_is_paused(self):
         Queue.objects.filter(pk="default").pause()

@@ -227,6 +227,13 @@ def test_a_command_fails_if_its_ids_or_a_misspelt_name_select_nothing(bill):
     assert command("retry", "--name", "shop.bill") == "0 retried\n"
 
 
+def test_the_traceback_of_a_parent_ends_in_its_own_code(bill):
+    run = workflow(name="shop.parent")(lambda: bill.enqueue(9).result()).enqueue()
+    drain()
+    frames = [line for line in command("show", run.id).splitlines() if line.startswith("  File")]
+    assert __file__ in frames[-1]
+
+
 def test_show_takes_the_start_of_an_id_and_follows_a_parent_to_its_child(bill):
     parent = workflow(name="shop.parent")(lambda: bill.using(queue="nowhere").enqueue(1).result())
     parent.using(id="order-7").enqueue()

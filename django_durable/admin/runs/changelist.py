@@ -30,6 +30,7 @@ from django_durable.admin.display import (
     RowLinks,
     ago,
     explain,
+    format_age,
     length,
     moment,
     run_chip,
@@ -282,7 +283,7 @@ class ListRows:
         """Render the first reason why the run is waiting, or why it did not succeed."""
         if run.reasons:
             reason = run.reasons[0]
-            has_next = reason.until and reason.cause in (Cause.RETRY, Cause.RATE_FULL)
+            has_next = reason.until and reason.cause == Cause.RETRY
             text = f"{reason.text} {reason.ending}" if has_next else reason.text
             return format_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text  # type: ignore[no-any-return]
         match run.status:
@@ -421,7 +422,9 @@ class RunListAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("status"))
     def status_label(self, run: Any) -> SafeString:
-        return format_html('{}<span class="durable-below">{}</span>', run_chip(run), run.queue)
+        return format_html(
+            '{}<span class="durable-below" title="{}">{}</span>', run_chip(run), _("Queue"), run.queue
+        )
 
     @admin.display(description=_("details"))
     def summary(self, run: Any) -> SafeString:
@@ -446,5 +449,5 @@ def _render_time(run: Any, time: datetime) -> SafeString:
     if run.first_start is not None and run.completed_at is not None:
         duration = gettext("took %(time)s") % {"time": length(run.completed_at - run.first_start)}
     elif run.status == Status.PENDING and run.started_at is not None:
-        duration = gettext("running for %(time)s") % {"time": length(run.clock - run.started_at)}
+        duration = gettext("running for %(time)s") % {"time": format_age(run.clock - run.started_at)}
     return format_html('{}<span class="durable-below">{}</span>', ago(time, run.clock), duration)

@@ -146,7 +146,7 @@ class Command(DurableCommand):
         elif verb == "resume" and options["queue"]:
             paused = Queue.objects.using(using).filter(paused_at__isnull=False).values_list("pk", flat=True)
             if set(paused) & set(options["queue"]):
-                hint = "This resumes cancelled runs. To resume a paused queue, use `durable_queues resume`."
+                hint = "This resumes runs, not the paused queue. For that, use `durable_queues resume`."
                 self.stderr.write(hint, self.style.WARNING)
                 self.confirm(f"Resume {runs}?", options)
 
