@@ -269,7 +269,9 @@ class LimitAdmin(DurableAdmin):
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
         """Set `backlog` on each limit."""
-        counts = dict(statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using))
+        counts: dict[str, int] = dict(
+            statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using)
+        )
         for limit in rows:
             limit.backlog = Tally(counts.get(limit.key, 0), sum(counts.values()) >= MOST_QUEUED)
 

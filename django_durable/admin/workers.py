@@ -77,7 +77,7 @@ class ExecutorAdmin(ReadOnlyAdmin):
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        lost = LostWorker.objects.using(self.using).recent().annotate(clock=ClockTimestamp())[:MOST_LOST]
+        lost: Any = LostWorker.objects.using(self.using).recent().annotate(clock=ClockTimestamp())[:MOST_LOST]
         rows = [(worker, ago(worker.heartbeat_at, worker.clock)) for worker in lost]
         return super().changelist_view(request, {"lost_workers": rows, **(extra_context or {})})
 

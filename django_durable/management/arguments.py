@@ -99,7 +99,7 @@ def _parse_calendar_time(text: str) -> datetime | None:
         return now
     if word in DAYS_AGO:
         clock = _parse_clock(rest) if rest else time()
-        return clock and datetime.combine(now.date() - timedelta(days=DAYS_AGO[word]), clock)
+        return datetime.combine(now.date() - timedelta(days=DAYS_AGO[word]), clock) if clock else None
     if clock := _parse_clock(text):
         return datetime.combine(now.date() - timedelta(days=clock > now.time()), clock)
     if text.isdecimal():

@@ -45,7 +45,9 @@ def durable_tabs(context: dict[str, Any], current: str, database: str | None = N
     request = context["request"]
     site = getattr(request, "current_app", None) or "admin"
     refresh = _get_refresh(request)
-    kept = {name: value for name, value in {DATABASE: database, "refresh": refresh}.items() if value}
+    kept: dict[str, Any] = {
+        name: value for name, value in {DATABASE: database, "refresh": refresh}.items() if value
+    }
     listed = {model["object_name"].lower() for app in context["available_apps"] for model in app["models"]}
     front = reverse("admin:app_list", args=["durable"], current_app=site)
     tabs = [(_("Overview"), with_query(front, urlencode(kept)) if kept else front, not current)]

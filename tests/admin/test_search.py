@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
+from decimal import Decimal
 
 import pytest
 from django.contrib.auth.models import Permission, User
@@ -70,6 +71,7 @@ def _shown_runs():
     pay = workflow(name="shop.pay")(lambda currency, order, note="": None)
     pay.using(id=UUID).enqueue("EUR, net", 77)
     pay.using(id="by-name", queue="mail").enqueue("77", order=770, note="Zürich")
+    pay.using(id="decimal").enqueue("USD", Decimal("84.50"))
     run_in(Status.ERROR, id="failed", raised=ConnectionError("no answer"), attributes={"shop": 4711})
 
 
@@ -78,13 +80,14 @@ def test_whatever_the_list_shows_can_be_searched_for(admin_client):
     expected = {
         UUID.upper(): [UUID],
         "…39516950": [UUID],
-        "shop.pay": [UUID, "by-name"],
+        "shop.pay": [UUID, "by-name", "decimal"],
         "mail": ["by-name"],
         "ConnectionError": ["failed"],
         "no answer": ["failed"],
         "4711": ["failed"],
         "Zürich": ["by-name"],
         "order=77": [UUID],
+        "order=84.50": ["decimal"],
         "order = 770": ["by-name"],
         'currency="EUR, net"': [UUID],
     }
@@ -102,7 +105,7 @@ def test_a_search_reveals_no_payload_to_a_user_who_may_not_see_it(client):
     client.force_login(user)
     for term in ("Zürich", "text:Zürich", "order=77", "argument:order=77", "no answer"):
         assert find(client, q=term) == [], term
-    assert client.get(f"{LIST}ask/retry/", {"q": "text:no answer"}).context["fit"] == 0
+    assert "Retry 0 runs" in client.get(f"{LIST}ask/retry/", {"q": "text:no answer"}).text
     assert find(client, q="39516950") == [UUID]
 
 

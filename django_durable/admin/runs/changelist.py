@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Iterable, Sequence
 from datetime import UTC, datetime
 from itertools import islice
@@ -47,10 +46,10 @@ from django_durable.admin.runs.filters import (
     ChosenRuns,
     instant,
     is_sorted_by_end,
-    list_parameters,
     list_recent_errors,
     may_search_payloads,
 )
+from django_durable.admin.runs.payloads import Payload, format_value
 from django_durable.core.states import PARKED, Status
 from django_durable.database import routing
 from django_durable.diagnostics.reasons import Cause, describe_cancellation, format_error_type
@@ -59,7 +58,7 @@ from django_durable.exceptions.messages import legible
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.payloads.errors import root_cause
-from django_durable.payloads.redaction import redacted, redacted_failure
+from django_durable.payloads.redaction import redacted_failure
 from django_durable.registry import workflows
 
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
@@ -133,7 +132,7 @@ class BoundedList(RowLinks):
     def load_page(self) -> list[Any]:
         paginator: Any = self.paginator
         is_first = self.page_num == 1 and not (self.show_all and self.can_show_all)
-        return paginator.first[: self.list_per_page] if is_first else super().load_page()  # type: ignore[no-any-return]
+        return paginator.first[: self.list_per_page] if is_first else super().load_page()
 
     @property
     def description(self) -> str:
@@ -178,7 +177,7 @@ class BoundedList(RowLinks):
 
     @property
     def page_numbers(self) -> Iterable[int | str]:
-        return self.paginator.get_elided_page_range(self.page_num)
+        return list(self.paginator.get_elided_page_range(self.page_num))
 
     @property
     def scanned_back_to(self) -> SafeString | str:
@@ -261,7 +260,6 @@ class ListRows:
         self.request, self.links, self.using = request, links, using
         self.commands = {name: each for name, each in COMMANDS.items() if may(request, each.permission)}
         self.shows_payloads = may(request, "view_payload")
-        self.declarations = {each.name: each for each in workflows}
 
     def complete(self, runs: Sequence[Any]) -> None:
         """Set `reasons`, `first_start`, `summary`, `arguments` and `button` on each run."""
@@ -285,7 +283,7 @@ class ListRows:
             reason = run.reasons[0]
             has_next = reason.until and reason.cause == Cause.RETRY
             text = f"{reason.text} {reason.ending}" if has_next else reason.text
-            return format_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text  # type: ignore[no-any-return]
+            return format_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text
         match run.status:
             case Status.ENQUEUED:
                 return gettext("Waiting for a free worker slot.")
@@ -307,15 +305,10 @@ class ListRows:
         """Format the arguments and the attributes as `name=value`, which is what the search accepts."""
         if not self.shows_payloads:
             return ""
-        try:
-            call = redacted(json.loads(stored), workflow, "input")
-            args, named = list(call["args"]), dict(call["kwargs"])
-        except (KeyError, RecursionError, TypeError, ValueError):  # It is too long, or not stored as JSON.
-            args, named = [], {}
-        names = list_parameters(self.declarations[workflow]) if workflow in self.declarations else []
-        named = dict(zip(names, args, strict=False)) | named
-        pairs = [f"{name}={_format_value(value)}" for name, value in (named | attributes).items()]
-        return _shorten(", ".join([*map(_format_value, args[len(names) :]), *pairs]))
+        is_whole = len(stored) < LONGEST_INPUT
+        arguments = Payload(stored, len(stored)).list_arguments(workflow) if is_whole else []
+        given = [*arguments, *((name, format_value(value)) for name, value in attributes.items())]
+        return _shorten(", ".join(f"{name}={text}" for name, text in dict.fromkeys(given) if name))
 
     def _render_button(self, run: Any) -> SafeString | str:
         """Render the most likely next action. A command's view redirects back to this list."""
@@ -329,6 +322,8 @@ class ListRows:
             return ""
         query = self.request.GET.urlencode()
         address = self.links.to("workflowstatus", run.pk, command.name, page="do", list=query)
+        if command.name == "cancel":  # A GET request asks for confirmation.
+            return _render_link(address, f"{command.label}…", run)
         button = (
             '<button class="durable-button durable-small" formaction="{0}" aria-label="{1} {2}">{1}</button>'
         )
@@ -340,16 +335,12 @@ def _render_link(address: str, label: str, run: Any) -> SafeString:
     return format_html(link, address, label.rstrip("…"), run.pk, label)
 
 
-def _format_value(value: Any) -> str:
-    if isinstance(value, dict) and value.keys() == {"$", "v"}:  # a type that JSON lacks, such as a decimal
-        value = value["v"]
-    return json.dumps(value, ensure_ascii=False, default=str)
-
-
 def _applies_to_list(command: RunCommand, status: str) -> bool:
     """Return whether a list with this status filter can contain runs that the command applies to."""
     if command.name == "retry_now":
         return status == RETRYING
+    if command.name == "start_now" and status == RETRYING:
+        return False  # "Retry now" covers these runs too.
     return not status or any(map(command.allows, STATUSES_OF_LABELS.get(status, [status])))
 
 

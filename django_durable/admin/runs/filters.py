@@ -22,6 +22,7 @@ from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import may
 from django_durable.admin.display import LABELS, WORDS
+from django_durable.admin.runs.payloads import list_parameters
 from django_durable.core.options import EARLIEST, LATEST, Options
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database import statements
@@ -31,7 +32,7 @@ from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause, ErrorType
 from django_durable.payloads.redaction import redacted, redacts
-from django_durable.registry import get_signature, workflows
+from django_durable.registry import workflows
 
 # In all common collations, this character sorts after any that may follow a prefix in an id.
 LAST_LETTER = "\u9fa5"
@@ -42,6 +43,7 @@ SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
 KINDS = (*INDEXED, "attribute", *SCANNED)
 SEARCHED_CHARACTERS = 1000  # how much of the arguments and of the error a search reads
 UPPERCASE_UUID = re.compile(r"[0-9A-F][0-9A-F-]{7,35}")
+TYPE_TAG = r'(\{"\$": ?"[a-z]+", ?"v": ?)?'  # what precedes a value that JSON lacks, such as a decimal
 JSON_SCALAR = r"""("([^"\\]|\\.)*"|[^,"[{]+)"""
 
 EVENT = "approval"  # the key of the event that django_durable.agents.Approvals publishes
@@ -193,11 +195,12 @@ def _has_argument(name: str, value: str) -> Q:
     """Match an argument with a scalar value, whether it was passed by name or by position."""
     value = value.strip("'\"")
     value = {"True": "true", "False": "false", "None": "null"}.get(value, value)
-    pattern = f"({re.escape(value)}|{re.escape(json.dumps(value, ensure_ascii=False))})[],}}]"
+    pattern = f"{TYPE_TAG}({re.escape(value)}|{re.escape(json.dumps(value, ensure_ascii=False))})[],}}]"
     found = Q(input__regex=f'"{re.escape(name)}": ?{pattern}')
     positions: dict[int, list[str]] = {}
     for each in workflows:
-        if name in (names := list_parameters(each)):
+        names = [one.name for one in list_parameters(each.name) if one.kind < one.VAR_POSITIONAL]
+        if name in names:
             positions.setdefault(names.index(name), []).append(each.name)
     for position, workflow_names in positions.items():
         start = rf'^\{{"args": ?\[({JSON_SCALAR}, ?){{{position}}}'
@@ -205,12 +208,6 @@ def _has_argument(name: str, value: str) -> Q:
     # Most runs are ruled out by the first condition, which is much cheaper than a regular expression.
     stored = json.dumps(value, ensure_ascii=False)[1:-1]
     return Q(Contains(Left("input", SEARCHED_CHARACTERS), stored)) & found
-
-
-def list_parameters(declaration: Any) -> list[str]:
-    """Return the names of a workflow's positional parameters."""
-    parameters = get_signature(declaration.function).parameters.values()
-    return [each.name for each in parameters if each.kind <= each.POSITIONAL_OR_KEYWORD]
 
 
 def _begins(term: str) -> Q:

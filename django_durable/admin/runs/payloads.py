@@ -111,14 +111,19 @@ def redact_failure(failure: Failure, workflow: str, step: str | None = None) -> 
     )
 
 
+def list_parameters(workflow: str) -> list[Parameter]:
+    """Return the parameters that a caller passes to a workflow or task, if this process has its code."""
+    if workflow not in workflows:
+        return []
+    declaration = workflows.get(workflow)
+    task = getattr(declaration, "task", None)
+    parameters = list(get_signature(task.func if task else declaration.function).parameters.values())
+    return parameters[bool(task and task.takes_context) :]
+
+
 def _name_parameters(workflow: str, count: int) -> list[str]:
-    """Name the first `count` positional arguments as the function does, if this process has its code."""
-    parameters: list[Parameter] = []
-    if workflow in workflows:
-        declaration = workflows.get(workflow)
-        task = getattr(declaration, "task", None)
-        parameters = list(get_signature(task.func if task else declaration.function).parameters.values())
-        del parameters[: bool(task and task.takes_context)]
+    """Name the first `count` positional arguments as the function does."""
+    parameters = list_parameters(workflow)
     names = [each.name for each in parameters if each.kind < Parameter.VAR_POSITIONAL][:count]
     rest = next((each.name for each in parameters if each.kind == Parameter.VAR_POSITIONAL), None)
     first = len(names) if rest else 0

@@ -165,7 +165,7 @@ def _format_status(status: dict[str, Any]) -> Iterator[str]:
     yield from (f"  - {printable(problem['text'])}" for problem in status["problems"])
     yield ""
     yield from format_queues(status["queues"])
-    tables = {
+    tables: dict[tuple[str, ...], list[Sequence[object]]] = {
         WORKERS: [_format_worker(worker, now) for worker in status["workers"][-MOST_WORKERS:]],
         LOST_WORKERS: [
             (lost["worker"], f"{_format_time_since(lost['last_heartbeat'], now)} ago", lost["runs"])
