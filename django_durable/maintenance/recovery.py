@@ -29,6 +29,7 @@ from django_durable.database.errors import ErrorKind, classify_error
 from django_durable.database.notifications import notify_workers
 from django_durable.database.statements import uuid_array
 from django_durable.models import Executor
+from django_durable.models.executor import LOST_WORKERS_KEPT
 from django_durable.models.transitions import announce, skipping_refused_runs
 from django_durable.runs.tasks import send_finished_on_commit
 from django_durable.runs.waits import wake_waiters
@@ -50,6 +51,8 @@ class Recovered:
 
     executors: list[UUID] = field(default_factory=list)
     left: set[UUID] = field(default_factory=set)
+    names: set[str] = field(default_factory=set)  # of the lost workers, as host:pid
+    run_ids: list[str] = field(default_factory=list)
     returned: int = 0
     parked: int = 0
     is_cut_short: bool = False
@@ -146,7 +149,11 @@ class Recovery:
         executor = next((found for (found,) in lost if found not in done.left), None)
         if executor is None:
             return False
-        if self._requeue(executor, done, refused):
+        before = done.runs
+        has_more = self._requeue(executor, done, refused)
+        params = {"executor": executor, "runs": done.runs - before, "kept": LOST_WORKERS_KEPT}
+        done.names.update(name for (name,) in statements.fetch("insert_lost_worker", params, self.using))
+        if has_more:
             return True
         if forget(executor, self.using):
             done.executors.append(executor)
@@ -161,6 +168,7 @@ class Recovery:
         """Requeue or park one batch of the executor's runs; return whether more may be left."""
         rows = requeue_runs_of(executor, self.batch, self.using, refused=refused)
         parked = sum(status == PARKED for _, status in rows)
+        done.run_ids += [workflow_id for workflow_id, _ in rows]
         done.parked += parked
         done.returned += len(rows) - parked
         return len(rows) >= self.batch

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from uuid import uuid4
 
 import pytest
@@ -10,7 +11,7 @@ from django.db.models import F
 
 from django_durable import Status
 from django_durable.maintenance.recovery import Recovery
-from django_durable.models import Executor, WorkflowStatus
+from django_durable.models import Executor, LostWorker, WorkflowStatus
 from django_durable.payloads.errors import summary
 from django_durable.signals import executor_lost
 from tests.factories import ExecutorFactory
@@ -60,6 +61,22 @@ def test_recovery_requeues_a_lost_executors_runs_at_their_positions_and_deletes_
     for run in after:
         assert (run.status, run.claims) == (Status.ENQUEUED, 1)
         assert (run.claim_token, run.executor_id, run.claim_seq, run.started_at) == (None, None, None, None)
+
+
+def test_a_lost_worker_is_kept_for_a_day_and_named_on_its_runs(db):
+    worker = ExecutorFactory.create(lost=True, hostname="web-1", pid=7)
+    runs = running(3, worker)
+    done = Recovery("default", LEASE, batch=2).run_once()
+    assert (done.names, sorted(done.run_ids)) == ({"web-1:7"}, sorted(run.id for run in runs))
+    assert [(str(lost), lost.runs) for lost in LostWorker.objects.recent()] == [("web-1:7", 3)]
+    for (entry,) in WorkflowStatus.objects.values_list("activity", flat=True):
+        assert (entry["event"], entry["worker"]) == ("recover", "web-1:7")
+
+    LostWorker.objects.update(recovered_at=F("recovered_at") - timedelta(hours=25))
+    assert not LostWorker.objects.recent()
+    later = ExecutorFactory.create(lost=True)
+    Recovery("default", LEASE).run_once()
+    assert [lost.pk for lost in LostWorker.objects.all()] == [later.pk]
 
 
 def test_recovery_leaves_the_runs_of_a_live_executor_alone(recovery):
