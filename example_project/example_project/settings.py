@@ -88,7 +88,7 @@ SHOP_LETTERS = FILES / ".mail"
 SHOP_LOGS = FILES / ".demo"
 SHOP_MODEL = env.str(
     "SHOP_MODEL", ""
-)  # of the support's agent, such as openai:gpt-5; empty: it follows a script
+)  # of the support agent, such as openai:gpt-5; empty: it follows a script
 SHOP_GATEWAY_SECONDS = env.float("SHOP_GATEWAY_SECONDS", 0.8)  # how long the pretended payment provider takes
 
 globals().update(mail.to_files(SHOP_LETTERS))

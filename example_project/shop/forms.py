@@ -20,7 +20,7 @@ class BuyForm(forms.Form):
 
 
 class QuestionForm(forms.Form):
-    """To the support, about one order."""
+    """A question to support about one order."""
 
     question = forms.CharField(
         label="Your question",

@@ -1,4 +1,4 @@
-"""The pages of the support: a customer asks, and sees the answer while it comes."""
+"""The support pages, where a customer asks a question and sees the answer as it arrives."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from shop.models import Order
 
 @require_POST
 def ask(request: HttpRequest, pk: int) -> HttpResponse:
-    """Enqueue the question for the support's agent."""
+    """Enqueue the question for the support agent."""
     order, form = get_object_or_404(Order, pk=pk), QuestionForm(request.POST)
     if not form.is_valid():
         return redirect(order)

@@ -25,7 +25,7 @@ def place(count: int, window: Sequence[Product]) -> Iterator[Order]:
 
 
 def ask_for_refund(orders: Sequence[Order]) -> str:
-    """Ask the support about an order that has come; returns the id of the workflow that answers."""
+    """Ask support about a delivered order; returns the id of the workflow that answers."""
     shipped = Order.objects.filter(pk__in=[order.pk for order in orders], state=Order.State.SHIPPED)
     question = "My print arrived torn. Can I have my money back?"
     return counter.ask_support(shipped.first() or orders[0], question)

@@ -81,9 +81,7 @@ def say_where_to_click(bar: Bar, question: str) -> None:
     bar.say(f"\nNow have a look: two terminals, then {SITE} and {SITE}admin/")
     bar.say(f"  {manage} runserver")
     bar.say(f"  {manage} run_queues\n")
-    bar.say(
-        "A customer wants a refund, and the support's agent asks you. The first page is live, keep it open:"
-    )
+    bar.say("A customer wants a refund, which you have to approve. The first page is live, so keep it open:")
     bar.say(f"  the customer sees  {SITE}questions/{question}/")
     bar.say(f"  you approve it at  {SITE}admin/durable/workflowstatus/{question}/change/\n")
 

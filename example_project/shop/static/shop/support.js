@@ -1,11 +1,11 @@
-// Shows what the support's agent does, as its workflow's stream tells it.
+// Shows the support agent's progress, from the stream of its workflow.
 "use strict";
 
 const list = document.querySelector("[data-events]");
 const events = new EventSource(list.dataset.events);
 const TOOLS = {
-  look_up: ["Looks your order up", "…"],
-  refund: ["Refunds your order", "waits for a person at the shop to approve it"],
+  look_up: ["Looking up your order", "…"],
+  refund: ["Refunding your order", "waiting for the shop's approval"],
 };
 const requests = new Map(); // how many lines there were when each began
 
