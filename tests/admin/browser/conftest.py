@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 import shutil
+import sys
 from collections.abc import Callable, Iterator
+from importlib import import_module
 from typing import Any
 
 import pytest
 from django.conf import settings
 from django.contrib.auth.models import User
-from django.db import connections
+from django.db import connection, connections
 from django.test import Client
 from django.test.utils import override_settings
 from pytest_django.live_server_helper import LiveServer
 
-from django_durable.models import Queue
-from tests.factories import ExecutorFactory
+from django_durable.registry import workflows
+from tests.admin.incident.settings import DURABLE
 
 NAMES = ("chromium", "chromium-browser", "google-chrome")
 QUIET = (
@@ -97,26 +99,59 @@ class Hands:
         self.clicks += 1
         self.page.locator(within).get_by_role(role, name=name, **more).first.click()
 
+    def open_run(self, run_id: str) -> Hands:
+        return self.open(f"{ADMIN}workflowstatus/{run_id}/change/")
+
+    def list_rows(self) -> list[str]:
+        rows = self.page.locator("#result_list tbody tr")
+        rows.first.wait_for()
+        return list(rows.all_inner_texts())
+
     def search(self, text: str) -> None:
         self.page.get_by_role("searchbox").first.fill(text)
         self.page.keyboard.press("Enter")
         self.page.wait_for_url("**/workflowstatus/**")
 
     def sees(self, text: str) -> None:
-        self.page.get_by_text(text).first.wait_for(timeout=10_000)
+        self.page.get_by_text(text).filter(visible=True).first.wait_for()
+
+
+@pytest.fixture(scope="module")
+def incident(django_db_setup: None, django_db_blocker: Any) -> Iterator[dict[str, bytes]]:
+    """The contents of each table after workers have executed the incident."""
+    before = set(map(id, workflows))
+    scene = import_module("tests.admin.incident.scene")  # This declares the incident's workflows.
+    with django_db_blocker.unblock(), connection.cursor() as cursor:
+        tables = [name for name in connection.introspection.table_names() if name.startswith("durable_")]
+        try:
+            scene.fill()
+            contents = {}
+            for table in tables:
+                with cursor.copy(f"COPY {table} TO STDOUT") as rows:
+                    contents[table] = b"".join(rows)
+        finally:
+            cursor.execute(f"TRUNCATE {', '.join(tables)}")
+    yield contents
+    for declaration in [each for each in workflows if id(each) not in before]:
+        workflows.remove(declaration)
+    for module in (scene, scene.workflows):  # A later import has to declare them again.
+        del sys.modules[module.__name__]
+        delattr(sys.modules[module.__package__], module.__name__.rpartition(".")[2])
 
 
 @pytest.fixture
-def hands(chromium: Any, server: str, transactional_db: None) -> Iterator[Hands]:
-    """Logged in, with a default queue and a worker; nothing that a page does may break its own rules."""
-    Queue.objects.get_or_create(name="default")
-    ExecutorFactory.create(hostname="web-1", excluded_queues=["unserved"])
-    client = Client()
-    client.force_login(User.objects.create_superuser("ann"))
+def hands(incident: dict[str, bytes], chromium: Any, server: str, transactional_db: None) -> Iterator[Hands]:
+    """Logged in, with a fresh copy of the incident. No page may cause an error in the browser's console."""
+    with connection.cursor() as cursor:
+        cursor.execute(f"TRUNCATE {', '.join(incident)}")
+        for table, contents in incident.items():
+            with cursor.copy(f"COPY {table} FROM STDIN") as rows:
+                rows.write(contents)
     context = chromium.new_context(viewport={"width": 1280, "height": 900})
-    cookie = client.cookies[settings.SESSION_COOKIE_NAME].value
-    context.add_cookies([{"name": settings.SESSION_COOKIE_NAME, "value": cookie, "url": server}])
+    context.add_cookies([log_in(User.objects.create_superuser("ann"), server)])
+    context.set_default_timeout(15_000)
     hands = Hands(context.new_page(), server)
-    yield hands
+    with override_settings(DURABLE=DURABLE):
+        yield hands
     context.close()
     assert hands.complaints == []

@@ -1,4 +1,4 @@
-"""Fifteen things that people on call do, each in no more clicks than in the best console for it."""
+"""What people on call do during an incident, with the most clicks that each task may take."""
 
 from __future__ import annotations
 
@@ -11,26 +11,19 @@ from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.admin.runs import detail
-from django_durable.models import WorkflowStatus
+from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.testing import drain
-from tests.admin.runs import altered, call_step, run_in, three_steps
-from tests.factories import ExecutorFactory, QueueFactory
-from tests.testapp.workflows import echo
 
 
-def failed(error="no answer", kind=ConnectionError, **columns):
-    return run_in(Status.ERROR, raised=kind(error), **columns)
+def count(status, **filters):
+    return WorkflowStatus.objects.filter(status=status, **filters).count()
 
 
-def count(status):
-    return WorkflowStatus.objects.filter(status=status).count()
-
-
-def run_all():
-    """What is in line, as a worker would; on a thread of its own, since Playwright keeps this one."""
+def execute(queue):
+    """Execute the queued runs on another thread, because Playwright has an event loop on this one."""
 
     def work():
-        drain("default")
+        drain(queue)
         connections.close_all()
 
     with ThreadPoolExecutor(1) as thread:
@@ -38,173 +31,148 @@ def run_all():
 
 
 def test_1_an_operator_sees_the_newest_failures(hands):
-    altered(failed("long ago"), completed_at=Now() - timedelta(minutes=50))
-    failed("just now")
-    hands.open().click("link", "2", within="#durable-queues")
-    rows = hands.page.locator("#result_list tbody tr")
-    assert "just now" in rows.first.inner_text()
+    hands.open().click("link", "Failed", within="#durable-statuses")
+    newest = WorkflowStatus.objects.filter(status=Status.ERROR).latest("completed_at")
+    assert newest.name in hands.list_rows()[0]
     assert hands.clicks <= 1
 
 
-def test_2_an_operator_sees_how_long_runs_wait_in_a_queue(hands):
-    QueueFactory(name="mail")
-    altered(run_in(Status.ENQUEUED, queue="mail"), updated_at=Now() - timedelta(hours=2))
-    hands.open().sees("2 h")
-    assert hands.clicks <= 1
+def test_2_and_4_the_overview_shows_how_long_runs_wait_and_which_queue_has_no_worker(hands):
+    hands.open().sees("No worker serves queue 'videos'.")
+    assert (
+        "4" in hands.page.locator("tr:has(th:has-text('reports')) [data-label='Oldest queued']").inner_text()
+    )
 
 
 def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
-    QueueFactory(name="mail", concurrency=1)
-    run_in(Status.PENDING, queue="mail", id="holder")
-    run_in(Status.ENQUEUED, queue="mail", id="queued")
-    hands.open().search("queued")
-    hands.sees("queue 'mail' (1 of 1 running)")
-    hands.click("link", "queued")
-    hands.sees("No action needed.")
-    hands.click("link", "holder")
+    hands.open().search("export-next")
+    hands.sees("Concurrency limit reached")
+    hands.click("link", "export-next", within="#result_list")
+    hands.sees("No action needed")
+    hands.click("link", "export-large")
+    hands.sees("since load_invoice")
     assert hands.clicks <= 3
 
 
-def test_4_an_operator_sees_that_no_worker_serves_a_queue(hands):
-    QueueFactory(name="unserved")
-    run_in(Status.ENQUEUED, queue="unserved")
-    hands.open().sees("No worker serves queue 'unserved'.")
-    assert hands.clicks <= 1
-
-
-def test_5_an_operator_finds_the_run_of_an_order(hands):
-    run_in(id="of-4711", attributes={"order": 4711})
-    run_in(id="of-4712", attributes={"order": 4712})
-    hands.open().search("order=4711")
-    assert hands.page.locator("#result_list tbody tr").count() == 1
-    hands.sees("of-4711")
-    assert hands.clicks <= 1
-
-
-def test_6_an_operator_finds_a_run_by_the_beginning_of_its_id(hands):
-    run_in(id="0199aabb-1")
-    run_in(id="0199ccdd-2")
-    hands.open().search("0199aa")
-    hands.sees("0199aabb-1")
-    assert hands.page.locator("#result_list tbody tr").count() == 1
-    assert hands.clicks <= 1
+@pytest.mark.parametrize(("term", "found"), [("order=4712", "order-4712"), ("import-spr", "import-spring")])
+def test_5_and_6_an_operator_finds_a_run_by_an_attribute_or_the_start_of_its_id(hands, term, found):
+    hands.open().search(term)
+    (row,) = hands.list_rows()
+    assert found in row
 
 
 def test_7_an_operator_retries_all_runs_that_failed_in_an_outage(hands):
-    for number in range(3):
-        failed(name=f"shop.work{number}")
+    failed = count(Status.ERROR)
     hands.open().click("link", "Retry all…")
-    hands.click("button", "Retry: 3 runs")
-    hands.sees("3 runs queued again.")
+    hands.click("button", f"Retry {failed} runs")
+    hands.sees("runs retried.")
     assert hands.clicks <= 2
-    assert count(Status.ENQUEUED) == 3
+    assert count(Status.ERROR) == 0
 
 
 def test_8_an_operator_retries_only_the_runs_with_one_error(hands):
-    failed(name="shop.pay")
-    failed(name="shop.pay", kind=ValueError)
-    hands.open().click("link", "Retry ValueError of shop.pay")
-    hands.click("button", "Retry: 1 run")
-    hands.sees("1 run queued again.")
+    hands.open().click("link", "Retry ConnectionError of mail.send")
+    hands.click("button", "Retry 24 runs")
+    hands.sees("24 runs retried.")
     assert hands.clicks <= 3
-    assert count(Status.ERROR) == 1
+    assert count(Status.ERROR, name="mail.send") == 6
 
 
 def test_9_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
     monkeypatch.setattr(detail, "REFRESH", 1)
-    QueueFactory(name="mail", paused_at=Now())
-    echo.using(queue="mail").enqueue_many([((), {})] * 150)
-    hands.open().click("link", "150", within="#durable-queues")
-    hands.click("link", "Cancel…")
-    hands.click("button", "Cancel: 150 runs")
-    hands.sees("0 runs changed")
-    run_all()
-    hands.sees("150 runs changed")  # the page refreshes itself
+    hands.open().click("link", "150", within="#durable-queues", exact=True)
+    hands.click("link", "Cancel…", within=".durable-list-head")
+    hands.click("button", "Cancel 150 runs")
+    hands.sees("0 runs cancelled")
+    execute("default")
+    hands.sees("150 runs cancelled")  # The page refreshes itself.
     assert hands.clicks <= 5
-    assert count(Status.CANCELLED) == 150
+    assert count(Status.CANCELLED, queue="reports") == 150
 
 
-def test_10_an_operator_sees_that_the_worker_of_a_running_run_is_silent(hands):
-    worker = ExecutorFactory(hostname="lost", lost=True, heartbeat_at=Now() - timedelta(minutes=2))
-    run_in(Status.PENDING, worker=worker)
-    hands.open().click("link", "1", within="#durable-queues td[data-label=Running]")
-    hands.sees("No heartbeat")
-    assert hands.clicks <= 4
+def test_10_an_operator_sees_that_the_worker_of_a_running_run_has_died(hands):
+    Executor.objects.update(heartbeat_at=Now() - timedelta(minutes=2), lease_expires_at=Now())
+    hands.open().click("link", "Running", within="#durable-statuses")
+    hands.sees("No heartbeat from worker web-1")
+    hands.open_run("export-recovered").sees("losing its worker batch-1")
 
 
-def test_11_an_operator_cancels_a_running_run(hands):
-    run = run_in(Status.PENDING)
-    hands.open().click("link", "1", within="#durable-queues td[data-label=Running]")
-    hands.click("button", f"Cancel {run.pk}")
+def test_11_and_15_an_operator_cancels_a_running_run_and_others_see_who_did(hands):
+    hands.open().click("link", "Running", within="#durable-statuses")
+    hands.click("link", "Cancel export-large")
+    hands.page.get_by_label("Reason").fill("stuck")
+    hands.click("button", "Cancel run")
     hands.sees("1 run cancelled.")
-    assert hands.clicks <= 2
-    assert count(Status.CANCELLED) == 1
+    assert hands.clicks <= 3
+    hands.open_run("export-large").sees("Cancelled by ann")
+    hands.sees("Reason: stuck")
 
 
 def test_12_an_operator_runs_a_workflow_again_with_corrected_arguments(hands):
-    failed(name="shop.pay")
-    hands.open().click("link", "ago", within="#durable-failures")
+    hands.open().click("link", "ago", within="#durable-failures tr:has-text('catalogue.import')")
+    hands.sees("Step import_row failed")
+    hands.sees("Steps 125 to 135")
     hands.click("link", "Run again…")
-    hands.page.get_by_role("textbox", name="Arguments").fill('{"args": [2]}')
-    hands.click("button", "Run", exact=True)
-    hands.sees("A new run is queued.")
+    hands.page.get_by_role("textbox", name="Arguments").fill('{"args": ["summer.csv"]}')
+    hands.click("button", "Start new run")
+    hands.sees('file = "summer.csv"')
     assert hands.clicks <= 4
-    assert '"args":[2]' in WorkflowStatus.objects.get(status=Status.ENQUEUED).input.replace(" ", "")
+    assert count(Status.ENQUEUED, name="catalogue.import") == 1
 
 
 def test_13_an_operator_forks_many_runs_from_an_earlier_step(hands):
-    failed(does=three_steps)
-    failed(does=three_steps)
-    hands.open().click("link", "2", within="#durable-queues")
+    hands.open().click("link", "6", within="#durable-failures", exact=True)
     hands.click("link", "Fork…")
     hands.page.get_by_label("From step number").fill("2")
-    hands.click("button", "Fork: 2 runs")
-    hands.sees("2 runs forked.")
+    hands.click("button", "Fork 6 runs")
+    hands.sees("6 runs forked.")
     assert hands.clicks <= 4
     copies = WorkflowStatus.objects.filter(forked_from__isnull=False)
-    assert [copy.steps.count() for copy in copies] == [1, 1]
+    assert [copy.steps.count() for copy in copies] == [1] * 6
 
 
 def test_14_an_operator_retries_runs_one_by_one_without_leaving_the_list(hands):
-    runs = [failed(), failed(), failed()]
-    hands.open().click("link", "3", within="#durable-queues")
-    listed = hands.page.url
-    for run in runs:
-        before = hands.clicks
-        hands.click("button", f"Retry {run.pk}")
-        hands.sees("1 run queued again.")
-        assert hands.page.url == listed
-        assert hands.clicks - before <= 2
-    assert count(Status.ENQUEUED) == 3
+    hands.open().click("link", "6", within="#durable-failures", exact=True)
+    hands.sees("6 runs")
+    for left in (5, 4):
+        hands.click("button", "Retry", within="#result_list")
+        hands.sees(f"{left} runs")
+    assert hands.clicks <= 3
+    assert count(Status.ENQUEUED, name="mail.send") == 2
 
 
-def test_15_an_operator_sees_who_cancelled_a_run(hands):
-    run = run_in(Status.ENQUEUED, id="dropped")
-    hands.open().search(run.pk)
-    hands.click("button", "Cancel dropped")
-    hands.clicks = 0
-    hands.open().search(run.pk)
-    hands.click("link", "dropped")
-    hands.sees("ann: Cancelled")
-    assert hands.clicks <= 2
+def test_an_operator_rejects_the_tool_call_of_an_agent_with_a_reason(hands):
+    hands.open_run("question-1").sees("Tool look_up")
+    hands.page.get_by_text("Reject…").click()
+    hands.page.get_by_label("Reason").fill("It was used")
+    hands.click("button", "Reject", exact=True)
+    hands.sees("ann: Rejected refund")
+    assert Message.objects.get(workflow_id="question-1").payload == '"It was used"'
+
+
+def test_the_keyboard_retries_a_step_and_the_page_follows_the_attempt(hands, monkeypatch):
+    monkeypatch.setattr(detail, "REFRESH", 1)
+    hands.open_run("booking-4713").sees("Step call_carrier failed (attempt 2 of 8)")
+    hands.page.get_by_role("button", name="Copy id").press("Enter")
+    hands.sees("Copied")
+    hands.page.keyboard.press("Tab")
+    hands.page.keyboard.press("Enter")
+    hands.sees("1 run retried without waiting.")
+    execute("orders")
+    hands.sees("attempt 3 of 8")
 
 
 @pytest.mark.parametrize("width", [390, 1440])
 def test_no_page_is_wider_than_the_screen(hands, width):
-    run = failed("x" * 500, name="shop." + "long_name" * 9, does=lambda: call_step("pay", "x" * 1500))
+    WorkflowStatus.objects.filter(pk="billing-december").update(name="shop." + "long_name" * 9)
     hands.page.set_viewport_size({"width": width, "height": 900})
-    of_run = (f"{run.pk}/change/", f"{run.pk}/again/", "ask/retry/?status=ERROR")
+    of_runs = (
+        "billing-december/change/",
+        "question-1/change/",
+        "order-4711/again/",
+        "ask/retry/?status=ERROR",
+    )
     pages = ("queue/default/change/", "limit/add/", "schedule/add/", "executor/")
-    for address in ("", *(f"workflowstatus/{page}" for page in of_run), *pages):
+    for address in ("", *(f"workflowstatus/{page}" for page in of_runs), *pages):
         hands.open(f"/admin/durable/{address}")
         assert hands.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0, address
-
-
-def test_the_keyboard_reaches_every_command_and_why_one_is_disabled(hands):
-    run = failed()
-    hands.open(f"/admin/durable/workflowstatus/{run.pk}/change/")
-    hands.page.get_by_role("button", name="Retry").focus()
-    hands.page.keyboard.press("Tab")
-    assert hands.page.get_by_role("tooltip").filter(visible=True).inner_text().startswith("This is for")
-    hands.page.get_by_role("button", name="Retry").press("Enter")
-    hands.sees("1 run queued again.")

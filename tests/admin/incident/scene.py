@@ -15,6 +15,7 @@ from contextlib import ExitStack, contextmanager
 from datetime import timedelta
 from decimal import Decimal
 from pathlib import Path
+from tempfile import TemporaryFile
 from urllib.parse import urlsplit
 
 from django.db import connection
@@ -165,15 +166,28 @@ def worker(name, *queues, **environ):
     url = urlsplit(os.environ["DATABASE_URL"])
     url = f"{url.scheme}://{url.netloc}/{connection.settings_dict['NAME']}?{url.query}".rstrip("?")
     command = [sys.executable, "-m", "django", "run_queues", "--worker-id", name, "--poll-interval", "0.2"]
-    with subprocess.Popen(
-        [*command, "--skip-checks", "--settings", settings.__name__, *(f"--queue={each}" for each in queues)],
-        cwd=ROOT,
-        env={**os.environ, "DATABASE_URL": url, **environ},
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-    ) as process:
+    with (
+        TemporaryFile() as log,
+        subprocess.Popen(
+            [
+                *command,
+                "--skip-checks",
+                "--settings",
+                settings.__name__,
+                *(f"--queue={each}" for each in queues),
+            ],
+            cwd=ROOT,
+            env={**os.environ, "DATABASE_URL": url, **environ},
+            stdout=subprocess.DEVNULL,
+            stderr=log,
+        ) as process,
+    ):
         try:
             yield
+        except Exception as error:
+            log.seek(0)
+            error.add_note(f"The log of {name} ends with:\n{log.read()[-3000:].decode(errors='replace')}")
+            raise
         finally:
             process.kill()
 
