@@ -131,6 +131,13 @@ def test_a_bulk_command_appears_on_the_page_of_each_run(admin_client, drain, cou
     assert (cancel.by, cancel.text, cancel.reason) == ("admin", "Cancelled", "wrong address")
 
 
+def test_the_button_above_a_list_starts_all_delayed_runs(admin_client):
+    runs = [run_in(Status.DELAYED) for _ in range(2)]
+    buttons = dict(admin_client.get(LIST, {"status": "DELAYED"}).context["durable_commands"])
+    admin_client.post(admin_client.get(buttons["Start now"]).context["address"])
+    assert all(control.handle(run.pk).record.delay_until < run.delay_until for run in runs)
+
+
 @pytest.mark.parametrize("address", ["ask/nonsense/", "ask/delete/"])
 def test_an_unknown_command_returns_404(admin_client, address):
     assert admin_client.get(f"{LIST}{address}?status=ERROR").status_code == 404

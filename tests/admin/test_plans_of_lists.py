@@ -137,7 +137,7 @@ class TestFewRunsOfAQueueOrWorkflow:
         for _ in range(3):
             WorkflowFactory(status=Status.ERROR, queue="rare")
         html = admin_client.get(f"{LIST}ask/retry/", {"queue": "rare", "status": "ERROR"}).content.decode()
-        assert "Retry: 3 runs" in html
+        assert "Retry 3 runs" in html
         assert "created since" in html
 
     @pytest.mark.parametrize("since", ["yesterday", "2026-13-40T99:00:00Z", "2026-01-01T00:00:00"])

@@ -14,7 +14,9 @@ from uuid import uuid4
 import pytest
 from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth.models import Permission, User
+from django.db import connection
 from django.db.models.functions import Now
+from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
 from django_durable import (
@@ -182,7 +184,7 @@ class TestCommands:
 
     def test_a_delayed_run_starts_now(self, admin_client):
         run = run_in(Status.DELAYED)
-        admin_client.post(command(run, "start_now"))
+        admin_client.post(shown(admin_client, run)["buttons"][0].address)
         run.refresh_from_db()
         assert run.delay_until <= run.updated_at + timedelta(seconds=1)
 
@@ -525,3 +527,24 @@ class TestTheScale:
     def test_a_range_of_zero_length_maps_to_position_0(self):
         (moment,) = minutes(0)
         assert TimeScale(TimeRange(moment, moment), []).locate(moment) == 0
+
+
+def test_no_query_of_the_page_scans_a_big_table(admin_client):
+    def work():
+        call_step("pay", raised=ValueError(), max_attempts=2, interval=0)
+        recv("paid", timeout=0)
+        echo.enqueue(1)
+        back_off()
+
+    run = run_in(Status.WAITING, does=work)
+    with connection.cursor() as cursor:
+        cursor.execute("SET LOCAL enable_seqscan = off")  # A query without a suitable index still scans.
+        with CaptureQueriesContext(connection) as queries:
+            for address in (page(run), page(run, failed=""), command(run, "cancel"), command(run, "fork")):
+                assert admin_client.get(address).status_code == 200
+        for sql in {query["sql"] for query in queries}:
+            if re.search(r'FROM "durable_(workflow_status|step_output|message)"', sql):
+                cursor.execute(f"EXPLAIN {sql}")
+                plan = "\n".join(line for (line,) in cursor.fetchall())
+                assert "Seq Scan" not in plan, plan
+                assert "Index Cond" in plan, plan

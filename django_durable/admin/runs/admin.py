@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any, cast
 
 from django.contrib import admin
+from django.contrib.admin.utils import unquote
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
@@ -67,11 +68,11 @@ class RunAdmin(RunListAdmin):
         """Add the command URLs before Django's, which would match any path as a primary key."""
         of_run, posted = partial(RunCommands, self), cast("Any", require_POST)
         pages = [
-            ("ask", "ask/<str:key>/", lambda request, key: ConfirmPage(self, request, key).answer()),
+            ("ask", "ask/<str:key>/", lambda request, key: ConfirmPage(self, request, unquote(key)).answer()),
             (
                 "do",
                 "<path:key>/do/<str:name>/",
-                lambda request, key, name: of_run(request, key).do(name),
+                lambda request, key, name: of_run(request, key).do(unquote(name)),
             ),
             ("send", "<path:key>/send/", posted(lambda request, key: of_run(request, key).send())),
             ("again", "<path:key>/again/", lambda request, key: of_run(request, key).again()),
