@@ -61,5 +61,5 @@ def test_other_tasks_and_other_arguments_are_refused(jobs):
 def test_the_schedule_decorator_refuses_wrong_arguments_and_plain_functions(jobs):
     with pytest.raises(TypeError, match="cannot be called with these arguments"):
         schedule(every=timedelta(hours=1), args=[1, 2, 3, 4])(jobs.add)
-    with pytest.raises(TypeError, match="neither"):
+    with pytest.raises(TypeError, match="above @workflow"):
         schedule(every=timedelta(hours=1))(print)

@@ -26,7 +26,7 @@ def page(load_page, settings):
     page = load_page("guides/context.md", tenants=tenants)
     settings.DURABLE = page.DURABLE
     yield page
-    headers._hook.cache_clear()  # The next test loads the classes again.
+    headers._load_hook.cache_clear()  # The next test loads the classes again.
 
 
 def test_a_job_and_its_child_get_the_request_id_and_the_tenant(page):

@@ -64,7 +64,7 @@ def test_the_assertions_accept_a_task(page):
     assert_not_enqueued(page.bill)
     page.bill.enqueue(7)
     assert_enqueued(page.bill, 7)
-    with pytest.raises(AssertionError, match="no run"):
+    with pytest.raises(AssertionError, match="No run"):
         assert_enqueued(page.bill, 8)
     with pytest.raises(AssertionError, match="are enqueued"):
         assert_not_enqueued(page.bill)
