@@ -1,14 +1,544 @@
-"""All of the package's exceptions. Import them from this module.
+"""All of the package's exceptions.
 
 `DurableError` is the base class of the errors that a caller may catch. `ControlFlow` is the base class of the
-exceptions that unwind a workflow body.
+exceptions that unwind a workflow body; `except Exception` does not catch those.
 """
 
 from __future__ import annotations
 
-from django_durable.exceptions.control_flow import *  # noqa: F403
-from django_durable.exceptions.errors import *  # noqa: F403
+from collections.abc import Sequence
+from datetime import timedelta
+from typing import TYPE_CHECKING, Any
 
-for _error in list(globals().values()):
-    if isinstance(_error, type) and issubclass(_error, BaseException):
-        _error.__module__ = __name__  # the path that tracebacks and recorded errors use
+from django_durable.exceptions.messages import did_you_mean, excerpt, shown
+
+if TYPE_CHECKING:
+    from django_durable.core.run import Fence, Wait
+
+LONGEST_REASON = 10_000  # in characters; the middle of a longer reason is cut out
+
+
+class DurableError(Exception):
+    """The base class of the errors that a caller may catch."""
+
+
+class InvalidIdentifier(DurableError, ValueError):
+    """An id, key or name is invalid and cannot be stored."""
+
+    def __init__(self, kind: str, reason: str) -> None:
+        super().__init__(f"{kind} {reason}")
+        self.kind = kind
+        self.reason = reason
+
+
+class InvalidOption(DurableError, ValueError):
+    """An option of an enqueue, a decorator or another call is invalid."""
+
+
+class InvalidLimit(DurableError, ValueError):
+    """A value for a limit or queue is invalid. `what` names the limit or queue, which is left unchanged."""
+
+    def __init__(self, what: str, reason: str) -> None:
+        super().__init__(f"{what}: {reason}")
+        self.what = what
+        self.reason = reason
+
+
+class InvalidSchedule(DurableError, ValueError):
+    """A schedule is invalid. The stored schedule, if any, is left unchanged."""
+
+    def __init__(self, name: str, reason: str) -> None:
+        super().__init__(f"schedule {name!r}: {reason}")
+        self.name = name
+        self.reason = reason
+
+
+class NotSerializable(DurableError, TypeError):
+    """A value cannot be stored and restored unchanged.
+
+    `where` names the payload, and `path` locates the value within it.
+    """
+
+    def __init__(self, where: str, path: str, type_name: str, hint: str) -> None:
+        super().__init__(f"{where} cannot be stored: {path} is of type {type_name}; {hint}")
+        self.where = where
+        self.path = path
+        self.type_name = type_name
+        self.hint = hint
+
+
+class PayloadTooLarge(DurableError, ValueError):
+    """A payload exceeds DURABLE["MAX_PAYLOAD"]. `size` and `limit` are in bytes."""
+
+    def __init__(self, where: str, size: int, limit: int) -> None:
+        super().__init__(
+            f"{where}: {size} bytes exceed the limit of {limit}. Store the data elsewhere and pass a key, "
+            "or increase DURABLE['MAX_PAYLOAD']."
+        )
+        self.where = where
+        self.size = size
+        self.limit = limit
+
+
+class PayloadUnreadable(DurableError, ValueError):
+    """A stored payload cannot be deserialized."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(f"a stored payload cannot be read: {reason}")
+        self.reason = reason
+
+
+class UnknownSerialization(DurableError, LookupError):
+    """A row was written by a serializer that this process lacks."""
+
+    def __init__(self, tag: str, known: Sequence[str]) -> None:
+        super().__init__(
+            f"a payload was written by the serializer {tag!r}, but this process can only read "
+            f"{', '.join(known)}. Set DURABLE['SERIALIZER'] to the serializer that wrote it."
+        )
+        self.tag = tag
+        self.known = tuple(known)
+
+
+class ReferenceLost(DurableError, LookupError):
+    """A payload refers to a row that no longer exists."""
+
+    def __init__(self, label: str, key: object) -> None:
+        super().__init__(f"a payload refers to {label} {key!r}, which no longer exists")
+        self.label = label
+        self.key = key
+
+
+class DuplicateDeclaration(DurableError):
+    """Two declarations use the same name."""
+
+
+class UnknownWorkflow(DurableError, LookupError):
+    """No workflow function with this name is registered in this process."""
+
+    def __init__(self, name: str, meant: str | None = None) -> None:
+        hint = did_you_mean(meant) or "."
+        super().__init__(
+            f"no workflow named {shown(name)} is registered in this process{hint} If it is new, restart the "
+            f"process. If it was renamed, declare it with aliases=[{shown(name)}]. Otherwise, check that "
+            "its app is in INSTALLED_APPS and that it is defined in workflows.py or tasks.py."
+        )
+        self.name = name
+
+
+class WorkflowNotFound(DurableError, LookupError):
+    """No run has this id."""
+
+    def __init__(self, workflow_id: str, hint: str = "") -> None:
+        super().__init__(f"no workflow has the id {shown(workflow_id)}{'; ' if hint else ''}{hint}")
+        self.workflow_id = workflow_id
+
+
+class ConflictingWorkflow(DurableError):
+    """The id belongs to a run of another workflow function."""
+
+    def __init__(self, workflow_id: str, existing: str, wanted: str) -> None:
+        super().__init__(
+            f"workflow id {shown(workflow_id)} already belongs to a run of {shown(existing)}. "
+            f"Choose another id for this run of {shown(wanted)}."
+        )
+        self.workflow_id = workflow_id
+
+
+class WorkflowIDInUse(DurableError):
+    """The id is taken, and the caller asked for a new run."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(f"workflow id {shown(workflow_id)} is already in use (on_conflict='reject')")
+        self.workflow_id = workflow_id
+
+
+class Deduplicated(DurableError):
+    """An active run in the queue already has this deduplication id. `workflow_id` is that run's id."""
+
+    def __init__(self, queue: str, deduplication_id: str, workflow_id: str) -> None:
+        super().__init__(
+            f"queue {queue!r} already has an active workflow with deduplication_id "
+            f"{shown(deduplication_id)}: {shown(workflow_id)}"
+        )
+        self.queue = queue
+        self.deduplication_id = deduplication_id
+        self.workflow_id = workflow_id
+
+
+class TransitionRefused(DurableError):
+    """The run's status does not allow the requested change."""
+
+    def __init__(self, verb: str, workflow_id: str, status: str) -> None:
+        super().__init__(f"cannot {verb} run {shown(workflow_id)}: its status is {status}")
+        self.verb = verb
+        self.workflow_id = workflow_id
+        self.status = status
+
+
+class Refused(DurableError):
+    """A receiver of the `transition` signal raised an exception, so the run was left unchanged.
+
+    This does not indicate an invalid value or a connection problem.
+    """
+
+    def __init__(self, workflow_id: str, verb: str) -> None:
+        what = "outcome" if verb == "settle" else verb
+        super().__init__(f"a receiver of 'transition' refused the {what} of workflow {shown(workflow_id)}")
+        self.workflow_id = workflow_id
+        self.verb = verb
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self.workflow_id, self.verb)
+
+
+class ResultTimeout(DurableError, TimeoutError):
+    """The run did not end within the timeout. The run itself is not affected."""
+
+    def __init__(self, workflow_id: str, timeout: float) -> None:
+        super().__init__(f"workflow {shown(workflow_id)} did not finish within {timeout:g} s")
+        self.workflow_id = workflow_id
+
+
+class UnexpectedStep(DurableError):
+    """The body called a different step from the one that its history has at this step number."""
+
+    def __init__(self, workflow: str, number: int, recorded: str, called: str) -> None:
+        super().__init__(
+            f"workflow {workflow!r} called {called!r} as step {number}, but its history has {recorded!r}. "
+            "A workflow must make the same durable calls in the same order in every replay. If its code "
+            "changed while the run was in progress, restore the old code, retry the run, and make the change "
+            "with patch(). Otherwise, it depends on a value that varies, such as the time, a random number "
+            "or a database row. A model instance in the arguments is fetched again in each replay. Read such "
+            "values in a step."
+        )
+        self.workflow = workflow
+        self.number = int(number)  # An int subclass would be stored by its import path.
+        self.recorded = recorded
+        self.called = called
+
+
+class CallLeftBehind(UnexpectedStep):
+    """The body skipped a call in its history that was made in an asyncio task or under a key."""
+
+    def __init__(self, workflow: str, number: int, recorded: str, key: str) -> None:
+        DurableError.__init__(
+            self,
+            f"workflow {workflow!r} skipped {recorded!r}, step {number} in its history (key {key!r}). "
+            "If its code changed while the run was in progress, restore the old code or keep it behind "
+            "patch(), and retry the run.",
+        )
+        self.workflow = workflow
+        self.number = int(number)  # An int subclass would be stored by its import path.
+        self.recorded = recorded
+        self.called = ""
+
+
+class StepFailed(DurableError):
+    """Stands in for a recorded error that cannot be rebuilt with its original type in this process."""
+
+    def __init__(self, path: str, message: str, traceback: str = "") -> None:
+        super().__init__(f"{path}: {message}" if message else path)
+        self.path = path
+        self.message = message
+        self.traceback = traceback
+
+
+class StepRetriesExhausted(DurableError):
+    """Every attempt of a step failed. `errors` holds the last few errors, in order."""
+
+    def __init__(self, step: str, errors: Sequence[BaseException], attempts: int | None = None) -> None:
+        last = errors[-1] if errors else None
+        self.step = step
+        self.errors = list(errors)
+        self.attempts = len(errors) if attempts is None else attempts
+        super().__init__(f"step {step!r} failed {self.attempts} times; the last error was {last!r}")
+        self.__cause__ = last  # This makes the traceback show the line that failed.
+
+
+class StepTimeout(DurableError, TimeoutError):
+    """An attempt of a step or an isolated task exceeded its timeout."""
+
+    def __init__(self, step: str, seconds: float, kind: str = "step") -> None:
+        super().__init__(f"{kind} {step!r} timed out after {seconds:g} s")
+        self.step = step
+
+
+class WorkflowFailed(DurableError):
+    """A run ended in ERROR. `path`, `message` and `traceback` describe the exception from its body."""
+
+    def __init__(self, workflow_id: str, path: str, message: str, traceback: str = "") -> None:
+        super().__init__(f"workflow {shown(workflow_id)} failed: {path}: {message}")
+        self.workflow_id = workflow_id
+        self.path = path
+        self.message = message
+        self.traceback = traceback
+
+
+class WorkflowCancelled(DurableError):
+    """A run ended in CANCELLED."""
+
+    def __init__(self, workflow_id: str, reason: object = "") -> None:
+        self.workflow_id = workflow_id
+        self.reason = "" if reason is None else excerpt(str(reason), LONGEST_REASON)
+        super().__init__(
+            f"workflow {shown(workflow_id)} was cancelled{': ' + self.reason if self.reason else ''}"
+        )
+
+
+class ChildCancelled(WorkflowCancelled):
+    """A run that a workflow body was waiting for was cancelled. In that body, this is an ordinary error."""
+
+
+class WorkflowParked(DurableError):
+    """A run was parked because it was claimed too often without finishing."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(
+            f"workflow {shown(workflow_id)} was parked because its worker crashed too many times. "
+            "Find the cause, then resume it."
+        )
+        self.workflow_id = workflow_id
+
+
+class StreamClosed(DurableError):
+    """A value was written to a closed stream."""
+
+    def __init__(self, workflow_id: str, key: str) -> None:
+        super().__init__(f"cannot write to the closed stream {key!r} of workflow {shown(workflow_id)}")
+        self.workflow_id = workflow_id
+        self.key = key
+
+
+class StepOutOfMemory(DurableError, MemoryError):
+    """An isolated step or task exceeded `max_memory`, and its process was stopped."""
+
+    def __init__(self, step: str, megabytes: int, kind: str = "step") -> None:
+        super().__init__(f"{kind} {step!r} exceeded its memory limit of {megabytes} MB")
+        self.step = step
+        self.megabytes = megabytes
+
+
+class StepProcessDied(DurableError):
+    """The process of an isolated step or task exited unexpectedly. A negative exit code is a signal."""
+
+    def __init__(self, step: str, exit_code: int, kind: str = "step") -> None:
+        super().__init__(f"the process of {kind} {step!r} exited unexpectedly with exit code {exit_code}")
+        self.step = step
+        self.exit_code = exit_code
+
+
+# Calls made in the wrong place: outside a workflow, on another thread or in a transaction.
+
+
+class OutsideWorkflow(DurableError, RuntimeError):
+    """A call that needs a running workflow was made outside one."""
+
+    def __init__(self, call: str, place: str = "the body of a running workflow", instead: str = "") -> None:
+        super().__init__(f"{call} can only be called from {place}{'; ' if instead else ''}{instead}")
+
+
+class InsideWorkflow(DurableError, RuntimeError):
+    """A workflow body made an unrecorded call, which could return something else in a replay."""
+
+    def __init__(self, call: str) -> None:
+        super().__init__(
+            f"{call} cannot be called from a workflow body, because its result is not recorded and could "
+            "differ in a replay. Call it in a step."
+        )
+
+
+class AwaitNeeded(DurableError, RuntimeError):
+    """A blocking durable call was made in an async body or view."""
+
+    def __init__(self, call: str, instead: str) -> None:
+        super().__init__(f"{call} would block the event loop. Use `await {instead}` instead.")
+
+
+class AsyncBodyNeeded(DurableError, RuntimeError):
+    """A sync body awaited a long wait, or made durable calls from several asyncio tasks."""
+
+    def __init__(
+        self,
+        why: str = "an awaited call has to suspend the run",
+        instead: str = "use the blocking version of the call, or make the body async",
+    ) -> None:
+        super().__init__(f"{why}, but the workflow is not an async def; {instead}")
+
+
+class AnotherThread(DurableError, RuntimeError):
+    """A durable call was made from a thread other than the body's."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(
+            f"a durable call of workflow {workflow_id!r} was made on another thread, so a replay could not "
+            "reproduce the order of its calls. Use threads inside a step, or make the workflow an async def "
+            "and use asyncio.gather(). To call async code from a sync workflow, use async_to_sync()."
+        )
+        self.workflow_id = workflow_id
+
+
+class UnorderedTask(DurableError, RuntimeError):
+    """A durable call came from a task that asyncio.as_completed started in an unpredictable order."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(
+            f"asyncio.as_completed started a coroutine of workflow {workflow_id!r} that makes durable calls. "
+            "It starts coroutines in an arbitrary order, which a replay cannot reproduce. Create the tasks "
+            "first: asyncio.as_completed([asyncio.create_task(branch) for branch in branches])"
+        )
+        self.workflow_id = workflow_id
+
+
+class UncountedTask(DurableError, RuntimeError):
+    """A durable call was made in a task that the event loop's task factory did not create."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(
+            f"workflow {workflow_id!r} made a durable call in a task that was created by asyncio.Task() or "
+            "by another task factory, so a replay cannot identify the call. Use asyncio.create_task(), "
+            "gather() or a TaskGroup. A custom task factory must call the factory that it replaces."
+        )
+        self.workflow_id = workflow_id
+
+
+class TooManyBranches(DurableError, RuntimeError):
+    """Two durable calls of an async body got the same number."""
+
+    def __init__(self, workflow_id: str, number: int) -> None:
+        super().__init__(
+            f"two calls of workflow {workflow_id!r} got the same step number {number}, because it makes too "
+            "many calls in nested tasks. Move some of them into child workflows."
+        )
+        self.workflow_id = workflow_id
+        self.number = int(number)  # An int subclass would be stored by its import path.
+
+
+class InsideTransaction(DurableError, RuntimeError):
+    """A call that needs its own transaction was made inside atomic()."""
+
+    def __init__(self, call: str, why: str = "its locks and counts would use an old snapshot") -> None:
+        super().__init__(f"{call} needs a transaction of its own, so it cannot run inside atomic(): {why}")
+
+
+class WaitInTransaction(InsideTransaction):
+    """Code inside a transaction tried to wait for runs that have not ended."""
+
+    def __init__(self, call: str) -> None:
+        super().__init__(
+            call,
+            "a run that this transaction enqueued is invisible to workers until the commit. In a test, call "
+            "django_durable.testing.drain() first. In a view with ATOMIC_REQUESTS, pass the id to the page "
+            "and fetch the result in a later request.",
+        )
+
+
+class TransactionLeftOpen(DurableError, RuntimeError):
+    """A blocking call in an async body began a transaction and did not end it."""
+
+    def __init__(self, alias: str) -> None:
+        super().__init__(
+            f"a call in an async body left a transaction open on database {alias!r}. It was rolled back, "
+            "because other runs share the connection. Put the whole transaction in one function, and call "
+            "that as a step or with sync_to_async()."
+        )
+        self.alias = alias
+
+
+class WrongDatabase(DurableError, RuntimeError):
+    """A call that works within one database was given a queue that belongs to another."""
+
+    def __init__(self, queue: str, routed_to: str, using: str, advice: str) -> None:
+        super().__init__(f"Queue {queue!r} is in the database {routed_to!r}, not in {using!r}. {advice}")
+        self.queue = queue
+
+
+# Control flow.
+
+
+class ControlFlow(BaseException):
+    """The base class of exceptions that unwind a body. They are never recorded as a step's outcome."""
+
+
+class Superseded(ControlFlow):
+    """This execution no longer owns its run, which was cancelled, taken over or claimed again."""
+
+    def __init__(self, fence: Fence) -> None:
+        super().__init__(f"claim {fence.token} of workflow {fence.workflow_id!r} was superseded")
+        self.fence = fence
+
+
+class Suspended(ControlFlow):
+    """The run leaves its worker and waits in the database for the condition in `wait`."""
+
+    def __init__(self, wait: Wait, *, is_written: bool = False) -> None:
+        super().__init__(f"suspended: {wait}")
+        self.wait = wait
+        self.is_written = is_written  # whether the run has already been suspended
+
+
+class DeadlinePassed(ControlFlow):
+    """The run's deadline passed while its body was executing."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(f"the deadline of workflow {workflow_id!r} has passed")
+        self.workflow_id = workflow_id
+
+
+class ContinuedAsNew(ControlFlow):
+    """The body called continue_as_new() to restart with these arguments."""
+
+    def __init__(self, workflow_id: str, input: str, serialization: str) -> None:
+        super().__init__(f"workflow {workflow_id!r} continued as new")
+        self.input = input
+        self.serialization = serialization
+
+
+class UnknownPatch(ControlFlow):
+    """The run has recorded a patch that this code lacks, so it is left for workers with newer code."""
+
+    def __init__(self, workflow: str, number: int, mark: str, called: str) -> None:
+        name = mark.partition(":")[2]
+        super().__init__(
+            f"workflow {workflow!r} recorded patch({name!r}) as step {number}, but this worker's code "
+            f"{called}. The run is left for workers with newer code. If there are none, restore "
+            f"patch({name!r}), or replace it with deprecate_patch({name!r})."
+        )
+
+
+class GivenUp(ControlFlow):
+    """An async body was cancelled while it awaited this call. The call's result is not recorded."""
+
+
+class SoftTimeout(ControlFlow):
+    """Raised inside an isolated step or task when its `soft_timeout` passes, so that it can clean up.
+
+    If it propagates, the attempt fails with StepTimeout.
+    """
+
+
+class Snooze(ControlFlow):
+    """Raise this in a workflow body to execute the run again after `delay`, without using up an attempt."""
+
+    def __init__(self, delay: timedelta | float) -> None:
+        super().__init__(f"snoozed for {delay}")
+        self.delay = delay
+
+
+class Fail(ControlFlow):
+    """Raise this in a workflow body to fail the run immediately, even if it has attempts left.
+
+    The run ends in ERROR. The reason is converted to a string.
+    """
+
+    def __init__(self, reason: object = "") -> None:
+        self.reason = "" if reason is None else str(reason)
+        super().__init__(self.reason)
+
+
+class Cancel(ControlFlow):
+    """Raise this in a workflow body to cancel the run. The reason is converted to a string."""
+
+    def __init__(self, reason: object = "") -> None:
+        self.reason = "" if reason is None else str(reason)
+        super().__init__(self.reason)
