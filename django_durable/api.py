@@ -92,10 +92,10 @@ def send(
     ignored. Raise WorkflowNotFound if the run does not exist.
     """
     from django_durable.workflows.calls import messages
-    from django_durable.workflows.calls.handle import address_of
+    from django_durable.workflows.calls.handle import get_address
 
     return perform(
-        "send()", lambda: messages.send([address_of(workflow_id)], message, topic, idempotency_key)
+        "send()", lambda: messages.send([get_address(workflow_id)], message, topic, idempotency_key)
     )
 
 
@@ -108,9 +108,9 @@ def send_many(
 ) -> None:
     """Send the same message to several runs. Within each database, either all of them get it or none."""
     from django_durable.workflows.calls import messages
-    from django_durable.workflows.calls.handle import addresses_of
+    from django_durable.workflows.calls.handle import get_addresses
 
-    runs = addresses_of(workflow_ids)
+    runs = get_addresses(workflow_ids)
     return perform("send_many()", lambda: messages.send(runs, message, topic, idempotency_key))
 
 
@@ -135,9 +135,9 @@ def get_event(workflow_id: str | Handle, key: str, timeout: timedelta | float | 
     ends. Elsewhere, wait only if `timeout` is given. Raise WorkflowNotFound if the run does not exist.
     """
     from django_durable.workflows.calls import events
-    from django_durable.workflows.calls.handle import address_of
+    from django_durable.workflows.calls.handle import get_address
 
-    return perform("get_event()", lambda: events.get_event(address_of(workflow_id), key, timeout))
+    return perform("get_event()", lambda: events.get_event(get_address(workflow_id), key, timeout))
 
 
 def write_stream(key: str, value: Any) -> None:
@@ -160,17 +160,17 @@ def read_stream(workflow_id: str | Handle, key: str, position: int = 0) -> Itera
     Raise WorkflowNotFound if the run does not exist.
     """
     from django_durable.workflows.calls import streams
-    from django_durable.workflows.calls.handle import address_of
+    from django_durable.workflows.calls.handle import get_address
 
-    return streams.read_stream(address_of(workflow_id), key, position)
+    return streams.read_stream(get_address(workflow_id), key, position)
 
 
 def aread_stream(workflow_id: str | Handle, key: str, position: int = 0) -> AsyncIterator[Any]:
     """Yield a stream's values like `read_stream()`, for use with `async for`."""
     from django_durable.workflows.calls import streams
-    from django_durable.workflows.calls.handle import address_of
+    from django_durable.workflows.calls.handle import get_address
 
-    return streams.aread_stream(address_of(workflow_id), key, position)
+    return streams.aread_stream(get_address(workflow_id), key, position)
 
 
 # Results of different types are annotated as a tuple, like those of asyncio.gather(), so that each keeps its

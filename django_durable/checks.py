@@ -25,7 +25,7 @@ TAG = "durable"
 OLDEST_SERVER = 140_000
 
 
-def fault_of_driver() -> str | None:
+def get_driver_problem() -> str | None:
     """Return why psycopg 3 is unusable, or None. Django itself also accepts psycopg 2."""
     try:
         import psycopg  # imported here so that its absence can be reported
@@ -47,7 +47,7 @@ def check_settings(**_: Any) -> list[CheckMessage]:
 @register(TAG)
 def check_driver(**_: Any) -> list[CheckMessage]:
     """Report that psycopg 3 is missing, too old or cannot be loaded (E002)."""
-    fault = fault_of_driver()
+    fault = get_driver_problem()
     return [] if fault is None else [Error(fault, hint=REMEDY, id="durable.E002")]
 
 

@@ -31,8 +31,8 @@ from django_durable.runs import commands
 from django_durable.runs.enqueue import attributes_text
 from django_durable.workflows import dry_run
 from django_durable.workflows.calls import base as calls
-from django_durable.workflows.calls.events import events_of
-from django_durable.workflows.calls.handle import Handle, RecordedStep, addresses_of, each_of, read_steps
+from django_durable.workflows.calls.events import read_events
+from django_durable.workflows.calls.handle import Handle, RecordedStep, get_addresses, read_steps, to_list
 from django_durable.workflows.dry_run import Replay
 from django_durable.workflows.filters import Counts, Filters, count, find
 from django_durable.workflows.replay.records import at_once
@@ -51,7 +51,7 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 
     If a workflow body includes its own run, the other runs are cancelled first and the body then ends here.
     """
-    changed: list[str] = calls.cancel(addresses_of(ids), reason=reason, cascade=cascade)
+    changed: list[str] = calls.cancel(get_addresses(ids), reason=reason, cascade=cascade)
     return changed
 
 
@@ -77,7 +77,7 @@ def fork(
 
     If `from_step` is None, copy the whole history.
     """
-    if new_id is not None and len(ids := each_of("workflow id", ids)) != 1:
+    if new_id is not None and len(ids := to_list("workflow id", ids)) != 1:
         raise InvalidOption("new_id can only be used to fork a single run")
     return _change(
         "fork",
@@ -119,7 +119,7 @@ def list_workflows(filters: Filters | None = None, **given: Any) -> list[Workflo
 
 def counts(filters: Filters | None = None, *, by: str | Iterable[str] = ("status",), **given: Any) -> Counts:
     """Count the runs that match all the filters, grouped by one or more columns."""
-    wanted, columns = _build_filters(filters, given), tuple(each_of("what to count by", by))
+    wanted, columns = _build_filters(filters, given), tuple(to_list("what to count by", by))
     return _read("counts()", partial(count, wanted, columns))
 
 
@@ -138,7 +138,7 @@ def steps(run: str | Handle) -> list[RecordedStep]:
 
 def events(run: str | Handle) -> dict[str, Any]:
     """Return the events that a run has set, as a dict of values by key."""
-    return _read_run("events()", events_of, run)
+    return _read_run("events()", read_events, run)
 
 
 def why_waiting(workflow_id: str | Handle) -> tuple[Reason, ...]:
@@ -228,7 +228,7 @@ def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
 
 
 def _change(verb: str, ids: Runs, act: Callable[..., list[str]]) -> list[str]:
-    runs = addresses_of(ids)
+    runs = get_addresses(ids)
     changed: list[str] = calls.as_step(verb, lambda: calls.change_each(runs, act))
     return changed
 
@@ -247,7 +247,7 @@ def _build_filters(filters: object, given: Mapping[str, Any]) -> Filters:
 
 
 def _check_queue_names(queues: str | Iterable[str]) -> list[str]:
-    return [check_identifier("queue name", name) for name in each_of("queue name", queues)]
+    return [check_identifier("queue name", name) for name in to_list("queue name", queues)]
 
 
 def _get_queues(names: list[str]) -> list[QueueQuerySet]:

@@ -27,13 +27,13 @@ from django_durable.core.options import Options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.templates import refuse_in_templates
 from django_durable.exceptions import InvalidOption
-from django_durable.exceptions.messages import quoted, refuse_unknown
+from django_durable.exceptions.messages import check_option_names, quoted
 from django_durable.registry import (
     StepDeclaration,
     WorkflowDeclaration,
-    path_of,
-    path_of_workflow,
-    refuse_declared,
+    check_not_declared,
+    get_function_path,
+    get_workflow_path,
     several,
     workflows,
 )
@@ -426,7 +426,7 @@ def step(
     With `isolated=True`, the step runs in a separate process, which is killed if it exceeds `timeout` or
     `max_memory` (in MB). After `soft_timeout`, SoftTimeout is raised inside it, so that it can clean up.
     """
-    refuse_unknown("step", unknown, STEP_OPTIONS)
+    check_option_names("step", unknown, STEP_OPTIONS)
     retries = RetryPolicy(
         max_attempts=max_attempts,
         interval=interval,  # type: ignore[arg-type]
@@ -451,9 +451,9 @@ def step(
 
 
 def _get_step_name(function: Callable[..., Any], name: str | None) -> str:
-    refuse_declared(function, "step")
+    check_not_declared(function, "step")
     if name is None or not callable(function):
-        path_of(function, "step")
+        get_function_path(function, "step")
     return function.__qualname__.replace("<locals>.", "") if name is None else name
 
 
@@ -498,7 +498,7 @@ def workflow(
 
     `limit_key` and `partition_key` may refer to the function's arguments, as in "account:{account_id}".
     """
-    refuse_unknown("workflow", unknown, WORKFLOW_OPTIONS)
+    check_option_names("workflow", unknown, WORKFLOW_OPTIONS)
     options = Options(
         queue=queue,
         priority=priority,
@@ -523,7 +523,7 @@ def workflow(
 def _declare_workflow(
     function: Callable[..., Any], *, name: str | None, aliases: Iterable[str], **fields: Any
 ) -> Workflow[..., Any]:
-    path = path_of_workflow(function)
+    path = get_workflow_path(function)
     declaration = WorkflowDeclaration(
         name=path if name is None else name,
         function=function,

@@ -60,7 +60,7 @@ BY_POSITION = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_O
 KEYS = ("limit_key", "partition_key")  # options that may be templates, filled from the arguments
 
 
-def refuse_declared(function: object, decorator: str) -> None:
+def check_not_declared(function: object, decorator: str) -> None:
     """Raise TypeError if the function is already a step or workflow, since its options would be lost."""
     declared = getattr(function, "declaration", None)
     if isinstance(declared, StepDeclaration | WorkflowDeclaration) and not inspect.isfunction(function):
@@ -70,7 +70,7 @@ def refuse_declared(function: object, decorator: str) -> None:
         )
 
 
-def path_of(function: object, decorator: str) -> str:
+def get_function_path(function: object, decorator: str) -> str:
     """Return the dotted path of a function. Raise TypeError if it is not a function."""
     where = [getattr(function, name, None) for name in ("__module__", "__qualname__")]
     if callable(function) and not isinstance(function, type) and all(type(part) is str for part in where):
@@ -81,10 +81,10 @@ def path_of(function: object, decorator: str) -> str:
     )
 
 
-def path_of_workflow(function: Callable[..., Any]) -> str:
+def get_workflow_path(function: Callable[..., Any]) -> str:
     """Return the dotted path of a workflow function. Reject methods, because a worker has no instance."""
-    refuse_declared(function, "workflow")
-    path, name = path_of(function, "workflow"), function.__qualname__
+    check_not_declared(function, "workflow")
+    path, name = get_function_path(function, "workflow"), function.__qualname__
     is_in_class = "." in name.rpartition("<locals>.")[2]
     if is_in_class and next(iter(get_signature(function).parameters), "") in ("self", "cls"):
         raise TypeError(

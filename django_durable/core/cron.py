@@ -153,7 +153,7 @@ class Every:
 
 
 @lru_cache(maxsize=4096)
-def times_of(
+def build_times(
     cron: str | None, every: timedelta | None, timezone: str, origin: datetime | None = None
 ) -> Times:
     """Return a schedule's times from either `cron` or `every`. Raise InvalidOption if they are invalid."""

@@ -18,11 +18,11 @@ _logged: set[tuple[str, str]] = set()  # the (database, limit) pairs that were a
 def warn_of_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
     """Warn, once per limit, if a run holds a slot of a limit while it waits for runs that need one."""
     if awaited:
-        _warn_of_queue(run.queue, awaited, using)
-        _warn_of_limit(run, awaited, using)
+        _warn_about_queue(run.queue, awaited, using)
+        _warn_about_limit(run, awaited, using)
 
 
-def _warn_of_limit(run: Run, awaited: Sequence[str], using: str) -> None:
+def _warn_about_limit(run: Run, awaited: Sequence[str], using: str) -> None:
     """Warn if waiting runs, including this one, fill a key's limit, so that none can continue."""
     if run.limit_key is None or (using, f"limit {run.limit_key}") in _logged:
         return
@@ -40,7 +40,7 @@ def _warn_of_limit(run: Run, awaited: Sequence[str], using: str) -> None:
             )
 
 
-def _warn_of_queue(queue: str, awaited: Sequence[str], using: str) -> None:
+def _warn_about_queue(queue: str, awaited: Sequence[str], using: str) -> None:
     """Warn if a run waits for another in its own queue, and waiting runs count toward the concurrency.
 
     Enough such runs would deadlock the queue.

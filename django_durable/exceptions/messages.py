@@ -111,7 +111,7 @@ def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
     return did_you_mean(close) + (ATTEMPTS_HINT if meant == close == "max_attempts" else "")
 
 
-def refuse_unknown(decorator: str, given: Mapping[str, Any], known: Collection[str]) -> None:
+def check_option_names(decorator: str, given: Mapping[str, Any], known: Collection[str]) -> None:
     """Raise TypeError for options that a decorator does not have."""
     for name in given:
         raise TypeError(f"@{decorator} has no option {name!r}{suggestion(name, known)}")

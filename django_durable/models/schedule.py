@@ -10,7 +10,7 @@ from django.db.models import F, Q
 from django.db.models.functions import Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.core.cron import Times, time_zone, times_of
+from django_durable.core.cron import Times, build_times, time_zone
 from django_durable.core.options import EARLIEST, LATEST, Options
 from django_durable.core.validators import check_identifier, check_optional_duration, invalid
 from django_durable.database.statements import aware
@@ -103,7 +103,7 @@ class Schedule(Settable):
     @property
     def times(self) -> Times:
         """The schedule's times. Raises InvalidOption if its fields are invalid."""
-        return times_of(self.cron, self.interval, self.zone, self.origin and aware(self.origin))
+        return build_times(self.cron, self.interval, self.zone, self.origin and aware(self.origin))
 
     @property
     def in_words(self) -> str:
@@ -132,7 +132,7 @@ def _check_times(row: Schedule) -> None:
         raise InvalidOption("a schedule needs a cron expression or an interval")
     if row.cron is not None and row.interval is not None:
         raise InvalidOption("a cron expression and an interval are mutually exclusive; set only one")
-    times_of(row.cron, row.interval, "UTC")
+    build_times(row.cron, row.interval, "UTC")
 
 
 CHECKS: dict[str, Callable[[Schedule], object]] = {

@@ -346,11 +346,11 @@ def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> list[
         return list(run_in_transaction(lambda: _requeue("resume", ids, queue, using), using))
     except IntegrityError:
         if queue is not None:
-            _refuse_duplicates(ids, queue, using)
+            _check_duplicates(ids, queue, using)
         raise
 
 
-def _refuse_duplicates(ids: Sequence[str], queue: str, using: str) -> None:
+def _check_duplicates(ids: Sequence[str], queue: str, using: str) -> None:
     active = WorkflowStatus.objects.using(using).filter(deduplication_id__isnull=False)
     for runs, column in ((active, "deduplication_id"), (with_call_hash(active), "call_hash")):
         moved = runs.filter(pk__in=storable_ids(ids))

@@ -10,7 +10,7 @@ from typing import Any, Protocol, TypeVar
 
 from django.utils.timezone import get_default_timezone_name
 
-from django_durable.core.cron import times_of
+from django_durable.core.cron import build_times
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_optional_duration
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
@@ -61,7 +61,7 @@ class DeclaredSchedule:
 
     def __post_init__(self) -> None:
         check_identifier("schedule name", self.name, max_bytes=LONGEST_NAME)
-        times_of(self.cron, self.every, self.timezone)
+        build_times(self.cron, self.every, self.timezone)
         check_catch_up(self.catch_up)
 
 

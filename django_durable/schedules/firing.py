@@ -17,7 +17,7 @@ from functools import lru_cache
 from itertools import islice
 from typing import Any, NamedTuple
 
-from django_durable.core.cron import Times, between, latest, times_of
+from django_durable.core.cron import Times, between, build_times, latest
 from django_durable.core.options import Options
 from django_durable.core.validators import check_optional_duration
 from django_durable.database import statements
@@ -139,7 +139,7 @@ def fire(row: DueSchedule) -> Fired:
     """Compute which occurrences get a run now, and when the next one is."""
     try:
         _read_options(row.options)
-        times = times_of(row.cron, row.interval, row.zone, row.origin)
+        times = build_times(row.cron, row.interval, row.zone, row.origin)
         first = row.next_at or times.after(max(row.starts_after, row.last_fired_at or row.starts_after))
         if first > row.now:
             return Fired(row, (), first)

@@ -124,13 +124,13 @@ def delete(name: str) -> bool:
 
 def pause(name: str) -> bool:
     """Pause a schedule until `resume()` is called. Return False if it was already paused."""
-    row = schedule_named(name)
+    row = get_schedule(name)
     return bool(_rows(name).filter(pk=row.name, paused_at__isnull=True).update(paused_at=ClockTimestamp()))
 
 
 def resume(name: str) -> bool:
     """Resume a schedule, skipping the occurrences during its pause. Return whether it was paused."""
-    row = schedule_named(name)
+    row = get_schedule(name)
     if row.paused_at is None:
         return False
     row.paused_at = None
@@ -143,13 +143,13 @@ def run_now(name: str) -> Handle:
 
     Raise Deduplicated if the schedule's runs have a deduplication id and one of them is unfinished.
     """
-    using, due = _find_database(name), _mark_due(schedule_named(name), [datetime.now(UTC)]).row
+    using, due = _find_database(name), _mark_due(get_schedule(name), [datetime.now(UTC)]).row
     return call_hooks("run_now()", Handle(guarded(lambda: enqueue_extra_run(due, using)), using))
 
 
 def next_times(name: str, count: int = 5) -> list[datetime]:
     """Return the next occurrences in the schedule's time zone, even if it is paused."""
-    return list(islice(upcoming(schedule_named(name), datetime.now(UTC)), max(count, 0)))
+    return list(islice(upcoming(get_schedule(name), datetime.now(UTC)), max(count, 0)))
 
 
 def upcoming(row: Schedule, start: datetime) -> Iterator[datetime]:
@@ -166,7 +166,7 @@ def backfill(name: str, start: datetime, end: datetime) -> int:
     Return the number of new runs. The runs have no deduplication id and do not expire, because either could
     cause occurrences to be skipped.
     """
-    return sum(map(len, backfill_in_parts(schedule_named(name), start, end)))
+    return sum(map(len, backfill_in_parts(get_schedule(name), start, end)))
 
 
 def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator[list[str]]:
@@ -251,13 +251,13 @@ def _rows(name: str) -> QuerySet[Schedule]:
     return Schedule.objects.using(_find_database(name))
 
 
-def schedule_named(name: str) -> Schedule:
+def get_schedule(name: str) -> Schedule:
     """Return the schedule with this name, or raise Schedule.DoesNotExist, suggesting a similar name."""
     row = _rows(name).filter(pk=name).first()
     if row is None and name in declared and name not in declared_elsewhere(_find_database(name)):
         # The schedule was declared after the last migrate, and no worker has started since.
         sync(_rows(name).db, only_missing=True)
-        return schedule_named(name)
+        return get_schedule(name)
     if row is None:
         names = list(_rows(name).values_list("pk", flat=True)[:1000])
         hint = did_you_mean(closest(name, names))

@@ -258,12 +258,12 @@ def _load_result(
 def bind_task(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
     """Prepare the call of an isolated task. This runs in the task's process."""
     _, result = _load_result(args, kwargs)
-    around_steps.append(partial(_warn_of_step, result.task.module_path, set()))
+    around_steps.append(partial(_warn_about_step, result.task.module_path, set()))
     call = _acall if iscoroutinefunction(result.task.func) else _call
     return partial(call, result.task, result, args, kwargs)
 
 
-def _warn_of_step(name: str, warned: set[str], step: StepContext) -> AbstractContextManager[None]:
+def _warn_about_step(name: str, warned: set[str], step: StepContext) -> AbstractContextManager[None]:
     if step.name not in warned:
         warned.add(step.name)
         logger.warning(STEP_NOT_RECORDED, name, step.name)

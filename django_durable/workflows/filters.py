@@ -20,7 +20,7 @@ from django_durable.database import statements
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models import WorkflowStatus
-from django_durable.workflows.calls.handle import Handle, each_of, ids_of
+from django_durable.workflows.calls.handle import Handle, get_run_ids, to_list
 
 HEAVY = ("input", "output", "error", "headers")
 TIME_GROUPS = {
@@ -96,7 +96,7 @@ def _check_strings(name: str, value: Any) -> tuple[str, ...] | None:
     if value is None:
         return None
     with suppress(InvalidIdentifier, TypeError):
-        values = tuple(ids_of(value) if name in RUN_FILTERS else each_of(name, value))
+        values = tuple(get_run_ids(value) if name in RUN_FILTERS else to_list(name, value))
         if all(isinstance(each, str) for each in values):
             return values
     raise invalid(name, f"a string{' or a handle' * (name in RUN_FILTERS)}, or a list of them", value)

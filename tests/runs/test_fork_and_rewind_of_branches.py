@@ -19,7 +19,7 @@ from django_durable import (
     workflow,
 )
 from django_durable.models import EventHistory, Message, StepOutput, StreamEntry
-from django_durable.workflows.replay.numbering import FIRST, WIDTH, number_of
+from django_durable.workflows.replay.numbering import FIRST, WIDTH, get_old_number
 
 pytestmark = pytest.mark.django_db
 hits: list[str] = []
@@ -70,7 +70,7 @@ def number_as_before(run):
     new = {}
     for number, key in calls.exclude(key=None).values_list("step", "key"):
         branch, _, call = key.rpartition(":")
-        new[number] = number_of((int(branch.rpartition(".")[2]),) if branch else (), int(call))
+        new[number] = get_old_number((int(branch.rpartition(".")[2]),) if branch else (), int(call))
     for number in sorted(new, reverse=True):
         calls.filter(step=number).update(step=-new[number], key=None)
         Message.objects.filter(workflow_id=run.id, consumed_step=number).update(consumed_step=-new[number])

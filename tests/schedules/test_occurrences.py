@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from django_durable.core.cron import Cron, Every, between, latest, time_zone, times_of
+from django_durable.core.cron import Cron, Every, between, build_times, latest, time_zone
 from django_durable.exceptions import InvalidOption
 from tests.sizes import size
 
@@ -202,9 +202,9 @@ def test_an_interval_is_a_second_or_longer(length):
 
 def test_a_schedule_needs_either_a_cron_expression_or_an_interval():
     with pytest.raises(InvalidOption, match="one of the two"):
-        times_of("* * * * *", timedelta(1), "UTC")
+        build_times("* * * * *", timedelta(1), "UTC")
     with pytest.raises(InvalidOption, match="one of the two"):
-        times_of(None, None, "UTC")
+        build_times(None, None, "UTC")
 
 
 def test_the_latest_of_millions_of_occurrences_is_found():

@@ -25,7 +25,7 @@ from django_durable import (
 from django_durable.exceptions import UnorderedTask
 from django_durable.models import Message, StepOutput
 from django_durable.testing import freeze, shift
-from django_durable.workflows.replay.numbering import FIRST, LAST, SCATTERED, WIDTH, number_of
+from django_durable.workflows.replay.numbering import FIRST, LAST, SCATTERED, WIDTH, get_old_number
 from tests.worker_jobs import end_delays
 
 pytestmark = pytest.mark.django_db
@@ -298,8 +298,8 @@ def test_coroutines_that_are_started_in_no_order_are_refused_with_what_to_do(dra
 
 
 def test_call_numbers_of_older_releases_are_unique_within_the_first_level():
-    numbers = [number_of((task,), call) for task in range(1, 50) for call in range(1, WIDTH + 1)]
+    numbers = [get_old_number((task,), call) for task in range(1, 50) for call in range(1, WIDTH + 1)]
     assert len(set(numbers)) == len(numbers)
     assert all(FIRST <= number < SCATTERED for number in numbers)
-    beyond = [number_of((1,), WIDTH + 1), number_of((10**6 * 2,), 1), number_of((1, 1), 1)]
+    beyond = [get_old_number((1,), WIDTH + 1), get_old_number((10**6 * 2,), 1), get_old_number((1, 1), 1)]
     assert all(SCATTERED <= number < LAST for number in beyond)

@@ -26,9 +26,9 @@ from django_durable.schedules import celery_beat
 from django_durable.schedules.management import (
     BACKFILL,
     backfill_in_parts,
+    get_schedule,
     is_in_code,
     missed,
-    schedule_named,
     upcoming,
 )
 from django_durable.schedules.sync import sync
@@ -80,7 +80,7 @@ class Command(DurableCommand):
     def work(self, using: str, options: dict[str, Any]) -> None:
         verb = "resume" if options["verb"] == "unpause" else options["verb"]
         if verb == "delete" and self.can_ask(options):
-            names = ", ".join(schedule_named(name).name for name in options["names"])
+            names = ", ".join(get_schedule(name).name for name in options["names"])
             self.confirm(f"Delete {pluralize(len(options['names']), 'schedule')} ({names})?", options)
         if verb in ON_EACH:
             for name in options["names"]:
@@ -134,7 +134,7 @@ class Command(DurableCommand):
         return "deleted"
 
     def _backfill(self, using: str, options: dict[str, Any]) -> None:
-        row = schedule_named(options["name"])
+        row = get_schedule(options["name"])
         start, end = options["since"], options["until"] or datetime.now(UTC)
         total = sum(1 for _ in missed(row, start, end))
         if options["dry_run"]:

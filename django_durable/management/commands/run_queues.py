@@ -22,7 +22,7 @@ from django.db import (
 )
 
 from django_durable import logs
-from django_durable.checks import REMEDY, fault_of_driver
+from django_durable.checks import REMEDY, get_driver_problem
 from django_durable.database import routing
 from django_durable.database.errors import get_sqlstate
 from django_durable.database.sessions import close_idle_connections
@@ -209,7 +209,7 @@ def _parse_options(options: dict[str, Any]) -> WorkerOptions:
 
 
 def _require_driver() -> None:
-    if fault := fault_of_driver():
+    if fault := get_driver_problem():
         raise CommandError(f"{fault}. {REMEDY}")
 
 

@@ -128,7 +128,7 @@ def _decode(rows: Rows, default: Any) -> Any:
     return serializer.decode(*rows[0][1:]) if rows and rows[0][1] is not None else default
 
 
-def events_of(run_id: str, using: str) -> dict[str, Any]:
+def read_events(run_id: str, using: str) -> dict[str, Any]:
     """Return all events that a run has set, by key."""
     found = Event.objects.using(using).filter(workflow_id=run_id).order_by("key")
     return {event.key: serializer.decode(event.value, event.serialization) for event in found}

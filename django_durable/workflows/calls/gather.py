@@ -24,15 +24,15 @@ from django_durable.workflows.calls.base import (
     record_error,
     record_value,
 )
-from django_durable.workflows.calls.handle import Handle, addresses_of, id_of
+from django_durable.workflows.calls.handle import Handle, get_addresses, get_run_id
 from django_durable.workflows.calls.results import (
     RESULT,
     RunResult,
     check_found,
+    check_not_own_run,
     poll_results,
     read_results,
     record_results,
-    refuse_own,
     result_checkpoint,
 )
 from django_durable.workflows.calls.sleep import wait_for
@@ -48,9 +48,9 @@ def gather(runs: Sequence[str | Handle], *, return_exceptions: bool) -> Operatio
     """Wait for the results of all runs. Inside a body, each result gets its own checkpoint."""
     context, ids = current(), _ids("gather()", runs)
     if context is None:
-        return _gather_outside(addresses_of(runs), return_exceptions)
+        return _gather_outside(get_addresses(runs), return_exceptions)
     context.refuse_open_transaction("gather()")
-    refuse_own(context, ids, "gather()")
+    check_not_own_run(context, ids, "gather()")
     numbers = [context.take_number() for _ in ids]
     return _gather(context, numbers, ids, return_exceptions)
 
@@ -62,7 +62,7 @@ def _ids(call: str, runs: Sequence[Any]) -> list[str]:
             hint = f"put a * before the {type(run).__name__}" if several else f"{call} takes {HANDLES}"
             fault = f"must be a string or a handle, got {quoted(run)}: {hint}"
             raise InvalidIdentifier("workflow id", fault)
-    return [id_of(run) for run in runs]
+    return [get_run_id(run) for run in runs]
 
 
 def _gather(
@@ -113,10 +113,10 @@ def wait_first(runs: Sequence[str | Handle]) -> Operation:
     if not ids or len(set(ids)) < len(ids):
         raise InvalidOption("wait_first() needs one or more runs, without duplicates")
     if context is None:
-        return _wait_first_outside(addresses_of(runs))
+        return _wait_first_outside(get_addresses(runs))
     context.refuse_open_transaction("wait_first()")
     if len(ids) == 1:
-        refuse_own(context, ids, "wait_first()")
+        check_not_own_run(context, ids, "wait_first()")
     return converted(_wait_first(context, context.take_number(), ids), Handle)
 
 

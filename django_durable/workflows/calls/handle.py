@@ -93,7 +93,7 @@ def read_steps(workflow_id: str, using: str) -> list[RecordedStep]:
     return [RecordedStep(using, workflow_id, *row) for row in calls.values_list(*columns)]
 
 
-def id_of(run: str | Handle) -> str:
+def get_run_id(run: str | Handle) -> str:
     """Return the id of a run given as a string or a handle. Raise InvalidIdentifier for anything else."""
     if isinstance(run, Handle):
         return run.id
@@ -102,22 +102,22 @@ def id_of(run: str | Handle) -> str:
     return run
 
 
-def ids_of(runs: str | Handle | Iterable[str | Handle]) -> list[str]:
+def get_run_ids(runs: str | Handle | Iterable[str | Handle]) -> list[str]:
     """Return the ids of one or several runs, or raise InvalidIdentifier."""
-    return [id_of(run) for run in each_of("workflow id", runs)]
+    return [get_run_id(run) for run in to_list("workflow id", runs)]
 
 
-def address_of(run: str | Handle) -> RunAddress:
+def get_address(run: str | Handle) -> RunAddress:
     """Return a run's id, with its database if the handle knows it, or raise InvalidIdentifier."""
-    return RunAddress(id_of(run), run._using if isinstance(run, Handle) else None)
+    return RunAddress(get_run_id(run), run._using if isinstance(run, Handle) else None)
 
 
-def addresses_of(runs: str | Handle | Iterable[str | Handle]) -> list[RunAddress]:
+def get_addresses(runs: str | Handle | Iterable[str | Handle]) -> list[RunAddress]:
     """Return the addresses of one or several runs."""
-    return [address_of(run) for run in each_of("workflow id", runs)]
+    return [get_address(run) for run in to_list("workflow id", runs)]
 
 
-def each_of(kind: str, given: Any) -> list[Any]:
+def to_list(kind: str, given: Any) -> list[Any]:
     """Turn one item or an iterable into a list, or raise InvalidIdentifier. A string is one item."""
     if isinstance(given, str | Handle):
         return [given]
@@ -130,7 +130,7 @@ class Handle(Generic[R]):
     """A reference to a run with a result of type `R`. It queries on each access and caches only the alias."""
 
     def __init__(self, id: str | Handle, using: str | None = None) -> None:
-        self.id = id_of(id)
+        self.id = get_run_id(id)
         self._using: str | None = using or (id._using if isinstance(id, Handle) else None) or routing.pinned()
 
     def __repr__(self) -> str:
@@ -200,7 +200,7 @@ class Handle(Generic[R]):
 
         `cascade` also cancels the runs that it started. A body that cancels its own run ends at this call.
         """
-        return calls.cancel([address_of(self)], reason=reason, cascade=cascade)
+        return calls.cancel([get_address(self)], reason=reason, cascade=cascade)
 
     def resume(self, *, queue: str | None = None) -> None:
         """Put a cancelled or parked run back in its queue, keeping its recorded steps."""

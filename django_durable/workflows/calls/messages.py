@@ -74,7 +74,7 @@ def send(
         change = build_change(context, number, SEND, "insert_sent_messages", {**row, "receivers": ids})
         wakes = f"message {row['topic']}" if ids else None
         receivers = context.commit(change._replace(topic=wakes, receivers=ids, queue=context.run.queue))
-        _warn_of_ended(receivers, row["topic"])
+        _warn_about_ended(receivers, row["topic"])
 
     return context.on_loop_if_recorded(record_call(context, SEND, write))
 
@@ -91,12 +91,12 @@ def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
             receivers = statements.fetch("lock_receivers", {"ids": ids}, using)
             if missing := set(ids) - {workflow_id for workflow_id, _ in receivers}:
                 raise WorkflowNotFound(min(missing))
-            _warn_of_ended(receivers, row["topic"])
+            _warn_about_ended(receivers, row["topic"])
             sent = statements.fetch("insert_messages", {**row, "receivers": ids}, using)
             wake_waiters((), using, [(receiver, f"message {row['topic']}") for (receiver,) in sent])
 
 
-def _warn_of_ended(receivers: Rows, topic: str | None) -> None:
+def _warn_about_ended(receivers: Rows, topic: str | None) -> None:
     for workflow_id, status, *_ in receivers:
         if status in FINAL:
             logger.warning(ENDED, topic, workflow_id, status)

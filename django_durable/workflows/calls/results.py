@@ -98,7 +98,7 @@ def check_found(ids: Sequence[str], found: Collection[str], hint: str = "") -> N
             raise WorkflowNotFound(workflow_id, hint)
 
 
-def refuse_own(context: WorkflowContext, ids: Sequence[str], call: str) -> None:
+def check_not_own_run(context: WorkflowContext, ids: Sequence[str], call: str) -> None:
     """Raise InvalidOption if a body waits for its own run, because that wait would never end."""
     if context.run.id in ids:
         raise InvalidOption(
@@ -174,7 +174,7 @@ def await_result(
         return found[workflow_id] if found[workflow_id].has_ended else wait
 
     try:
-        refuse_own(context, [workflow_id], "result()")
+        check_not_own_run(context, [workflow_id], "result()")
         found = yield from wait_for(context, poll, until, wait)
     except (WorkflowNotFound, InvalidOption) as error:
         found = Raised(error)

@@ -40,7 +40,7 @@ class Branches:
         self.tasks[task] = scope
         task.add_done_callback(self._on_task_done)
 
-    def note_call(self) -> None:
+    def record_call(self) -> None:
         """Mark the current task as awaiting a durable call, which another task may have created."""
         task = asyncio.current_task()
         if task is not None and task in self.tasks:

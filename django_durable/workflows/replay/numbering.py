@@ -53,7 +53,7 @@ class Branch:
         return f"{self.name}:{call}"
 
 
-def number_of(path: tuple[int, ...], call: int) -> int:
+def get_old_number(path: tuple[int, ...], call: int) -> int:
     """Return the number that older releases gave to call `call` (from 1) of the branch at `path`."""
     if not path:
         return call
@@ -68,7 +68,7 @@ class OldNumbers:
     """Numbers the calls of a run that has tasks and began under an older release."""
 
     def peek(self, branch: Branch, call: int) -> StepNumber:
-        return StepNumber(number_of(branch.path, call))
+        return StepNumber(get_old_number(branch.path, call))
 
     def take(self, branch: Branch, call: int) -> StepNumber:
         return self.peek(branch, call)

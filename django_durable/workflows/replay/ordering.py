@@ -53,7 +53,7 @@ class ResultOrder:
         """Return whether the history shows that the call has ended."""
         return number in self._indexes
 
-    def index_of(self, numbers: Sequence[int]) -> int:
+    def get_index(self, numbers: Sequence[int]) -> int:
         """Return the index in the delivery order of the call that just took these numbers."""
         if len(numbers) == 1:
             return self._indexes.get(numbers[0], LAST)

@@ -119,7 +119,7 @@ def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], Durabl
         begun = _raising(end)
     finally:
         context.numbering.noted = None
-    index = context.deliveries.index_of(numbers) if context.history else LAST
+    index = context.deliveries.get_index(numbers) if context.history else LAST
     return _adrive(context, begun, AsyncCall(call, numbers[0], index) if numbers else None)
 
 
@@ -163,7 +163,7 @@ def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
             answer = _wait(context, turn)
         return _unwrap(context, turn.value)
     except LOST as loss:
-        note_loss(loss, context)
+        record_loss(loss, context)
         raise
 
 
@@ -208,7 +208,7 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
     branches = context.branches
     branches.running += 1
     if context.numbering.has_tasks:
-        branches.note_call()
+        branches.record_call()
     try:
         if call is None:
             result = await adrive(context, begun, lambda: None)
@@ -218,7 +218,7 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
         while True:  # Wait for the other branches to reach the end of their history.
             await suspend_or_linger(context, Wait())
     except LOST as loss:
-        note_loss(loss, context)
+        record_loss(loss, context)
         raise
     else:
         return context.unwrap(result)
@@ -293,7 +293,7 @@ async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable
     return None
 
 
-def note_loss(loss: BaseException, context: WorkflowContext | None) -> None:
+def record_loss(loss: BaseException, context: WorkflowContext | None) -> None:
     """Remember the error that ended the execution, so that every later durable call raises it too."""
     if context is not None and context.broken_by is None:
         context.broken_by = loss

@@ -43,7 +43,7 @@ async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> A
     except asyncio.CancelledError:
         if not future.cancel():
             on_cancel()
-            await _end_of(future)
+            await _wait_for_future(future)
             error = future.exception()
             if isinstance(error, ControlFlow) and not isinstance(error, GivenUp):
                 raise error from None
@@ -136,7 +136,7 @@ def _remember_outage(error: BaseException) -> None:
 _run = sync_to_async(_run_here, thread_sensitive=True)
 
 
-async def _end_of(future: Future[Any]) -> None:
+async def _wait_for_future(future: Future[Any]) -> None:
     waiter = asyncio.wrap_future(future)
     while not waiter.done():
         try:

@@ -48,7 +48,7 @@ from django_durable.workflows.runtime.context import (
     running_step,
     step_here,
 )
-from django_durable.workflows.runtime.driver import LOST, adrive, drive, note_loss, perform, wants_coroutine
+from django_durable.workflows.runtime.driver import LOST, adrive, drive, perform, record_loss, wants_coroutine
 from django_durable.workflows.runtime.threads import committed
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
 
@@ -122,7 +122,7 @@ class RecordedStepCall(StepCall):
             if error is None:
                 return context.unwrap(self.finish(value, None))
         except LOST as loss:
-            note_loss(loss, context)
+            record_loss(loss, context)
             raise
         return drive(context, self.execute((value, error)))
 
