@@ -120,9 +120,9 @@ def test_gather_says_that_it_takes_runs_one_by_one():
     for call in (gather, wait_first):
         with pytest.raises(InvalidIdentifier, match=r"put a \* before the list"):
             call([run, run])
-        with pytest.raises(InvalidIdentifier, match="no results"):
+        with pytest.raises(InvalidIdentifier, match="results"):
             call(run, 5)
-    with pytest.raises(WorkflowNotFound, match="no results"):
+    with pytest.raises(WorkflowNotFound, match="results"):
         gather("edited")
 
 
@@ -174,7 +174,7 @@ def test_a_message_to_an_ended_run_logs_a_warning_and_an_identical_enqueue_does_
     caplog.clear()
     send(run, "late", "address")
     (warning,) = caplog.messages
-    assert "messages-1, which is SUCCESS" in warning
+    assert "messages-1, whose status is SUCCESS" in warning
 
 
 @pytest.mark.django_db

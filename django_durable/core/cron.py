@@ -158,7 +158,7 @@ def build_times(
 ) -> Times:
     """Return a schedule's times from either `cron` or `every`. Raise InvalidOption if they are invalid."""
     if (cron is None) == (every is None):
-        raise InvalidOption('give one of the two: cron="0 9 * * mon-fri" or every=timedelta(minutes=5)')
+        raise InvalidOption('pass either cron="0 9 * * mon-fri" or every=timedelta(minutes=5)')
     if cron is not None:
         return Cron(cron, timezone)
     return Every(every, (origin or EPOCH).astimezone(UTC))  # type: ignore[arg-type]
@@ -194,7 +194,7 @@ def time_zone(name: object) -> ZoneInfo:
         except (LookupError, OSError, ValueError):
             pass
     raise InvalidOption(
-        f'there is no time zone {quoted(name)}; use a name such as "Europe/Berlin" or "UTC" '
+        f'unknown time zone {quoted(name)}; use a name such as "Europe/Berlin" or "UTC" '
         "(if no zone is found, install the tzdata package)"
     )
 

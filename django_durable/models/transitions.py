@@ -43,7 +43,7 @@ def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
 
 def _log(refusal: Refused) -> None:
     extra = {"event": "refused", "workflow_id": refusal.workflow_id, "verb": refusal.verb}
-    logger.error("%s; it is tried again later", refusal, exc_info=refusal, extra=extra)
+    logger.error("%s; the change will be retried later", refusal, exc_info=refusal, extra=extra)
 
 
 SETTLE = "settle"

@@ -184,7 +184,7 @@ def test_standard_cron_syntax_is_supported(expression, first):
 
 @pytest.mark.parametrize("name", ["Mars/X", "", None, "+02:00", "../../etc/passwd", "localtime", "Europe"])
 def test_an_unknown_time_zone_is_refused(name):
-    with pytest.raises(InvalidOption, match="there is no time zone"):
+    with pytest.raises(InvalidOption, match="unknown time zone"):
         time_zone(name)
 
 
@@ -201,9 +201,9 @@ def test_an_interval_is_a_second_or_longer(length):
 
 
 def test_a_schedule_needs_either_a_cron_expression_or_an_interval():
-    with pytest.raises(InvalidOption, match="one of the two"):
+    with pytest.raises(InvalidOption, match="either cron"):
         build_times("* * * * *", timedelta(1), "UTC")
-    with pytest.raises(InvalidOption, match="one of the two"):
+    with pytest.raises(InvalidOption, match="either cron"):
         build_times(None, None, "UTC")
 
 

@@ -70,7 +70,7 @@ def call(name: str, options: Options, call: Call, *, is_async: bool, function: s
     `function` is the workflow's Python name, for error messages.
     """
     if current() is None:
-        instead = f"use {function}.enqueue() to queue a run, or {function}.call() to run it here, unrecorded"
+        instead = f"use {function}.enqueue() to queue a run, or {function}.call() to call the plain function"
         raise OutsideWorkflow(f"{function}() starts a child and waits for it, so it", instead=instead)
     begin_call = partial(_begin_call, name, options, call)
     return perform(f"{name}()", begin_call, is_async=is_async, instead=f"{function}.acall()")
@@ -165,7 +165,7 @@ class Debounce:
 def enqueue_debounced(debounce: Debounce, name: str, options: Options, call: Call) -> Operation:
     """Postpone the key's pending run, or enqueue one. Inside a body this is a recorded step."""
     if options.deduplication_id is not None or options.delay is not None or options.run_at is not None:
-        raise InvalidOption("a debounced run has its own delay and deduplication_id; leave them out")
+        raise InvalidOption("debounce() sets delay and deduplication_id itself, so do not pass them")
     context = current()
     if context is None:
         return at_once(lambda: guarded(lambda: _bounce(debounce, name, options, call), own_row_first=False))

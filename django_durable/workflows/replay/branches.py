@@ -17,8 +17,8 @@ from django_durable.core.run import Wait
 from django_durable.exceptions import AsyncBodyNeeded
 from django_durable.workflows.replay.numbering import TaskScope
 
-WHY = "concurrent tasks make several durable calls each, which a replay would mix up"
-INSTEAD = "make the body async, where each task counts its own"
+WHY = "several concurrent tasks make durable calls"
+INSTEAD = "make the body async, so that a replay can tell their calls apart"
 CHECK_INTERVAL = 0.1  # seconds between checks for a lost run while a sync body awaits a call
 
 
