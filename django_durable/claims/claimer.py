@@ -1,139 +1,125 @@
-"""Polls for queues with work, and claims runs from them for a worker.
+"""Polls for queues with work, and decides how each claim of a worker is made.
 
-Concurrent claims (*peers*) plan the same rows, so all but one waste their work. With ten workers on limited
-keys, four claims in five are wasted. After such contention, the next claims therefore wait for their peers,
-in order of arrival, before they read or lock anything (see `Contention`). The wait is only an optimization:
-no limit or row depends on it, and a claim whose wait times out continues without it.
+`WorkflowStatus.objects.claim()` builds and sends the statements. A claim from a queue without limits or
+fairness needs no plan: one round trip takes the woken runs and the first unlocked ones. Those statements
+check their own preconditions, and take nothing if the limits have just changed. Any other claim makes a plan
+in a transaction (see `limited`). Either kind can share its transaction with a batch of the worker's writes.
+
+Concurrent claims (*peers*) plan the same rows, so all but one waste their work. After such contention, the
+next claims therefore wait for their peers, in order of arrival, before they read or lock anything. The wait
+is only an optimization: no limit or row depends on it, and a claim whose wait times out continues without it.
 """
 
 from __future__ import annotations
 
 import logging
+import math
 import time
-from collections.abc import Sequence, Set
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import nullcontext
+from dataclasses import dataclass, field
 from functools import partial
 from uuid import UUID
 
-from django.db import OperationalError
+from django.db import OperationalError, connections
 from psycopg.errors import LockNotAvailable
 
-from django_durable.claims import polling
 from django_durable.claims.cursors import Cursors, Stopwatch
 from django_durable.claims.identity import WorkerIdentity
-from django_durable.claims.limited import ClaimResult
-from django_durable.claims.polling import QueueHints
-from django_durable.claims.rates import seconds_to_next_start
-from django_durable.claims.readers import CursorReader
-from django_durable.claims.transaction import (
-    ClaimTransaction,
-    UnlimitedClaim,
-    commits_by_itself,
-    from_cursor,
-    from_front,
-    of_woken,
+from django_durable.claims.limited import ClaimResult, LimitedClaim
+from django_durable.claims.rates import uncount_starts
+from django_durable.claims.readers import CursorReader, FrontReader, Reader
+from django_durable.claims.usage import (
+    ClaimNumbers,
+    OldestInFlight,
+    Reservations,
+    UsageCounter,
+    build_count_params,
+    build_counts,
 )
-from django_durable.claims.usage import ClaimNumbers, OldestInFlight
+from django_durable.core.run import Run
 from django_durable.database import statements
+from django_durable.database.retry import transaction
+from django_durable.database.statements import Rows, Statement
 from django_durable.instrumentation import instrument
+from django_durable.models import WorkflowStatus
+from django_durable.models.transitions import announce_claims, has_claim_receivers
+from django_durable.models.workflow import Claim
+from django_durable.planner.capacity import get_group
 from django_durable.planner.limits import QueueLimits
-from django_durable.planner.ordering import StoppedBy
-
-# Claims wait for their peers for this many seconds after contention. Then one tries again without waiting.
-WAITS_FOR = 1.0
-# The seconds that a claim waits for its peers. A longer wait means that a peer hangs or the server is
-# overloaded.
-PEER_TIMEOUT = 0.5
-
-# Warn when a limit has been locked for this many seconds. A claim normally holds it for milliseconds.
-LONG = 2.0
-
-Held = tuple[str, str]  # "queue" or "limit key", and its name
-TABLES = {"queue": "durable_queue", "limit key": "durable_limit"}
-
-# The duration of a larger claim is scaled down to this many runs. Otherwise it would look like a slow read.
-USUAL_CLAIM_SIZE = 20
-
 
 __all__ = ["ClaimResult", "Claimer"]
+
+CONTENTION_LASTS = 1.0  # seconds after contention during which claims wait for their peers
+PEER_TIMEOUT = 0.5  # A longer wait for peers means that one of them hangs, or the server is overloaded.
+LONG_LOCK = 2.0  # Warn about a limit that is locked for this many seconds. A claim takes milliseconds.
+REJECTED_DELAY = "5 seconds"
+MOST_SERVED = 1000  # A round of a fair queue ends at this many groups, because each claim goes through them.
+
+# The duration of a claim decides whether to use cursors, but a batch would distort it. So after this many
+# planned claims with a batch, one is sent alone.
+MOST_UNTIMED = 15
+# The duration of a larger claim is scaled down to this many runs. Otherwise it would look like a slow read.
+USUAL_CLAIM_SIZE = 20
 
 logger = logging.getLogger("django_durable.worker")
 
 
-class Contention:
-    """Remembers the queues in which one claimer recently competed with other claims."""
+@dataclass(slots=True)
+class QueueHints:
+    """What earlier polls and claims have learned about a queue. A claim rereads whatever must be exact."""
 
-    def __init__(self) -> None:
-        self._waits_until: dict[str, float] = {}
-        self._hurries_until: dict[str, float] = {}
+    limits: QueueLimits | None = None
+    has_limited_keys: bool = False
+    has_woken: bool | None = None  # None until the first poll; until then, every claim looks for woken runs.
+    wakes_in: float | None = None  # seconds until the next run wakes, as of the last poll
+    served: set[str] = field(default_factory=set)  # the groups that have had their turn in this round
+    has_yielded: bool = False  # whether the last claim left the queue to its peers
+    last_size: int = 0  # the number of runs that the last claim took
+    untimed: int = 0
+    contended_until: float = 0.0
+    hurries_until: float = 0.0
+    locked_since: dict[str | None, float] = field(default_factory=dict)  # by limit key; None is the queue
 
-    def waits(self, queue: str) -> bool:
-        """Return whether the next claim from this queue should wait for its peers."""
-        now = time.monotonic()
-        return self._hurries_until.get(queue, 0.0) <= now < self._waits_until.get(queue, 0.0)
+    @property
+    def needs_plan(self) -> bool:
+        return self.limits is None or not self.limits.is_plain or self.limits.paused or self.has_limited_keys
 
-    def met_peers(self, queue: str) -> None:
-        """Record that a claim found rows or limits locked by others."""
-        self._waits_until[queue] = time.monotonic() + WAITS_FOR
+    @property
+    def waits_for_peers(self) -> bool:
+        return self.hurries_until <= time.monotonic() < self.contended_until
 
-    def wait_timed_out(self, queue: str) -> None:
-        self._hurries_until[queue] = time.monotonic() + WAITS_FOR
+    def record_turns(self, groups: Iterable[str]) -> None:
+        """Record the groups that got turns, in order. A group's second turn starts a new round."""
+        self.served = served = self.served.copy()  # The last claim's planner still refers to the old set.
+        for group in groups:
+            if group in served or len(served) >= MOST_SERVED:
+                served.clear()
+            served.add(group)
 
 
-class LongLocks:
-    """Tracks which limits the claims of one worker found locked, by queue, and since when."""
+@dataclass(slots=True)
+class Request:
+    """What one claim is asked to do. See `Claimer.claim`."""
 
-    def __init__(self, using: str) -> None:
-        self.using = using
-        self._since: dict[str, dict[Held, float]] = {}
-
-    def note(self, queue: str, claims: ClaimResult) -> None:
-        """Record the locks that a claim ran into, and warn once about each limit that stays locked."""
-        held: Set[Held] = {("limit key", key) for key in claims.held_keys}
-        if claims.peer_at_work and claims.planner is None:
-            held = {("queue", queue)}
-        if not held:
-            self._since.pop(queue, None)
-            return
-        now = time.monotonic()
-        known = self._since.get(queue, {})
-        self._since[queue] = since = {each: known.get(each, now) for each in held}
-        long = [each for each in held if now - since[each] > LONG]
-        if long:
-            # Don't warn again until the limit has been unlocked.
-            since.update(dict.fromkeys(long, float("inf")))
-            for each in long:
-                self._warn(each)
-
-    def _warn(self, held: Held) -> None:
-        kind, name = held
-        logger.warning(
-            "%s %r has been locked for %.0f s by a transaction%s; its runs start when that transaction ends",
-            kind,
-            name,
-            LONG,
-            self._holder(TABLES[kind]),
-            extra={"event": "limit_locked", "limit": name},
-        )
-
-    def _holder(self, table: str) -> str:
-        """Describe the transaction that holds the lock; return "" if this role cannot see it."""
-        found = statements.fetch("select_long_locks", {"table": table, "seconds": LONG}, self.using)
-        for pid, application, state, seconds in found:
-            return f" (server process {pid}, application {application!r}, {state}, open for {seconds:.0f} s)"
-        return ""
+    slots: int  # including those that it claims ahead
+    is_ahead: bool = False
+    batch: Sequence[Statement] = ()
+    count_slots: Callable[[], int] | None = None
+    waits: bool = False  # whether it first waits for its peers
 
 
 class Claimer:
-    """Claims runs for one executor, each claim in its own transaction."""
+    """Claims runs for one executor."""
 
     def __init__(self, executor_id: UUID, using: str) -> None:
-        self._identity = WorkerIdentity.of(executor_id, using)
+        self._identity = WorkerIdentity.load(executor_id, using)
         self.using = using
+        self.hints: defaultdict[str, QueueHints] = defaultdict(QueueHints)
         self.cursors = Cursors(using)
-        self.contention = Contention()
-        self.long_locks = LongLocks(using)
         self.numbers = ClaimNumbers(using)
-        self.hints = QueueHints(using)
+        self.reservations = Reservations()
 
     @property
     def identity(self) -> WorkerIdentity:
@@ -146,102 +132,259 @@ class Claimer:
             self.cursors.forget()
         self._identity = identity
 
-    @property
-    def wakes(self) -> dict[str, float]:
-        """The seconds until the next run of each queue wakes, as of the last poll."""
-        return self.hints.wakes
-
-    def claim(self, queue: str, slots: int) -> ClaimResult:
-        """Claim up to `slots` runs; raise RuntimeError inside an outer atomic()."""
-        with instrument("claim", queue=queue, slots=slots) as facts:
-            claim = partial(self._claim_among_peers, queue, slots)
-            claims = self.cursors.with_fallback([queue], claim) if slots > 0 else ClaimResult([])
-            facts["claimed"] = len(claims.runs)
-            facts["peer_at_work"] = claims.peer_at_work
-        return claims
-
-    def unlimited_claim(self, queue: str, slots: int) -> UnlimitedClaim | None:
-        """Prepare a claim of up to `slots` runs that can share a transaction with other writes.
-
-        Return None if the queue may need a plan; use `claim` then.
-        """
-        known = self.hints.limits.get(queue)
-        is_limited = queue in self.hints.keyed or (known is not None and not known.is_plain)
-        waits = self.hints.woken is None or self.contention.waits(queue)
-        if is_limited or waits or not commits_by_itself(self.using):
-            return None
-        mine = self.identity.new_claim()
-        if self.hints.may_have_woken(queue):
-            return of_woken(queue, slots, mine, self.hints)
-        if not self.cursors.is_used_for(queue):
-            return None if known is None else from_front(queue, slots, mine)
-        cursors = self.cursors.current_cursors(queue)
-        if cursors is None:
-            return None
-        reader = CursorReader(queue, self.identity.ready, self.using, cursors)
-        return from_cursor(queue, reader, slots, mine, self.cursors)
-
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
-        """Poll for the queues that have a run which this worker may start, and update `wakes`."""
-        poll = partial(polling.poll, queues, self.identity.ready, self.cursors, self.using)
-        answer = self.cursors.with_fallback(queues, poll)
-        self.hints.limits.update(answer.in_line)
-        woken = self.hints.note_wakes(queues, answer.wakes)
-        found = woken | answer.in_line.keys() | answer.after_cursors
-        with_work = [queue for queue in queues if queue in found]
-        if any(self.hints.counts(queue) for queue in with_work):
-            # If a refresh is due, do it now instead of during a claim.
-            self.numbers.refresh()
-        return with_work
+        """Poll in one round trip for the queues that have a run which this worker may start."""
+        found = self.cursors.with_fallback(queues, partial(self._poll, queues))
+        if any((limits := self.hints[queue].limits) and limits.counts for queue in found):
+            self.numbers.refresh()  # If a refresh is due, do it now instead of during a claim.
+        return [queue for queue in queues if queue in found]
 
-    def seconds_to_next_start(self, queue: str, stopped: StoppedBy, ago: float) -> float | None:
-        """Return the seconds until the rate limit that stopped a claim allows a start.
-
-        The claim began `ago` seconds ago. Return None if no rate limit stopped it.
-        """
-        limits = self.hints.limits.get(queue, QueueLimits())
-        return seconds_to_next_start(queue, limits, stopped, ago, self.using)
-
-    def _claim_among_peers(self, queue: str, slots: int) -> ClaimResult:
-        peer_timeout = PEER_TIMEOUT if self.contention.waits(queue) else None
-        try:
-            claims = self._claim_once(queue, slots, peer_timeout)
-        except OperationalError as error:
-            if peer_timeout is None or not isinstance(error.__cause__, LockNotAvailable):
-                raise
-            self.contention.wait_timed_out(queue)
-            claims = self._claim_once(queue, slots, None)
-        if claims.met_peers:
-            self.contention.met_peers(queue)
-        self.long_locks.note(queue, claims)
-        return claims
-
-    def _claim_once(self, queue: str, slots: int, peer_timeout: float | None) -> ClaimResult:
-        cursor_reader = self._cursor_reader(queue)
-        attempt = ClaimTransaction(
-            queue=queue,
-            identity=self.identity,
-            hints=self.hints,
-            cursor_reader=cursor_reader,
-            oldest=self.numbers.refresh() if self.hints.counts(queue) else OldestInFlight(),
-            peer_timeout=peer_timeout,
-        )
+    def _poll(self, queues: Sequence[str]) -> set[str]:
+        with_cursors = {queue for queue in queues if self.cursors.is_used_for(queue)}
+        from_front = [queue for queue in queues if queue not in with_cursors]
+        params = {"queues": list(queues), "from_front": from_front, **self.identity.ready}
+        queries = [("select_queue_work", params), *(self.cursors.build_poll() if with_cursors else [])]
         stopwatch = Stopwatch()
-        claims = attempt.take(slots)
-        # The time is meaningful only if it includes no wait for peers.
-        if attempt.peer_timeout is None:
-            note = self.cursors.note_front_read if cursor_reader is None else self.cursors.note_cursor_read
-            note(queue, stopwatch.seconds / max(1.0, len(claims.runs) / USUAL_CLAIM_SIZE))
-        if cursor_reader is not None:
-            cursor_reader.advance(run.id for run in claims.runs)
-        if self.hints.is_paused(queue):
-            self.cursors.forget(queue)
-        return claims
+        rows, *arrivals = statements.fetch_all(queries, self.using)
+        seconds = stopwatch.seconds
+        for queue in from_front:
+            self.cursors.choice.record_front_read(queue, seconds / len(from_front), "poll")
+        self.cursors.apply_poll(arrivals)
+        found = set(filter(self.cursors.may_have_runs, with_cursors))
+        for queue in queues:
+            self.hints[queue].has_woken, self.hints[queue].wakes_in = False, None
+        for queue, has_queued, has_woken, wakes_in, *limits in rows:
+            hints = self.hints[queue]
+            hints.has_woken, hints.wakes_in, hints.limits = has_woken, wakes_in, QueueLimits(*limits)
+            if has_queued or has_woken:
+                found.add(queue)
+        return found
 
-    def _cursor_reader(self, queue: str) -> CursorReader | None:
-        """Return a reader that starts at the queue's cursors, or None to read from the front."""
-        if not self.cursors.is_used_for(queue):
-            return None
-        limits = self.hints.of(queue)
-        known = self.cursors.of_queue(queue, limits) if limits is not None else None
-        return CursorReader(queue, self.identity.ready, self.using, known) if known is not None else None
+    def expect_work(self, queue: str) -> None:
+        """Make the next claim look for runs that have woken or arrived since the last poll."""
+        self.hints[queue].has_woken = True
+        self.cursors.expire_poll(queue)
+
+    def can_share(self, queue: str) -> bool:
+        """Return whether the next claim can share a transaction with a batch.
+
+        A claim that waits for its peers can't, because it would hold the locks of the batch meanwhile.
+        """
+        hints = self.hints[queue]
+        is_ready = hints.limits is not None and hints.untimed < MOST_UNTIMED and not hints.waits_for_peers
+        return is_ready and self._commits_by_itself()
+
+    def can_claim_ahead(self, queue: str) -> bool:
+        """Return whether the next claim may take more runs than there are free slots."""
+        hints = self.hints[queue]
+        if hints.limits is None or hints.needs_plan:
+            return False
+        # A woken run that is released would lose its slot in the limit of its key.
+        return not (hints.limits.any_keys and (hints.has_woken or self.cursors.is_used_for(queue)))
+
+    def claim(
+        self,
+        queue: str,
+        slots: int,
+        *,
+        ahead: int = 0,
+        batch: Sequence[Statement] = (),
+        count_slots: Callable[[], int] | None = None,
+    ) -> ClaimResult:
+        """Claim runs for `slots` free slots and `ahead` more, and commit. Raise RuntimeError in atomic().
+
+        The statements of `batch` run first, in the same transaction. More slots may become free meanwhile,
+        so a planned claim then calls `count_slots`. See also `can_share` and `can_claim_ahead`.
+        """
+        hints, request = self.hints[queue], Request(slots + ahead, ahead > 0, batch, count_slots)
+        with instrument("claim", queue=queue, slots=request.slots) as facts:
+            if batch:
+                result = self._claim_with_batch(queue, request)
+            else:
+                result = self.cursors.with_fallback([queue], partial(self._claim_alone, queue, slots))
+            facts["claimed"] = hints.last_size = len(result.runs)
+            facts["peer_at_work"] = result.peer_at_work
+        if result.met_peers:
+            hints.contended_until = time.monotonic() + CONTENTION_LASTS
+        self._warn_of_long_locks(queue, result)
+        return result
+
+    def _claim_with_batch(self, queue: str, request: Request) -> ClaimResult:
+        try:
+            result = self._claim(queue, request)
+        except BaseException:
+            self.numbers.forget()  # The counts have seen outcomes that may not have been committed.
+            raise
+        self.hints[queue].untimed += result.planner is not None
+        return result
+
+    def _claim_alone(self, queue: str, slots: int) -> ClaimResult:
+        hints = self.hints[queue]
+        hints.untimed = 0
+        if hints.limits is None:
+            rows = statements.fetch("select_queue_limits", {"queue": queue}, self.using)
+            hints.limits = QueueLimits(*rows[0]) if rows else None
+        if hints.limits is None or slots <= 0:
+            return ClaimResult([])
+        if hints.waits_for_peers:
+            try:
+                return self._claim(queue, Request(slots, waits=True))
+            except OperationalError as error:
+                if not isinstance(error.__cause__, LockNotAvailable):
+                    raise
+                hints.hurries_until = time.monotonic() + CONTENTION_LASTS
+        return self._claim(queue, Request(slots))
+
+    def _claim(self, queue: str, request: Request) -> ClaimResult:
+        hints, batch, commits_by_itself = self.hints[queue], request.batch, self._commits_by_itself()
+        claim = WorkflowStatus.objects.db_manager(self.using).claim(queue, self.identity.new_claim(), batch)
+        reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
+        needs_plan = hints.needs_plan or (isinstance(reader, CursorReader) and reader.cursors.by_group)
+        stopwatch = Stopwatch()
+        result = ClaimResult([], has_more=True)
+        if commits_by_itself and not needs_plan:
+            result = self._take_first(reader, request)
+        if needs_plan or (result.has_more and not (result.runs or batch)):
+            oldest = self.numbers.refresh() if hints.limits and hints.limits.counts else OldestInFlight()
+            with transaction(self.using, durable=True):
+                # The planner settings must not stay in force for the queries of signal receivers.
+                with statements.setting_once(self.using) if commits_by_itself else nullcontext():
+                    if not (commits_by_itself or needs_plan):
+                        result = self._take_first(reader, request)
+                    if result.has_more and not result.runs:
+                        result = self._take_planned(reader, request, oldest)
+                self._announce(result)
+        if isinstance(reader, CursorReader):
+            reader.advance(run.id for run in result.runs)
+        if arrivals:
+            # This must come last, because new arrivals may lie before the cursor that was just advanced.
+            self.cursors.apply_poll(arrivals)
+            result.has_more |= self.cursors.may_have_runs(queue)
+        if not (batch or request.waits):
+            seconds = stopwatch.seconds / max(1.0, len(result.runs) / USUAL_CLAIM_SIZE)
+            self.cursors.record_claim(queue, seconds, used_cursors=isinstance(reader, CursorReader))
+        if hints.limits is not None and hints.limits.paused:
+            self.cursors.forget(queue)
+        result.has_more |= len(result.runs) >= request.slots
+        result.batch_rows = claim.batch_rows
+        return result
+
+    def _choose_reader(self, claim: Claim, *, with_batch: bool) -> tuple[Reader, list[Rows]]:
+        """Return the reader for a claim, and the rows of a poll for new arrivals if the claim sends one.
+
+        That saves a round trip for an unplanned claim with a batch. It leaves the arrivals to the next claim.
+        """
+        limits = self.hints[claim.queue].limits
+        if limits is None or not self.cursors.is_used_for(claim.queue):
+            return FrontReader(claim), []
+        if with_batch and (cursors := self.cursors.get_simple(claim.queue)) is not None:
+            return CursorReader(claim, cursors), claim.add_all(self.cursors.build_poll())
+        cursors = self.cursors.load(claim.queue, limits)
+        return FrontReader(claim) if cursors is None else CursorReader(claim, cursors), []
+
+    def _take_first(self, reader: Reader, request: Request) -> ClaimResult:
+        """Claim woken runs and then the first queued ones, in one round trip."""
+        claim, hints = reader.claim, self.hints[reader.claim.queue]
+        if hints.has_woken is not False:
+            claim.add_woken(request.slots, ahead=request.is_ahead)
+        queued = reader.take_first(request.slots)
+        claim.send()
+        woken = claim.woken
+        if hints.has_woken and len(woken) < request.slots and (woken or queued is not None):
+            hints.has_woken = False
+        return ClaimResult([*woken, *(queued or ())], has_more=queued is None)
+
+    def _take_planned(self, reader: Reader, request: Request, oldest: OldestInFlight) -> ClaimResult:
+        """Claim woken runs, which already count toward the shared limits, and plan for the slots left."""
+        claim, hints = reader.claim, self.hints[reader.claim.queue]
+        if hints.has_woken is not False:
+            claim.add_woken(request.slots)
+            if len(claim.woken) == request.slots:
+                return ClaimResult(claim.woken)
+        if request.waits and not claim.woken:  # A claim that holds locks must not wait.
+            claim.add("lock_behind_other_claims", peer_timeout=f"{PEER_TIMEOUT * 1000:.0f}ms")
+        result = self._plan(reader, request, oldest, hints.limits or QueueLimits())
+        result.runs[:0] = claim.woken
+        if hints.has_woken:
+            hints.has_woken = result.leaves_woken = hints.limits is not None and hints.limits.has_worker_limit
+        return result
+
+    def _plan(
+        self, reader: Reader, request: Request, oldest: OldestInFlight, expected: QueueLimits
+    ) -> ClaimResult:
+        """Lock and count the queue as the `expected` limits require, read the first window, and plan."""
+        claim, queue, executor = reader.claim, reader.claim.queue, self.identity.executor
+        hints, taken = self.hints[queue], len(claim.woken)
+        found = claim.add("lock_queue" if expected.has_fleet_budget else "select_queue_limits")
+        counts = claim.add_all(build_counts(expected, build_count_params(queue, executor, oldest)))
+        if not expected.paused:
+            reader.prefetch(max(request.slots, hints.last_size if request.count_slots else 0))
+        claim.send()
+        if not found:
+            # The queue is either locked or deleted. The next claim reads it again to find out which.
+            hints.limits = None
+            return ClaimResult(
+                [], peer_at_work=expected.has_fleet_budget, met_peers=expected.has_fleet_budget
+            )
+        hints.limits = limits = QueueLimits(*found[0])
+        if limits.paused:
+            return ClaimResult([])
+        if limits.opening != expected.opening:
+            return self._plan(reader, request, oldest, limits)
+        if request.count_slots is not None:
+            request.slots = request.count_slots()
+        counter = UsageCounter(
+            queue,
+            limits,
+            request.slots - taken,
+            executor=executor,
+            using=self.using,
+            oldest=oldest,
+            counts=counts,
+            reservations=self.reservations,
+        )
+        result = LimitedClaim(reader, counter, yields=not hints.has_yielded, served=hints.served).take()
+        if limits.fair:
+            hints.record_turns(get_group(run.partition_key, run.limit_key) for run in result.runs)
+        hints.has_yielded = result.peer_at_work and not result.runs
+        hints.has_limited_keys = bool(counter.usage.keys)
+        return result
+
+    def _commits_by_itself(self) -> bool:
+        """Return whether a round trip is its own transaction, with no signal receiver taking part."""
+        connection = connections[self.using]
+        is_open = connection.in_atomic_block or not connection.get_autocommit()
+        return not is_open and statements.sends_together(self.using) and not has_claim_receivers()
+
+    def _announce(self, result: ClaimResult) -> None:
+        """Send `transition`. Undo the claim of rejected runs, and delay them so that others get a turn."""
+        rejected: list[Run] = announce_claims(result.runs, self.using)
+        uncount_starts([run.fence for run in rejected], self.using)
+        for run in rejected:
+            params = {"id": run.id, "token": run.token, "delay": REJECTED_DELAY, "keeps_position": True}
+            counts = {"failures": 0, "forgiven": 1, "error": None, "unstarted": [run.id]}
+            statements.fetch("update_retry_later", params | counts, self.using)
+            result.runs.remove(run)
+
+    def _warn_of_long_locks(self, queue: str, result: ClaimResult) -> None:
+        """Warn once about each limit that claims have kept finding locked."""
+        hints, now = self.hints[queue], time.monotonic()
+        locked = [None] if result.peer_at_work and result.planner is None else result.held_keys
+        hints.locked_since = {key: hints.locked_since.get(key, now) for key in locked}
+        for key in [key for key, since in hints.locked_since.items() if now - since > LONG_LOCK]:
+            hints.locked_since[key] = math.inf
+            kind, table = ("Queue", "durable_queue") if key is None else ("Limit key", "durable_limit")
+            # The query finds nothing if this role may not see the other session.
+            holders = statements.fetch(
+                "select_long_locks", {"table": table, "seconds": LONG_LOCK}, self.using
+            )
+            holder = (
+                " (server process {}, application {!r}, {}, open for {:.0f} s)".format(*holders[0])
+                if holders
+                else ""
+            )
+            message = (
+                "%s %r has been locked for %.0f s by a transaction%s. Its runs will start when that ends."
+            )
+            extra = {"event": "limit_locked", "limit": key or queue}
+            logger.warning(message, kind, key or queue, LONG_LOCK, holder, extra=extra)

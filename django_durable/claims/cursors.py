@@ -19,21 +19,20 @@ import logging
 import math
 import random
 import time
-from collections import defaultdict
 from collections.abc import Callable, Sequence
-from typing import Any, NamedTuple, TypeVar
+from typing import NamedTuple, TypeVar
 
 from django.db import Error, connections
 
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
+from django_durable.database.statements import Rows, Statement
 from django_durable.exceptions.messages import first_line
 from django_durable.instrumentation import instrument
 from django_durable.planner.cursors import WHOLE_QUEUE, Arrival, QueueCursors
 from django_durable.planner.limits import QueueLimits
 
-ResultSets = Sequence[list[tuple[Any, ...]]]
 # The arrivals expected per poll. With a limit this low, PostgreSQL reads in index order whatever its
 # statistics say.
 EXPECTED_ARRIVALS = 1000
@@ -97,7 +96,7 @@ class NewArrivals:
     def __init__(self, using: str) -> None:
         self.using = using
         self._queues: set[str] = set()
-        self._seen: Snapshot | None = None
+        self._seen = Snapshot(0, ())
         # A marker that changes whenever the server may have lost committed transactions.
         self._since = ""
 
@@ -111,31 +110,24 @@ class NewArrivals:
     def stop(self, queue: str) -> None:
         self._queues.discard(queue)
 
-    def queries(self) -> list[statements.Statement]:
-        """Return the statement that finds the rows which became visible since the last poll."""
-        return self._queries(EXPECTED_ARRIVALS)
+    def build_query(self, most: int = EXPECTED_ARRIVALS) -> Statement:
+        """Build the statement that finds the rows which became visible since the last poll."""
+        running = [str(xid) for xid in self._seen.running or DUMMY_IDS]
+        return "select_new_arrivals", {"xmax": str(self._seen.xmax), "running": running, "most": most}
 
-    def take(self, answers: ResultSets) -> list[Arrival] | None:
-        """Return at least all new rows, given the results of `queries`, and advance the snapshot.
+    def read(self, rows: Rows) -> list[Arrival] | None:
+        """Return at least all new rows, given the result of `build_query`, and advance the snapshot.
 
         Return None if the cursors are no longer valid. A server that crashed behind a pooler may have lost
         committed claims, which puts their rows back in the queue.
         """
-        rows = answers[0]
         if sum(row[6] or 0 for row in rows) >= EXPECTED_ARRIVALS:
-            rows = statements.fetch_all(self._queries(NO_LIMIT), self.using)[0]
+            rows = statements.fetch(*self.build_query(NO_LIMIT), self.using)
         text, since = rows[0][:2]
         if since != self._since:
             return None
         self._seen = Snapshot.parse(text)
         return [Arrival(*row[2:6]) for row in rows if row[2] is not None]
-
-    def _queries(self, most: int) -> list[statements.Statement]:
-        if self._seen is None:
-            raise RuntimeError("call start() before reading new arrivals")
-        running = [str(xid) for xid in self._seen.running or DUMMY_IDS]
-        params = {"xmax": str(self._seen.xmax), "running": running, "most": most}
-        return [("select_new_arrivals", params)]
 
 
 class Cursors:
@@ -146,7 +138,7 @@ class Cursors:
         self.arrivals = NewArrivals(using)
         self._cursors: dict[str, QueueCursors] = {}
         self._due: dict[str, float] = {}
-        self._choice = CursorChoice()
+        self.choice = CursorChoice()
         self._connection: object = None
         # The time of the last poll, for each queue whose next claim may reuse it.
         self._polled_at: dict[str, float] = {}
@@ -162,7 +154,7 @@ class Cursors:
                 raise
             reason = first_line(error)
         for queue in with_cursors:
-            self._choice.refuse(queue, BACKOFF_IF_REJECTED)
+            self.choice.back_off(queue, BACKOFF_IF_REJECTED)
             self.forget(queue)
         result = read()
         if not self._has_warned:
@@ -176,42 +168,46 @@ class Cursors:
 
         Cursors are never used inside atomic(), because polls miss the writes of their own transaction.
         """
-        return not connections[self.using].in_atomic_block and self._choice.includes(queue)
+        return not connections[self.using].in_atomic_block and self.choice.includes(queue)
 
-    def knows(self, queue: str) -> bool:
-        return queue in self._cursors
+    def may_have_runs(self, queue: str) -> bool:
+        """Return whether the queue has cursors that may lead to runs, or needs a full pass."""
+        return queue not in self._cursors or bool(self._cursors[queue]) or self._is_due(queue)
 
-    def note_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
-        """Record how long a claim or a poll took to read from the front."""
-        self._choice.note_front_read(queue, seconds, what)
-
-    def note_cursor_read(self, queue: str, seconds: float) -> None:
-        """Record how long a claim from cursors took, and drop them if they do not help."""
-        if self._choice.note_cursor_read(queue, seconds):
+    def record_claim(self, queue: str, seconds: float, *, used_cursors: bool) -> None:
+        """Record how long a claim took, and drop the cursors if they do not help."""
+        if not used_cursors:
+            self.choice.record_front_read(queue, seconds)
+        elif self.choice.record_cursor_read(queue, seconds):
             self.forget(queue)
 
-    def queries(self) -> list[statements.Statement]:
-        """Return the query for the new arrivals of all queues, or nothing if no queue has cursors."""
+    def build_poll(self) -> list[Statement]:
+        """Build the query for the new arrivals of all queues, or nothing if no queue has cursors."""
         self._forget_other_connection()
-        return self.arrivals.queries() if self._cursors else []
+        return [self.arrivals.build_query()] if self._cursors else []
 
-    def note_poll(self, answers: ResultSets) -> set[str]:
-        """Apply the results of `queries`; return the queues that may have rows or need a full pass.
+    def apply_poll(self, results: Sequence[Rows]) -> None:
+        """Move the cursors back to the arrivals that `build_poll` found.
 
         If a queue's next claim starts immediately, it reuses this poll and leaves later arrivals to the claim
         after it.
         """
-        if self._cursors:
-            arrivals = self.arrivals.take(answers)
-            if arrivals is None:
-                self.forget()
-            else:
-                self._note_arrivals(arrivals)
-            self._polled_at = dict.fromkeys(self._cursors, time.monotonic())
-        return {queue for queue, known in self._cursors.items() if len(known) or self._is_due(queue)}
+        if not results:
+            return
+        arrivals = self.arrivals.read(results[0])
+        if arrivals is None:
+            self.forget()
+        for arrival in arrivals or ():
+            if arrival.queue in self._cursors:
+                self._cursors[arrival.queue].move_back([arrival])
+        self._polled_at = dict.fromkeys(self._cursors, time.monotonic())
 
-    def of_queue(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
-        """Return the queue's cursors, after a full pass if one is due.
+    def expire_poll(self, queue: str) -> None:
+        """Keep the queue's next claim from reusing the last poll."""
+        self._polled_at.pop(queue, None)
+
+    def load(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
+        """Return the queue's cursors, after a poll or a full pass if one is due.
 
         Return None if the queue should be read from the front. A paused queue gets an empty set of cursors.
         """
@@ -226,7 +222,7 @@ class Cursors:
             known.fair = limits.fair
         return known
 
-    def current_cursors(self, queue: str) -> QueueCursors | None:
+    def get_simple(self, queue: str) -> QueueCursors | None:
         """Return the queue's cursors if they are not per group and need no full pass, else None."""
         self._forget_other_connection()
         known = self._cursors.get(queue)
@@ -241,9 +237,9 @@ class Cursors:
     def _poll_unless_fresh(self, queue: str) -> None:
         self._forget_other_connection()
         if time.monotonic() - self._polled_at.pop(queue, -POLL_MAX_AGE) >= POLL_MAX_AGE:
-            queries = self.queries()
-            self.note_poll(statements.fetch_all(queries, self.using) if queries else [])
-            self._polled_at.pop(queue, None)
+            queries = self.build_poll()
+            self.apply_poll(statements.fetch_all(queries, self.using) if queries else [])
+            self.expire_poll(queue)
 
     def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
         """Rebuild the cursors by reading the whole queue. See `planner.cursors` for when this is needed."""
@@ -257,12 +253,12 @@ class Cursors:
             self.forget(queue)
             raise
         if len(found) > MOST_CURSORS:
-            self._choice.refuse(queue)
+            self.choice.back_off(queue)
             self.forget(queue)
             return None
         # Per-group cursors also skip the runs that limits hold back.
         skips_only_dead_rows = not (by_group and found)
-        if skips_only_dead_rows and self._choice.note_full_pass(queue, seconds):
+        if skips_only_dead_rows and self.choice.record_full_pass(queue, seconds):
             self.forget(queue)
             return None
         self._due[queue] = time.monotonic() + self._interval()
@@ -275,8 +271,8 @@ class Cursors:
         The interval is shorter if APP_VERSION is set, because a row that was skipped for its version may
         become eligible later, and no poll reports that.
         """
-        spared = FULL_PASS_FACTOR if settings().app_version is None else 1
-        return settings().full_discovery_interval * spared * (1 - random.random() * JITTER)
+        factor = FULL_PASS_FACTOR if settings().app_version is None else 1
+        return settings().full_discovery_interval * factor * (1 - random.random() * JITTER)
 
     def _is_still_paused(self, queue: str) -> bool:
         rows = statements.fetch("select_queue_limits", {"queue": queue}, self.using)
@@ -285,18 +281,11 @@ class Cursors:
     def _read_whole_queue(self, queue: str, by_group: bool) -> tuple[list[Arrival], float]:
         """Return the first position of each group and rank, and the seconds that the server took."""
         walk = "select_waiting_groups_and_priorities" if by_group else "select_waiting_priorities"
-        clock: statements.Statement = ("select_time", {})
+        clock: Statement = ("select_time", {})
         queries = [clock, (walk, {"queue": queue, "most": MOST_CURSORS + 1}), clock]
         [(began,)], rows, [(ended,)] = statements.fetch_all(queries, self.using)
         group = () if by_group else (WHOLE_QUEUE,)
         return [Arrival(queue, *group, *row) for row in rows], (ended - began).total_seconds()
-
-    def _note_arrivals(self, arrivals: list[Arrival]) -> None:
-        by_queue = defaultdict(list)
-        for arrival in arrivals:
-            by_queue[arrival.queue].append(arrival)
-        for queue in by_queue.keys() & self._cursors.keys():
-            self._cursors[queue].move_back(by_queue[queue])
 
     def _is_due(self, queue: str) -> bool:
         return time.monotonic() >= self._due.get(queue, 0.0)
@@ -319,7 +308,7 @@ class CursorChoice:
         # The sum of those durations at the time when cursors were turned on.
         self._front_seconds: dict[str, float] = {}
         self._worse: dict[str, int] = {}
-        self._refused_until: dict[str, float] = {}
+        self._off_until: dict[str, float] = {}
         # Reads that are clearly slower than this end the back-off. If cursors were dropped for being slower,
         # it is the duration of a claim that used them. If they had nothing to skip, it is the duration of the
         # reads from the front.
@@ -328,13 +317,13 @@ class CursorChoice:
     def includes(self, queue: str) -> bool:
         mode = settings().cursors
         if mode == "always":
-            return time.monotonic() >= self._refused_until.get(queue, 0.0)
+            return time.monotonic() >= self._off_until.get(queue, 0.0)
         return mode == "auto" and queue in self._front_seconds
 
-    def note_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
+    def record_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
         self._last.setdefault(queue, {})[what] = seconds
         costly = SLOW_READ
-        if time.monotonic() < self._refused_until.get(queue, 0.0):
+        if time.monotonic() < self._off_until.get(queue, 0.0):
             # Dead rows pile up during the back-off, so cursors that were slower may soon be much faster.
             costly = CLEARLY_SLOWER * self._seconds_to_exceed.get(queue, math.inf)
         if seconds <= costly:
@@ -346,7 +335,7 @@ class CursorChoice:
             self._last[queue][what] = min(self._slow.pop((queue, what)))
             self._front_seconds[queue] = sum(self._last[queue].values())
 
-    def note_cursor_read(self, queue: str, seconds: float) -> bool:
+    def record_cursor_read(self, queue: str, seconds: float) -> bool:
         """Record the duration of a claim that used cursors.
 
         Return True if such claims are consistently slower than a poll and a claim without cursors.
@@ -357,11 +346,11 @@ class CursorChoice:
         self._worse[queue] = self._worse.get(queue, 0) + 1
         if self._worse[queue] < SLOW_READS:
             return False
-        self.refuse(queue)
+        self.back_off(queue)
         self._seconds_to_exceed[queue] = seconds
         return True
 
-    def note_full_pass(self, queue: str, seconds: float) -> bool:
+    def record_full_pass(self, queue: str, seconds: float) -> bool:
         """Record the server's time for a full pass; return True if there are too few dead rows to skip.
 
         In that case the reads were slow for another reason, such as planning or the network, and cursors
@@ -370,15 +359,15 @@ class CursorChoice:
         front_seconds = self._front_seconds.get(queue, SLOW_READ)
         if settings().cursors != "auto" or seconds > SLOW_READ or front_seconds > OVERHEAD:
             return False
-        self.refuse(queue, BACKOFF_IF_NO_DEAD_ROWS)
+        self.back_off(queue, BACKOFF_IF_NO_DEAD_ROWS)
         self._seconds_to_exceed[queue] = front_seconds
         return True
 
-    def refuse(self, queue: str, seconds: float = BACKOFF_IF_NO_GAIN) -> None:
+    def back_off(self, queue: str, seconds: float = BACKOFF_IF_NO_GAIN) -> None:
         self._front_seconds.pop(queue, None)
         self._seconds_to_exceed.pop(queue, None)
         self._worse.pop(queue, None)
-        self._refused_until[queue] = time.monotonic() + seconds
+        self._off_until[queue] = time.monotonic() + seconds
 
 
 class Stopwatch:

@@ -33,7 +33,7 @@ class WorkerIdentity:
     skipped: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, executor: UUID, using: str) -> WorkerIdentity:
+    def load(cls, executor: UUID, using: str) -> WorkerIdentity:
         version = settings().app_version
         if version is None:
             return cls(executor)

@@ -1,97 +1,44 @@
-"""Claims runs from a queue that has limits or is fair.
+"""Plans a claim from a queue that has limits or is fair, and takes the planned runs.
 
-Such a claim makes a plan, locks the limits that the plan uses, recounts them under the locks, and then takes
-the planned runs.
+A planned claim takes its locks as late as possible and never waits for one, so it cannot deadlock with
+another claim (a *peer*) or with a user who edits limits. It always locks in this order:
+
+* The queue's row, if the queue has a limit that all workers share. If a peer holds the row, the claim ends
+  and is retried soon.
+* The limit rows of the planned keys. A key that a peer holds is left to the next claim.
+* The planned rows. A row that another transaction holds keeps its position and is left to that transaction.
+
+The usage of a limit is counted after its lock is taken, in a separate statement at READ COMMITTED. The count
+therefore sees every claim that held the lock before.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence, Set
+from collections.abc import Iterable, Sequence, Set
 from dataclasses import dataclass
-from typing import Any, Protocol
 
-from django_durable.claims.identity import WorkerIdentity
-from django_durable.claims.readers import GroupHeads, Window
+from django_durable.claims.readers import Reader
 from django_durable.claims.usage import UsageCounter
 from django_durable.core.run import Run
-from django_durable.database import statements
 from django_durable.database.statements import Rows
-from django_durable.models import WorkflowStatus
-from django_durable.planner.capacity import Candidate, limit_key_of, partition_of
-from django_durable.planner.limits import QueueLimits, start_buckets
+from django_durable.planner.capacity import get_limit_key, get_partition
+from django_durable.planner.limits import list_starts
 from django_durable.planner.ordering import StoppedBy
-from django_durable.planner.plan import Planner, Seek
+from django_durable.planner.plan import Planner
 
 
-@dataclass(frozen=True, slots=True)
-class FirstRead:
-    """The results of the first round trip of a claim.
-
-    `limits` is None if a peer has locked the queue's row or the queue does not exist. `in_flight` has the
-    counts by group for a fair queue, and one row of totals otherwise. `first` has the results of the reader's
-    first statements.
-    """
-
-    limits: QueueLimits | None
-    in_flight: Rows | None
-    first: list[Rows]
-
-
-def open_queue(
-    queue: str,
-    known: QueueLimits,
-    counted: Mapping[str, Any],
-    first: Sequence[statements.Statement],
-    using: str,
-    *,
-    peer_timeout: float | None = None,
-) -> FirstRead:
-    """Read the queue's limits and counts, then run the reader's `first` statements, in one round trip.
-
-    The `known` limits decide what to lock and count; `counted` has the SQL parameters of the count. With
-    `peer_timeout`, first wait up to that many seconds for peers, and raise OperationalError (SQLSTATE 55P03)
-    if the wait times out.
-    """
-    counts = (
-        "select_running_by_group"
-        if known.fair
-        else "select_running_count"
-        if known.counts_in_flight
-        else None
-    )
-    queries: list[statements.Statement] = [
-        ("lock_queue" if known.has_fleet_budget else "select_queue_limits", {"queue": queue})
-    ]
-    if peer_timeout is not None:
-        waiting = {"queue": queue, "peer_timeout": f"{peer_timeout * 1000:.0f}ms"}
-        queries.insert(0, ("lock_behind_other_claims", waiting))
-    if counts is not None:
-        queries.append((counts, counted))
-    answers = statements.fetch_all([*queries, *first], using)[peer_timeout is not None :]
-    limits, *others = answers
-    return FirstRead(
-        limits=QueueLimits(*limits[0]) if limits else None,
-        in_flight=others.pop(0) if counts is not None else None,
-        first=others,
-    )
-
-
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class ClaimResult:
-    """The runs that one claim took, in rank order, and the contention that it ran into.
-
-    * `peer_at_work`: peers have locked limits that the claim needed, such as `held_keys`, or the capacity of
-      those limits is reserved for peers.
-    * `met_peers`: peers have locked limits or rows that the claim wanted.
-    * `leaves_woken`: a woken run is due, but this worker may not claim it now, or a peer just did.
-    """
+    """The runs that one claim took, in rank order, and why it didn't take more."""
 
     runs: list[Run]
     planner: Planner | None = None
-    peer_at_work: bool = False
-    met_peers: bool = False
-    leaves_woken: bool = False
-    held_keys: Set[str] = frozenset()
+    has_more: bool = False  # The slots are full, or the remaining runs need another claim.
+    peer_at_work: bool = False  # Peers have locked limits, or the capacity of a limit is reserved for them.
+    met_peers: bool = False  # Peers have locked limits or rows.
+    leaves_woken: bool = False  # A per-worker limit may be holding back a woken run.
+    held_keys: Set[str] = frozenset()  # the limit keys that peers have locked
+    batch_rows: Sequence[Rows] = ()  # the rows of each statement of the batch that was sent with the claim
 
     @property
     def stopped_by(self) -> StoppedBy | None:
@@ -99,30 +46,11 @@ class ClaimResult:
         return None if self.planner is None else self.planner.stopped_by
 
 
-class QueueReader(Protocol):
-    """Reads queued runs for a claim, from the front of the queue or from cursors.
-
-    The `first_queries` may be sent with the query for the limits; `take_first` gets their results.
-    """
-
-    def first_queries(self, slots: int) -> list[statements.Statement]: ...
-    def take_first(self, answers: list[list[tuple[Any, ...]]]) -> None: ...
-    def next_window(self, planner: Planner) -> Window: ...
-    def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]: ...
-    def walk(self, planner: Planner, busy: int) -> GroupHeads | None: ...
-
-
 class LimitedClaim:
     """One claim from a queue in which limits or fairness decide which runs are next."""
 
     def __init__(
-        self,
-        reader: QueueReader,
-        counter: UsageCounter,
-        identity: WorkerIdentity,
-        *,
-        yields: bool = False,
-        served: Iterable[str] = (),
+        self, reader: Reader, counter: UsageCounter, *, yields: bool = False, served: Iterable[str] = ()
     ) -> None:
         """Set up the planner; `served` lists the groups that had their turn in earlier claims.
 
@@ -132,11 +60,9 @@ class LimitedClaim:
         self.yields = yields
         self.reader = reader
         self.counter = counter
-        self.using = counter.using
-        self.runs = WorkflowStatus.objects.db_manager(counter.using)
-        self.mine: dict[str, Any] = {"queue": counter.queue, **identity.new_claim()}
-        limits = counter.limits
-        self.planner = Planner(counter.capacity, fair=limits.fair, busy=counter.usage.busy, served=served)
+        capacity = counter.capacity
+        self.has_capacity = capacity.slots > 0 and (capacity.queue is None or capacity.queue > 0)
+        self.planner = Planner(capacity, fair=counter.limits.fair, busy=counter.usage.busy, served=served)
         self.keys_held: set[str] = set()
         self.keys_elsewhere: set[str] = set()
         self.reserves_capacity = False
@@ -144,40 +70,31 @@ class LimitedClaim:
 
     def preview(self) -> Planner:
         """Compute the final plan without locking or claiming its runs."""
-        if self._has_capacity:
+        if self.has_capacity:
             self._read_until_final()
         return self.planner
 
     def take(self) -> ClaimResult:
-        if not self._has_capacity:
-            return ClaimResult([], self.planner)
-        runs = self._mark_plan()
-        self._count_starts(runs)
         return ClaimResult(
-            runs,
+            self._take_plan() if self.has_capacity else [],
             self.planner,
             peer_at_work=bool(self.keys_elsewhere) or self.reserves_capacity,
             met_peers=bool(self.keys_elsewhere) or self.rows_elsewhere,
             held_keys=self.keys_elsewhere,
         )
 
-    @property
-    def _has_capacity(self) -> bool:
-        capacity = self.counter.capacity
-        return capacity.slots > 0 and (capacity.queue is None or capacity.queue > 0)
-
-    def _mark_plan(self) -> list[Run]:
-        """Claim all planned runs or none in one statement; plan again if some are unavailable."""
-        self._read_until_final()
-        while ids := [row.id for row in self.planner.plan]:
+    def _take_plan(self) -> list[Run]:
+        """Claim all planned runs or none in one statement. Plan again if some are unavailable."""
+        counter = self.counter
+        while plan := self.preview().plan:
             if self._lock_limits():
-                marked = {run.id: run for run in self.runs.mark_claimed({**self.mine, "ids": ids})}
-                if marked or not self.planner.to_lock:
-                    return [marked[workflow_id] for workflow_id in ids if workflow_id in marked]
+                starts = list_starts(counter.queue, counter.limits, counter.usage, plan)
+                runs = self.reader.claim.take_planned([row.id for row in plan], starts)
+                if runs or not self.planner.to_lock:
+                    return runs
                 self._lock_rows()
             elif self.yields and not self.keys_held:
-                return []
-            self._read_until_final()
+                break
         return []
 
     def _read_until_final(self) -> None:
@@ -197,10 +114,10 @@ class LimitedClaim:
     def _walk(self) -> bool:
         """List more of the queue's groups between two windows. Return whether the list is complete."""
         directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
-        if directory is None or not directory.complete:
+        if directory is None:
             return False
-        self._count(map(limit_key_of, directory.positions), map(partition_of, directory.positions))
-        self.planner.directory(*directory)
+        self._count(map(get_limit_key, directory), map(get_partition, directory))
+        self.planner.directory(directory, complete=True)
         return True
 
     def _read_groups(self) -> None:
@@ -218,19 +135,11 @@ class LimitedClaim:
     def _lock_rows(self) -> None:
         """Lock the planned rows, and tell the planner which are locked elsewhere or gone."""
         ids = self.planner.to_lock
-        got = self._ids("lock_planned_runs", ids)
-        self.planner.taken(got)
-        missing = set(ids) - got
-        self.rows_elsewhere = self.rows_elsewhere or bool(missing)
-        held = self._ids("select_still_waiting", [*missing]) if missing else set()
+        locked, held = self.reader.claim.lock_runs(ids)
+        gone = set(ids) - locked - held
+        self.rows_elsewhere |= bool(held or gone)
+        self.planner.taken(locked)
         self.planner.held(held)
-        self._leave(missing - held)
-
-    def _ids(self, statement: str, ids: list[str]) -> set[str]:
-        rows = statements.fetch(statement, {**self.mine, "ids": ids}, self.using)
-        return {workflow_id for (workflow_id,) in rows}
-
-    def _leave(self, gone: set[str]) -> None:
         self.planner.gone(gone)
         if gone and self.counter.limits.fair:
             self.counter.recount_groups()
@@ -248,16 +157,10 @@ class LimitedClaim:
             return True
         held, shrank = self.counter.lock(new)
         self.keys_held |= held
-        self.reserves_capacity = self.reserves_capacity or self.counter.elsewhere.has_reserved
+        self.reserves_capacity |= self.counter.reservations.has_reserved
         elsewhere = [key for key in new if key not in held]
         self.keys_elsewhere.update(elsewhere)
         self.counter.mark_full(elsewhere)
         if elsewhere or shrank:
             self.planner.recount(self.counter.capacity)
         return not (elsewhere or shrank)
-
-    def _count_starts(self, runs: list[Run]) -> None:
-        started = [(run.partition_key, run.limit_key) for run in runs]
-        buckets = start_buckets(self.counter.queue, self.counter.limits, self.counter.usage, started)
-        if buckets:
-            statements.change("insert_starts", {"buckets": buckets}, self.using)

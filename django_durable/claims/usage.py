@@ -18,8 +18,9 @@ number is in flight, or ever will be. Proof:
 
 The proof needs no lock on a bucket, and does not depend on which limits a claim knew. So a limit may be
 created, changed, deleted and created again, and a fair queue is counted without locking its row. The count of
-a claim is valid even if the claim rolls back. Only decreasing numbers would break the proof, so the next poll
-detects a sequence that was set back, and a new connection starts with nothing remembered.
+a claim is valid even if the claim rolls back, unless the same transaction ended runs. In that case, and on a
+new connection, everything is forgotten. Decreasing numbers would break the proof too, so the next poll
+detects a sequence that was set back.
 
 A claim counts the usage of a limit when it first reads a run that is subject to it, which is fast if few
 limits are full. A claim that finds many full limits fetches the list of all of them instead, and then skips
@@ -37,6 +38,7 @@ from uuid import UUID
 from django.db import connections
 
 from django_durable.database import statements
+from django_durable.database.statements import Rows, Statement, text_array
 from django_durable.planner.capacity import FreeCapacity
 from django_durable.planner.limits import (
     SEPARATOR,
@@ -68,7 +70,7 @@ MANY_FULL = 20
 MOST_LIMITS = 2000
 
 
-class UrgentElsewhere:
+class Reservations:
     """Reserves capacity of limit keys for runs of higher priority in other queues.
 
     Each claimer has one instance, which tracks how long such runs have been waiting for each key.
@@ -76,9 +78,9 @@ class UrgentElsewhere:
 
     def __init__(self) -> None:
         self._since: dict[str, float] = {}
-        self.has_reserved = False  # whether the last call of `reserved` reserved anything
+        self.has_reserved = False  # whether the last call of `reserve` reserved anything
 
-    def reserved(self, keys: Iterable[str], urgent: Mapping[str, int]) -> dict[str, int]:
+    def reserve(self, keys: Iterable[str], urgent: Mapping[str, int]) -> dict[str, int]:
         """Return how much capacity of each key to reserve; `urgent` counts the runs waiting elsewhere."""
         now = time.monotonic()
         for key in keys:
@@ -121,58 +123,60 @@ class ClaimNumbers:
         if last is None:
             self._oldest = OldestInFlight()
             return
-        under_way = statements.fetch("select_open_claims", {}, self.using)
-        self._oldest.note_poll(last, {transaction for (transaction,) in under_way})
+        in_progress = statements.fetch("select_open_claims", {}, self.using)
+        self._oldest.record_poll(last, {transaction for (transaction,) in in_progress})
+
+    def forget(self) -> None:
+        self._oldest, self._due = OldestInFlight(), 0.0
 
     def _forget_other_connection(self) -> None:
         connections[self.using].ensure_connection()
         connection = connections[self.using].connection
         if connection is not self._connection:
-            self._oldest = OldestInFlight()
-            self._due = 0.0
+            self.forget()
             self._connection = connection
 
 
-FROM_NOTHING = 0
+FROM_START = 0
 MOST_BUCKETS = 20_000
 
 
 class OldestInFlight:
     """The lowest claim number that may be in flight in each bucket, as known to one process."""
 
-    __slots__ = ("_last", "_of", "_over", "_under_way")
+    __slots__ = ("_in_progress", "_last", "_oldest", "_over")
 
     def __init__(self) -> None:
-        self._of: dict[str, int] = {}
+        self._oldest: dict[str, int] = {}
         self._over = 0
-        # The claims up to this number are over once all transactions in `_under_way` have ended.
+        # The claims up to this number are over once all transactions in `_in_progress` have ended.
         self._last = 0
-        self._under_way: AbstractSet[str] = frozenset()
+        self._in_progress: AbstractSet[str] = frozenset()
 
-    def note_poll(self, last: int, under_way: AbstractSet[str]) -> None:
+    def record_poll(self, last: int, in_progress: AbstractSet[str]) -> None:
         """Record the last number drawn, and the claim transactions still open after it was read."""
         if last < self._last:
-            self._of, self._over, self._last, self._under_way = {}, 0, 0, frozenset()
-        if self._under_way.isdisjoint(under_way):
-            self._over, self._last, self._under_way = self._last, last, under_way
-        if not under_way:
+            self._oldest, self._over, self._last, self._in_progress = {}, 0, 0, frozenset()
+        if self._in_progress.isdisjoint(in_progress):
+            self._over, self._last, self._in_progress = self._last, last, in_progress
+        if not in_progress:
             self._over = last
 
-    def of(self, bucket: str) -> int:
+    def get(self, bucket: str) -> int:
         """Return the claim number at which a count of this bucket can start."""
-        return self._of.get(bucket, FROM_NOTHING)
+        return self._oldest.get(bucket, FROM_START)
 
     @property
     def buckets(self) -> Iterable[str]:
         """The buckets whose oldest number is known."""
-        return self._of.keys()
+        return self._oldest.keys()
 
-    def note(self, bucket: str, first: int | None) -> None:
-        """Record the lowest number found by a count that began at `of(bucket)` after the last poll."""
-        if bucket not in self._of and len(self._of) >= MOST_BUCKETS:
-            self._of.clear()
+    def record(self, bucket: str, first: int | None) -> None:
+        """Record the lowest number found by a count that began at `get(bucket)` after the last poll."""
+        if bucket not in self._oldest and len(self._oldest) >= MOST_BUCKETS:
+            self._oldest.clear()
         behind = self._over + 1
-        self._of[bucket] = behind if first is None else min(first, behind)
+        self._oldest[bucket] = behind if first is None else min(first, behind)
 
 
 def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
@@ -181,7 +185,7 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
     params = {
         "most": MOST_LIMITS,
         "keys": SEPARATOR.join(known),
-        "oldest": SEPARATOR.join(str(oldest.of(limit_bucket(key))) for key in known),
+        "oldest": SEPARATOR.join(str(oldest.get(limit_bucket(key))) for key in known),
     }
     ((joined, firsts),) = statements.fetch("select_full_limits", params, using)
     if joined is None:
@@ -189,7 +193,7 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
     keys: list[str] = joined.split(SEPARATOR)
     for key, first in zip(keys, firsts.split(SEPARATOR), strict=True):
         if first:
-            oldest.note(limit_bucket(key), int(first))
+            oldest.record(limit_bucket(key), int(first))
     return keys
 
 
@@ -211,9 +215,20 @@ MANY_KEYS = 100
 FULL_KEY = KeyCapacity(0, False)
 
 
-def counted_from(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str, Any]:
+def build_count_params(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str, Any]:
     """Return the SQL parameters for counting a queue from its oldest run in flight."""
-    return {"queue": queue, "executor": executor, "oldest": oldest.of(queue_bucket(queue))}
+    return {"queue": queue, "executor": executor, "oldest": oldest.get(queue_bucket(queue))}
+
+
+def build_counts(limits: QueueLimits, counted: Mapping[str, Any]) -> list[Statement]:
+    """Build the statements that count a queue's runs in flight and its starts, if its limits need them."""
+    counts: list[Statement] = []
+    if limits.counts_in_flight:
+        counts.append(("select_running_by_group" if limits.fair else "select_running_count", counted))
+    if limits.rate_limit is not None:
+        window = {"buckets": [queue_bucket(counted["queue"])], "period": limits.rate_period}
+        counts.append(("select_start_counts", window))
+    return counts
 
 
 class UsageCounter:
@@ -228,11 +243,11 @@ class UsageCounter:
         executor: UUID,
         using: str,
         oldest: OldestInFlight,
-        in_flight: Sequence[tuple[Any, ...]] | None = None,
-        elsewhere: UrgentElsewhere | None = None,
+        counts: Sequence[Rows] | None = None,
+        reservations: Reservations | None = None,
     ) -> None:
-        """Count the queue's usage; `in_flight` is the result of the count query, if it already ran."""
-        self.elsewhere = elsewhere or UrgentElsewhere()
+        """Count the queue's usage. `counts` has the rows of `build_counts`, if they were already read."""
+        self.reservations = reservations or Reservations()
         self.queue = queue
         self.limits = limits
         self.slots = slots
@@ -243,8 +258,8 @@ class UsageCounter:
         self._met: set[str] = set()
         self._knows_full_keys = False
         self._knows_full_partitions = False
-        self._by_partition: dict[str | None, ScopeUsage] | None = None  # all partitions; only for fair queues
-        self._count_queue(in_flight)
+        self._by_partition: dict[str | None, ScopeUsage] | None = None  # all partitions, if they are known
+        self._count_queue(counts)
 
     @property
     def capacity(self) -> FreeCapacity:
@@ -252,10 +267,7 @@ class UsageCounter:
 
     @property
     def _counted(self) -> dict[str, Any]:
-        return counted_from(self.queue, self.executor, self.oldest)
-
-    def _fetch(self, statement: str, **more: Any) -> list[tuple[Any, ...]]:
-        return statements.fetch(statement, {**self._counted, **more}, self.using)
+        return build_count_params(self.queue, self.executor, self.oldest)
 
     def read(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> bool:
         """Count the keys and partitions not seen before; return whether any has a limit."""
@@ -271,7 +283,7 @@ class UsageCounter:
         than before.
         """
         ranks = {"ranks": list(keys.values()), "below": max(keys.values()), "queue": self.queue}
-        queries: list[statements.Statement] = [
+        queries: list[Statement] = [
             ("lock_limits", {"keys": SEPARATOR.join(keys)}),
             ("select_capacity_of_limits", self._key_params(keys)),
             ("select_urgent_elsewhere", {"keys": SEPARATOR.join(keys), **ranks}),
@@ -279,7 +291,7 @@ class UsageCounter:
         locked, counted, urgent = statements.fetch_all(queries, self.using)
         held = {key for (key,) in locked}
         before = {key: self.usage.keys.pop(key) for key in held}
-        left = self.elsewhere.reserved(keys, dict(urgent))
+        left = self.reservations.reserve(keys, dict(urgent))
         now = {
             key: capacity._replace(free=capacity.free - left.get(key, 0))
             for key, capacity in self._key_capacities(counted).items()
@@ -310,19 +322,21 @@ class UsageCounter:
         for key in keys:
             self.usage.keys[key] = FULL_KEY
 
-    def _count_queue(self, in_flight: Sequence[tuple[Any, ...]] | None = None) -> None:
-        fleet, here, starts = 0, 0, 0
+    def _count_queue(self, counts: Sequence[Rows] | None = None) -> None:
+        if counts is None:
+            queries = build_counts(self.limits, self._counted)
+            counts = statements.fetch_all(queries, self.using) if queries else []
+        fleet, here = 0, 0
         if self.limits.fair:
-            rows = self._fetch("select_running_by_group") if in_flight is None else in_flight
-            fleet, here = self._count_groups(rows)
+            fleet, here = self._count_groups(counts[0])
         elif self.limits.counts_in_flight:
-            ((fleet, here, first),) = in_flight or self._fetch("select_running_count")
-            self.oldest.note(queue_bucket(self.queue), first)
-        if self.limits.rate_limit is not None:
-            starts = sum(self._starts([queue_bucket(self.queue)], self.limits.rate_period).values())
+            ((fleet, here, first),) = counts[0]
+            self.oldest.record(queue_bucket(self.queue), first)
+            self._by_partition = None if fleet else {}
+        starts = 0 if self.limits.rate_limit is None else counts[-1][0][1]
         self.usage.queue = ScopeUsage(fleet, here, starts)
 
-    def _count_groups(self, in_flight: Sequence[tuple[Any, ...]]) -> tuple[int, int]:
+    def _count_groups(self, in_flight: Rows) -> tuple[int, int]:
         """Record the counts by group and partition; return the totals of all workers and this one."""
         self._by_partition = {}
         busy = self.usage.busy
@@ -331,7 +345,7 @@ class UsageCounter:
             before = self._by_partition.get(partition, ScopeUsage())
             self._by_partition[partition] = ScopeUsage(before.fleet + fleet, before.here + here)
         first = min((row[-1] for row in in_flight), default=None)
-        self.oldest.note(queue_bucket(self.queue), first)
+        self.oldest.record(queue_bucket(self.queue), first)
         uses = self._by_partition.values()
         return sum(use.fleet for use in uses), sum(use.here for use in uses)
 
@@ -371,7 +385,7 @@ class UsageCounter:
 
     def _key_params(self, keys: Iterable[str]) -> dict[str, str]:
         """Return the keys and the number at which each count starts, as joined SQL parameters."""
-        from_each = [str(self.oldest.of(limit_bucket(key))) for key in keys]
+        from_each = [str(self.oldest.get(limit_bucket(key))) for key in keys]
         return {"keys": SEPARATOR.join(keys), "oldest": SEPARATOR.join(from_each)}
 
     def _key_capacities(self, counted: Iterable[tuple[Any, ...]]) -> dict[str, KeyCapacity]:
@@ -380,22 +394,22 @@ class UsageCounter:
         for key, free, counts_starts, counts_runs, first in counted:
             found[key] = KeyCapacity(free, counts_starts)
             if counts_runs:
-                self.oldest.note(limit_bucket(key), first)
+                self.oldest.record(limit_bucket(key), first)
         return found
 
     def _count_partitions(self, partitions: set[str | None]) -> bool:
         new = partitions - self.usage.partitions.keys()
         if not self.limits.limits_partitions or not new:
             return False
-        in_flight = self._in_flight_of(new)
-        starts = self._starts_of(new)
+        in_flight = self._count_in_flight(new)
+        starts = self._count_starts(new)
         for partition in new:
             fleet, here, _ = in_flight.get(partition, ScopeUsage())
             self.usage.partitions[partition] = ScopeUsage(fleet, here, starts.get(partition, 0))
         return True
 
     def _learn_full_partitions(self) -> bool:
-        """Fetch all full partitions, at most once per claim; a fair queue already knows them."""
+        """Fetch all full partitions, at most once per claim, unless all partitions are already counted."""
         if self._knows_full_partitions or self._by_partition is not None or not self.limits.counts_in_flight:
             return False
         met = self.usage.partitions.values()
@@ -406,30 +420,21 @@ class UsageCounter:
         self.usage.partitions.update(dict.fromkeys(names, USED_UP))
         return True
 
-    @property
-    def _has_one_place_each(self) -> bool:
-        limits = self.limits.of_partition
-        return (limits.concurrency or limits.worker_concurrency) == 1
-
-    def _in_flight_of(self, partitions: set[str | None]) -> dict[str | None, ScopeUsage]:
+    def _count_in_flight(self, partitions: set[str | None]) -> dict[str | None, ScopeUsage]:
         if self._by_partition is not None or not self.limits.counts_in_flight:
             return self._by_partition or {}
-        if self._knows_full_partitions and self._has_one_place_each:
-            # Every partition with a run in flight is already known to be full.
-            return {}
-        counted = self._fetch("select_running_by_partition", partitions=[name or "" for name in partitions])
+        limits = self.limits.of_partition
+        if self._knows_full_partitions and (limits.concurrency or limits.worker_concurrency) == 1:
+            return {}  # Every partition with a run in flight is already known to be full.
+        params = {**self._counted, "partitions": text_array(name or "" for name in partitions)}
+        counted = statements.fetch("select_running_by_partition", params, self.using)
         return {partition: ScopeUsage(fleet, here) for partition, fleet, here in counted}
 
-    def _starts_of(self, partitions: set[str | None]) -> dict[str | None, int]:
+    def _count_starts(self, partitions: set[str | None]) -> dict[str | None, int]:
         rate = self.limits.of_partition.rate
         if rate is None:
             return {}
         buckets = {partition_bucket(self.queue, partition): partition for partition in partitions}
-        starts = self._starts(list(buckets), rate.period)
-        return {buckets[bucket]: count for bucket, count in starts.items()}
-
-    def _starts(self, buckets: Sequence[str], period: object) -> dict[str, int]:
-        rows = statements.fetch(
-            "select_start_counts", {"buckets": list(buckets), "period": period}, self.using
-        )
-        return dict(rows)
+        params = {"buckets": text_array(buckets), "period": rate.period}
+        starts = statements.fetch("select_start_counts", params, self.using)
+        return {buckets[bucket]: count for bucket, count in starts}

@@ -48,11 +48,11 @@ class Throttle:
     def permits(self) -> float:
         return self.rate * (1 - max(0.0, self._full_at - time.monotonic()))
 
-    def take(self) -> None:
-        """Use up a permit, or what is left of one."""
+    def take(self, count: int = 1) -> None:
+        """Use up permits, or as many as are left."""
         with self._lock:
             now = time.monotonic()
-            self._full_at = min(max(self._full_at, now) + 1 / self.rate, now + 1)
+            self._full_at = min(max(self._full_at, now) + count / self.rate, now + 1)
 
 
 _throttle = Throttle(PER_SECOND)

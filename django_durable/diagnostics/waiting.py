@@ -194,8 +194,9 @@ def _next_to_start(queue: str, using: str) -> list[str]:
     counter = UsageCounter(
         queue, limits, SLOTS, executor=IDLE_WORKER.executor, using=using, oldest=OldestInFlight()
     )
-    planner = LimitedClaim(FrontReader(queue, IDLE_WORKER.ready, using), counter, IDLE_WORKER).preview()
-    return [row.id for row in planner.plan]
+    reader = FrontReader(WorkflowStatus.objects.db_manager(using).claim(queue, IDLE_WORKER.ready))
+    reader.prefetch(SLOTS)
+    return [row.id for row in LimitedClaim(reader, counter).preview().plan]
 
 
 class WhyWaiting:

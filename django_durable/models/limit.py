@@ -29,7 +29,7 @@ from django_durable.models.base import (
 )
 from django_durable.models.fields import KeyField
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.planner.limits import ScopeLimits, fault_of_period, limit_bucket
+from django_durable.planner.limits import ScopeLimits, limit_bucket, validate_period
 
 
 def validate_key(value: str) -> None:
@@ -175,7 +175,7 @@ class Limit(Settable):
             missing = "window" if self.window is None else "max_starts"
             message = "A rate needs both max starts and a window."
             raise ValidationError({missing: message})
-        if self.window is not None and (fault := fault_of_period(self.window)):
+        if self.window is not None and (fault := validate_period(self.window)):
             raise ValidationError({"window": f"The window {fault}."})
 
 

@@ -25,7 +25,7 @@ from django_durable.models.base import (
     valid_period,
 )
 from django_durable.models.fields import KeyField
-from django_durable.planner.limits import COUNTS, LIMITS, PERIODS, QueueLimits, faults_of_queue
+from django_durable.planner.limits import COUNTS, LIMITS, PERIODS, QueueLimits, validate_queue_limits
 
 DEFAULT_QUEUE = "default"
 SHORTEST_POLL, LONGEST_POLL = 0.01, 86_400  # seconds
@@ -167,5 +167,5 @@ class Queue(Settable):
         )
 
     def clean(self) -> None:
-        if faults := faults_of_queue(self.as_limits):
+        if faults := validate_queue_limits(self.as_limits):
             raise ValidationError(faults)

@@ -77,8 +77,8 @@ from django_durable.planner.capacity import (
     Candidate,
     FullAtStart,
     Position,
-    limit_key_of,
-    partition_of,
+    get_limit_key,
+    get_partition,
 )
 from django_durable.planner.ordering import Ranking
 
@@ -180,7 +180,7 @@ class ReadProgress:
             elif positions and self.unread is not None:
                 self._pull_back_groups(self.unread, positions)
 
-    def note_directory(self, positions: Mapping[str, Position], complete: bool) -> None:
+    def add_directory(self, positions: Mapping[str, Position], complete: bool) -> None:
         self._positions.update(positions)
         if complete and self.unread is None:
             self.unread = self._starts()
@@ -198,7 +198,7 @@ class ReadProgress:
             return {group: max(cursor, (rank, line - 1)) for group, (rank, line) in self._positions.items()}
         starts = {}
         for group, first in self._positions.items():
-            behind = min(cursor, groups.get(group, END), partitions.get(partition_of(group), END))
+            behind = min(cursor, groups.get(group, END), partitions.get(get_partition(group), END))
             starts[group] = max(behind, _before(first))
         return starts
 
@@ -223,7 +223,7 @@ class ReadProgress:
     def _pull_back_groups(self, unread: dict[str, Position], positions: dict[Any, Position]) -> None:
         for key, position in positions.items():
             for group, start in unread.items():
-                if limit_key_of(group) == key or partition_of(group) is not None:
+                if get_limit_key(group) == key or get_partition(group) is not None:
                     unread[group] = max(min(start, position), _before(self._positions[group]))
             self._pull_back_full(position)
 
@@ -257,7 +257,7 @@ class BusyGroups(NamedTuple):
     groups: list[str]
 
     @classmethod
-    def of(cls, loads: Mapping[str, int]) -> BusyGroups:
+    def from_loads(cls, loads: Mapping[str, int]) -> BusyGroups:
         groups = sorted(loads, key=loads.__getitem__, reverse=True)
         return cls([-loads[group] for group in groups], groups)
 
@@ -290,7 +290,7 @@ def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
     turn = ranking.turn_at(ranking.load(group, behind), behind)
     if behind == END or turn >= ranking.ledger.closed:
         return False
-    return turn < ranking.ledger.closing_of(group)
+    return turn < ranking.ledger.group_closing(group)
 
 
 def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
@@ -320,7 +320,7 @@ def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> E
 def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contender]:
     """Return the groups whose next unread row could change the plan, best first."""
     last = ranking.turns[-1] if ranking.is_full and ranking.turns else AFTER_ALL
-    closing, loads, own = ranking.ledger.closing_of, ranking.loads, ranking.groups
+    closing, loads, own = ranking.ledger.group_closing, ranking.loads, ranking.groups
     found = []
     for group, behind in unread.items():
         rank, line = behind

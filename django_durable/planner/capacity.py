@@ -38,22 +38,22 @@ class Candidate(NamedTuple):
 
     @property
     def group(self) -> str:
-        return group_of(self.partition, self.limit_key)
+        return get_group(self.partition, self.limit_key)
 
 
-def group_of(partition: str | None, limit_key: str | None) -> str:
+def get_group(partition: str | None, limit_key: str | None) -> str:
     """Return the name of a row's fairness group. The prefix distinguishes partitions from limit keys."""
     if partition is not None:
         return PARTITION + partition
     return "" if limit_key is None else LIMIT_KEY + limit_key
 
 
-def partition_of(group: str) -> str | None:
+def get_partition(group: str) -> str | None:
     """Return the partition that all rows of a group share, or None if they have none."""
     return group[2:] if group[:2] == PARTITION else None
 
 
-def limit_key_of(group: str) -> str | None:
+def get_limit_key(group: str) -> str | None:
     """Return the limit key that all rows of a group share, or None if they may differ or have none."""
     return group[2:] if group[:2] == LIMIT_KEY else None
 
@@ -66,7 +66,7 @@ class FullAtStart(NamedTuple):
     unnamed: bool
 
     @classmethod
-    def in_(cls, capacity: FreeCapacity) -> FullAtStart:
+    def from_capacity(cls, capacity: FreeCapacity) -> FullAtStart:
         keys = {key: 0 for key, free in capacity.keys.items() if free <= 0}
         if capacity.partition is None:
             return cls(keys, _NOTHING, False)
@@ -127,12 +127,12 @@ class CapacityLeft:
         first = min(self.closed, self.closed_keys.get(key, NEVER))
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first
 
-    def closing_of(self, group: str) -> int:
+    def group_closing(self, group: str) -> int:
         """Return the first turn at which a limit on the whole group was full. This runs for every group."""
         if group[:2] == LIMIT_KEY and not self.is_partitioned:
             closes = self.closed_keys.get(group[2:], NEVER)
             return closes if closes < self.closed else self.closed
-        return self.closing(partition_of(group), limit_key_of(group))
+        return self.closing(get_partition(group), get_limit_key(group))
 
     def key_closing(self, key: str) -> int:
         return min(self.closed, self.closed_keys.get(key, NEVER))

@@ -91,7 +91,7 @@ class QueueCursors:
         """Return, for each group that may have rows, a position with no unread row before it."""
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
-    def cursors_of(self, group: str, after: Position, limit: int) -> list[Cursor]:
+    def get_cursors(self, group: str, after: Position, limit: int) -> list[Cursor]:
         """Return the cursors for reading a group's rows after a position, one for each rank."""
         own_rank, line = after
         return [

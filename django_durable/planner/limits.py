@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import timedelta
+from functools import lru_cache
 from operator import attrgetter
 from typing import NamedTuple
 
 from django_durable.core.durations import LONGEST_DURATION, in_words
-from django_durable.planner.capacity import NEVER, FreeCapacity, PartitionCapacity
+from django_durable.planner.capacity import NEVER, Candidate, FreeCapacity, PartitionCapacity
 
 # Identifiers may not contain this character, so joined names are unambiguous.
 SEPARATOR = "\x1f"
@@ -78,27 +79,21 @@ class QueueLimits(NamedTuple):
 
     @property
     def counts_in_flight(self) -> bool:
-        return self.fair or any(
-            limit is not None
-            for limit in (
-                self.concurrency,
-                self.worker_concurrency,
-                self.partition_concurrency,
-                self.partition_worker_concurrency,
-            )
-        )
+        return self.fair or self.has_fleet_concurrency or self.has_worker_limit
+
+    @property
+    def has_worker_limit(self) -> bool:
+        return self.worker_concurrency is not None or self.partition_worker_concurrency is not None
 
     @property
     def counts(self) -> bool:
         """Whether a claim must count runs in flight, for the queue or for a limit key."""
         return self.counts_in_flight or self.any_keys
 
-    def opens_like(self, other: QueueLimits) -> bool:
-        """Return whether a claim begins with the same lock and counts under both sets of limits."""
-        mine, its = (
-            (limits.has_fleet_budget, limits.fair, limits.counts_in_flight) for limits in (self, other)
-        )
-        return mine == its
+    @property
+    def opening(self) -> tuple[object, ...]:
+        """The properties that decide what a claim locks and counts in its first round trip."""
+        return self.has_fleet_budget, self.fair, self.counts_in_flight, self.rate_period
 
 
 LIMITS = QueueLimits._fields[: QueueLimits._fields.index("fair")]
@@ -156,6 +151,7 @@ def free_capacity(limits: QueueLimits, usage: Usage, slots: int) -> FreeCapacity
     )
 
 
+@lru_cache(maxsize=256)
 def partition_capacity(limits: QueueLimits, use: ScopeUsage) -> PartitionCapacity:
     """Return how many more runs a partition with this usage may start."""
     return PartitionCapacity(
@@ -194,19 +190,19 @@ def limited_keys(buckets: Iterable[str]) -> list[str]:
     return [bucket.removeprefix(start) for bucket in buckets if bucket.startswith(start)]
 
 
-def start_buckets(
-    queue: str, limits: QueueLimits, usage: Usage, started: Iterable[tuple[str | None, str | None]]
-) -> list[str]:
-    """Return the rate buckets in which to count each started (partition, limit key) pair."""
-    buckets = []
-    for partition, key in started:
+def list_starts(
+    queue: str, limits: QueueLimits, usage: Usage, rows: Iterable[Candidate]
+) -> list[tuple[str, str]]:
+    """Return an (id, bucket) pair for each rate limit that the start of one of these rows counts toward."""
+    starts = []
+    for run_id, _, _, partition, key in rows:
         if limits.rate_limit is not None:
-            buckets.append(queue_bucket(queue))
+            starts.append((run_id, queue_bucket(queue)))
         if limits.partition_rate_limit is not None:
-            buckets.append(partition_bucket(queue, partition))
+            starts.append((run_id, partition_bucket(queue, partition)))
         if key is not None and key in usage.keys and usage.keys[key].counts_starts:
-            buckets.append(limit_bucket(key))
-    return buckets
+            starts.append((run_id, limit_bucket(key)))
+    return starts
 
 
 def rates_by_bucket(
@@ -219,7 +215,7 @@ def rates_by_bucket(
 
 
 MICROSECOND = timedelta(microseconds=1)
-Faults = dict[str, str]
+Errors = dict[str, str]
 WITHIN = (  # In each pair, the first limit must not exceed the second.
     ("worker_concurrency", "concurrency"),
     ("partition_concurrency", "concurrency"),
@@ -243,19 +239,19 @@ class Rate(NamedTuple):
         return self.limit * (other.period // MICROSECOND) > other.limit * (self.period // MICROSECOND)
 
 
-def faults_of_queue(limits: QueueLimits) -> Faults:
+def validate_queue_limits(limits: QueueLimits) -> Errors:
     """Validate a queue's limits; return at most one error message per field."""
-    faults: Faults = {}
+    errors: Errors = {}
     for part, whole in WITHIN:
-        if fault := _exceeds(part, getattr(limits, part), whole, getattr(limits, whole)):
-            faults.setdefault(part, fault)
-    faults |= _partition_rate_above_queue_rate(limits)
+        if error := _exceeds(part, getattr(limits, part), whole, getattr(limits, whole)):
+            errors.setdefault(part, error)
+    errors |= _partition_rate_above_queue_rate(limits)
     for rate, period in PERIODS.items():
-        faults |= _faults_of_rate(rate, getattr(limits, rate), period, getattr(limits, period))
-    return faults
+        errors |= _validate_rate(rate, getattr(limits, rate), period, getattr(limits, period))
+    return errors
 
 
-def fault_of_period(period: timedelta) -> str | None:
+def validate_period(period: timedelta) -> str | None:
     """Return why a rate's period is invalid, or None; PostgreSQL must be able to subtract it from now."""
     if period <= timedelta(0):
         return "must be longer than zero"
@@ -269,15 +265,15 @@ def _exceeds(name: str, value: int | None, bound_name: str, bound: int | None) -
     return f"The {words} ({value}) cannot be above the {bound_words} ({bound})."
 
 
-def _faults_of_rate(name: str, limit: int | None, period_name: str, period: timedelta | None) -> Faults:
+def _validate_rate(name: str, limit: int | None, period_name: str, period: timedelta | None) -> Errors:
     if (limit is None) != (period is None):
         missing = period_name if period is None else name
         return {missing: f"A rate needs both a limit and a period; give the {missing.replace('_', ' ')} too."}
-    fault = None if period is None else fault_of_period(period)
-    return {} if fault is None else {period_name: f"The {period_name.replace('_', ' ')} {fault}."}
+    error = None if period is None else validate_period(period)
+    return {} if error is None else {period_name: f"The {period_name.replace('_', ' ')} {error}."}
 
 
-def _partition_rate_above_queue_rate(limits: QueueLimits) -> Faults:
+def _partition_rate_above_queue_rate(limits: QueueLimits) -> Errors:
     of_queue, of_partition = limits.of_queue.rate, limits.of_partition.rate
     if of_queue is None or of_partition is None or not of_partition.is_above(of_queue):
         return {}

@@ -28,9 +28,9 @@ from django_durable.planner.capacity import (
     FreeCapacity,
     FullAtStart,
     Position,
-    group_of,
-    limit_key_of,
-    partition_of,
+    get_group,
+    get_limit_key,
+    get_partition,
 )
 
 Subqueue = list[Candidate]
@@ -45,7 +45,7 @@ _by_line = attrgetter("line")
 # A message names this many partitions or keys, and gives only a count for the rest.
 NAMED = 5
 
-_by_place = attrgetter("rank", "line")
+_by_position = attrgetter("rank", "line")
 
 
 class RankedLine:
@@ -74,12 +74,12 @@ class RankedLine:
         self._served = served
         # None marks a removed row, so that the row is ignored if it is read again.
         self.rows: dict[str, Candidate | None] = {}
-        self.capacity, self.busy, self.full = capacity, busy, FullAtStart.in_(capacity)
+        self.capacity, self.busy, self.full = capacity, busy, FullAtStart.from_capacity(capacity)
         self._arrange()
 
     def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
         """Replace the counts, and rebuild the subqueues only if the change may affect a known row."""
-        before, after = self.full, FullAtStart.in_(capacity)
+        before, after = self.full, FullAtStart.from_capacity(capacity)
         stands = busy is self.busy and not self._is_touched(before, after)
         self.capacity, self.busy, self.full = capacity, busy, after
         if not stands:
@@ -145,7 +145,7 @@ class RankedLine:
             _, rank, line, partition, key = row
             if full is not None and full.holds(self.capacity, partition, key):
                 continue
-            group = group_of(partition, key) if self.is_fair else ""
+            group = get_group(partition, key) if self.is_fair else ""
             subqueue = subqueues.get((rank, group))
             if subqueue is None:
                 subqueues[rank, group] = subqueue = [row]
@@ -292,9 +292,9 @@ def stopped_by(
 ) -> StoppedBy:
     """Return the limits that stopped a ranking of `rows`; `unread` lists the groups with unread rows."""
     taken = {row.id for row in ranking.rows}
-    waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_place)
+    waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_position)
     buckets = [(row.partition, row.limit_key) for row in waiting]
-    buckets += [(partition_of(group), limit_key_of(group)) for group in unread]
+    buckets += [(get_partition(group), get_limit_key(group)) for group in unread]
     ledger = ranking.ledger
     keys = (key for _, key in buckets if key is not None and key in ledger.closed_keys)
     return StoppedBy(

@@ -113,7 +113,7 @@ class Planner:
         to a later position with no unread row before it. `complete` means that every group outside
         `full_groups` is now listed; from then on `next_groups` replaces windows.
         """
-        self._reading.note_directory(positions, complete)
+        self._reading.add_directory(positions, complete)
         self._ranking = None
 
     def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
@@ -254,7 +254,7 @@ class Planner:
 
     def _most_loaded(self) -> BusyGroups:
         if self._loaded is None:
-            self._loaded = BusyGroups.of(self._line.loads)
+            self._loaded = BusyGroups.from_loads(self._line.loads)
         return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:

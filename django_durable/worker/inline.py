@@ -197,7 +197,7 @@ def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:
         or _is_limited(run.limit_key, using)
     ):
         return []
-    mine = {"ids": [workflow_id], "queue": run.queue, **WorkerIdentity.of(executor, using).new_claim()}
+    mine = {"ids": [workflow_id], "queue": run.queue, **WorkerIdentity.load(executor, using).new_claim()}
     with transaction.atomic(using=using) if has_claim_receivers() else nullcontext():
         claimed: list[Run] = WorkflowStatus.objects.db_manager(using).mark_claimed(mine)
         # A signal receiver rejected the claim, so the run stays queued for a worker.

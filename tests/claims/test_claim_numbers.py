@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 
 from django_durable.claims import usage as oldest_module
-from django_durable.claims.usage import FROM_NOTHING, OldestInFlight
+from django_durable.claims.usage import FROM_START, OldestInFlight
 
 BUCKETS = "abc"
 HISTORIES = 400
@@ -57,14 +57,14 @@ class History:
     def look(self) -> None:
         last = self.last
         self.dice.choice([self.draw, self.commit, self.begin])()
-        self.oldest.note_poll(last, {claim for claim, rows in self.open.items() if rows})
+        self.oldest.record_poll(last, {claim for claim, rows in self.open.items() if rows})
 
     def count(self) -> None:
         bucket = self.dice.choice(BUCKETS)
         numbers = [number for of_bucket, number in self.in_flight if of_bucket == bucket]
-        found = [number for number in numbers if number >= self.oldest.of(bucket)]
+        found = [number for number in numbers if number >= self.oldest.get(bucket)]
         self.missed += len(numbers) - len(found)
-        self.oldest.note(bucket, min(found, default=None))
+        self.oldest.record(bucket, min(found, default=None))
 
     def restore(self) -> None:
         """From a backup: the sequence goes on from a lower number."""
@@ -85,34 +85,34 @@ def test_a_count_from_the_oldest_run_in_flight_misses_no_run():
 
 def test_counts_skip_ended_runs_once_all_earlier_claims_have_finished():
     oldest = OldestInFlight()
-    oldest.note_poll(100, frozenset())
-    oldest.note("a", None)
-    oldest.note("b", 70)
-    assert (oldest.of("a"), oldest.of("b"), oldest.of("c")) == (101, 70, FROM_NOTHING)
+    oldest.record_poll(100, frozenset())
+    oldest.record("a", None)
+    oldest.record("b", 70)
+    assert (oldest.get("a"), oldest.get("b"), oldest.get("c")) == (101, 70, FROM_START)
 
 
 def test_the_oldest_claim_number_advances_although_some_claim_is_always_open():
     """One of a busy fleet is always under way; it is enough that those of the look before are over."""
     oldest = OldestInFlight()
     for look in range(1, 10):
-        oldest.note_poll(look * 10, {f"claim {look}"})
-        oldest.note("a", None)
-    assert oldest.of("a") == 81
+        oldest.record_poll(look * 10, {f"claim {look}"})
+        oldest.record("a", None)
+    assert oldest.get("a") == 81
 
 
 def test_an_open_claim_holds_the_oldest_claim_number_at_the_poll_before_it():
     oldest = OldestInFlight()
-    oldest.note_poll(10, frozenset())
+    oldest.record_poll(10, frozenset())
     for look in range(2, 10):
-        oldest.note_poll(look * 10, {"claim"})
-        oldest.note("a", None)
-    assert oldest.of("a") == 11
+        oldest.record_poll(look * 10, {"claim"})
+        oldest.record("a", None)
+    assert oldest.get("a") == 11
 
 
 def test_the_buckets_are_forgotten_when_there_are_too_many(monkeypatch):
     monkeypatch.setattr(oldest_module, "MOST_BUCKETS", 3)
     oldest = OldestInFlight()
-    oldest.note_poll(10, frozenset())
+    oldest.record_poll(10, frozenset())
     for bucket in "abcd":
-        oldest.note(bucket, None)
-    assert [oldest.of(bucket) for bucket in "abcd"] == [FROM_NOTHING] * 3 + [11]
+        oldest.record(bucket, None)
+    assert [oldest.get(bucket) for bucket in "abcd"] == [FROM_START] * 3 + [11]

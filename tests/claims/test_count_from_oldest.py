@@ -22,7 +22,7 @@ from django.utils import timezone
 from django_durable import sql
 from django_durable.claims import usage
 from django_durable.claims.claimer import Claimer, ClaimResult
-from django_durable.claims.usage import FROM_NOTHING, ClaimNumbers, OldestInFlight
+from django_durable.claims.usage import FROM_START, ClaimNumbers, OldestInFlight
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.planner.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
@@ -89,7 +89,9 @@ class Counted(History):
         for queue, key, number in in_flight.values_list("queue", "limit_key", "claim_seq"):
             for claimer in self.claimers:
                 oldest = claimer.numbers._oldest
-                if number < oldest.of(queue_bucket(queue)) or (key and number < oldest.of(limit_bucket(key))):
+                if number < oldest.get(queue_bucket(queue)) or (
+                    key and number < oldest.get(limit_bucket(key))
+                ):
                     self.differences.append(f"no count sees {number} of {queue}, {key}")
 
 
@@ -136,29 +138,29 @@ def test_a_transaction_that_only_reads_the_sequence_holds_nothing_back():
     with dump.cursor() as cursor:
         cursor.execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
         cursor.execute("SELECT last_value FROM durable_claim_seq")
-        assert known_of_ten().refresh().of("a") > FROM_NOTHING + 1
+        assert known_of_ten().refresh().get("a") > FROM_START + 1
     dump.close()
 
 
 def test_nothing_is_learned_inside_a_transaction_that_may_undo_what_ended():
     looked = ClaimNumbers("default")
     with transaction.atomic():
-        looked.refresh().note("a", None)
-        assert looked.refresh().of("a") == FROM_NOTHING
+        looked.refresh().record("a", None)
+        assert looked.refresh().get("a") == FROM_START
 
 
 def test_nothing_is_remembered_from_one_connection_to_the_next():
     known = known_of_ten()
-    assert known.refresh().of("a") > FROM_NOTHING
+    assert known.refresh().get("a") > FROM_START
     connection.close()
-    assert known.refresh().of("a") == FROM_NOTHING
+    assert known.refresh().get("a") == FROM_START
 
 
 def test_nothing_is_remembered_of_a_sequence_that_was_set_back():
     known = known_of_ten()
     with connection.cursor() as cursor:
         cursor.execute("SELECT setval('durable_claim_seq', last_value - 1) FROM durable_claim_seq")
-    assert known.refresh().of("a") == FROM_NOTHING
+    assert known.refresh().get("a") == FROM_START
 
 
 def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_later():
@@ -166,7 +168,7 @@ def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_lat
     with connection.cursor() as cursor:
         cursor.execute("ALTER SEQUENCE durable_claim_seq CACHE 5")
         try:
-            assert known.refresh().of("a") == FROM_NOTHING
+            assert known.refresh().get("a") == FROM_START
         finally:
             cursor.execute("ALTER SEQUENCE durable_claim_seq CACHE 1")
 
@@ -197,7 +199,7 @@ def test_only_the_first_claims_read_the_dead_rows(limits):
 
 
 def test_every_claim_reads_the_dead_rows_if_the_oldest_run_is_unknown(monkeypatch):
-    monkeypatch.setattr(OldestInFlight, "of", lambda self, bucket: FROM_NOTHING)
+    monkeypatch.setattr(OldestInFlight, "get", lambda self, bucket: FROM_START)
     with graveyard({"concurrency": 5}), override_settings(DURABLE=ALWAYS):
         assert min(buffers_of_claims()) > FEW
 
@@ -236,7 +238,7 @@ def graveyard(limits: dict[str, Any]) -> Iterator[None]:
 def unlimited_claim(chosen: list[str]) -> Iterator[psycopg.Connection[Any]]:
     """A claim that has marked rows without looking at any limit, and is not committed."""
     peer = psycopg.connect(connection.connection.info.dsn, cursor_factory=psycopg.ClientCursor)
-    mine = {"ids": chosen, "queue": QUEUE, "executor": uuid4(), "token": uuid4()}
+    mine = {"ids": chosen, "queue": QUEUE, "executor": uuid4(), "token": uuid4(), "alone": True}
     try:
         peer.execute(
             sql.load("update_claimed_planned"), {**mine, "version": None, "newest": True, "skipped": None}
@@ -251,7 +253,7 @@ def known_of_ten() -> ClaimNumbers:
     known = ClaimNumbers("default")
     with connection.cursor() as cursor:
         cursor.execute("SELECT nextval('durable_claim_seq') FROM generate_series(1, 10)")
-    known.refresh().note("a", None)
+    known.refresh().record("a", None)
     return known
 
 

@@ -19,7 +19,6 @@ from django.test import override_settings
 from django_durable import sql
 from django_durable.claims import cursors, readers
 from django_durable.claims.claimer import Claimer
-from django_durable.claims.polling import ServedGroups
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.planner import cursors as cursor_positions
 from django_durable.planner import plan
@@ -97,7 +96,13 @@ class History:
         chosen = self.dice.sample(free, min(len(free), 2))
         peer = self._peer()
         if chosen:
-            params = {"ids": chosen, "queue": self.queue.name, "executor": uuid4(), "token": uuid4()}
+            params = {
+                "ids": chosen,
+                "queue": self.queue.name,
+                "executor": uuid4(),
+                "token": uuid4(),
+                "alone": True,
+            }
             peer.execute(
                 sql.load("update_claimed_planned"),
                 {**params, "version": None, "newest": True, "skipped": None},
@@ -154,7 +159,7 @@ class History:
     def claim(self) -> None:
         slots = self.dice.randint(1, 6)
         claimer = self.claimer_at_work()
-        expected = self._expected(slots, claimer.hints.served.get(self.queue.name, ServedGroups()).groups)
+        expected = self._expected(slots, claimer.hints[self.queue.name].served)
         taken = [run.id for run in claimer.claim(self.queue.name, slots).runs]
         if taken != expected:
             self.differences.append(f"took {taken}, the ranking says {expected}")
@@ -236,10 +241,10 @@ class PlainHistory(History):
     def claim_behind_a_look(self) -> None:
         """A claim that goes along with writes leaves what came since the last one to the next."""
         super().claim_behind_a_look()
-        claim = self.claimer_at_work().unlimited_claim(self.queue.name, self.dice.randint(1, 6))
+        claimer = self.claimer_at_work()
         self.dice.choice([self.enqueue, self.enqueue_openly, self.end_a_peer, self.requeue, self.hold])()
-        if claim is not None:
-            claim.send([], "default")
+        if claimer.can_share(self.queue.name):
+            claimer.claim(self.queue.name, self.dice.randint(1, 6), batch=[("select_time", {})])
 
     def edit_limits(self) -> None:
         """The first limit of any key ends this kind of claim, and the last one that goes begins it again."""
@@ -315,7 +320,7 @@ def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
     sizes.setattr(plan, "FIRST_WINDOW", dice.choice([1, 2, 4]))
     sizes.setattr(cursor_positions, "FEWEST", dice.choice([1, 2]))
     sizes.setattr(readers, "FEW_POSITIONS", dice.choice([0, 2, 500]))
-    sizes.setattr(readers, "POSITIONS_A_CURSOR", dice.choice([0, 1, 2]))
+    sizes.setattr(readers, "POSITIONS_PER_CURSOR", dice.choice([0, 1, 2]))
     sizes.setattr(readers, "GROWTH", dice.choice([1, 2, 4]))
     sizes.setattr(readers, "DEPTH", dice.choice([1, 4, 16]))
 

@@ -26,6 +26,7 @@ ASKED = {
     "lock_queue": {"queue": QUEUE},
     "update_claimed_planned": {"ids": IDS[:1], **MINE},
     "lock_behind_other_claims": {"queue": QUEUE, "peer_timeout": "1s"},
+    "select_queue_limits": {"queue": QUEUE},
 }
 
 
@@ -63,7 +64,8 @@ def test_these_tests_cover_every_locking_statement_of_a_claim():
     folder = Path(sql.__path__[0], "claims")
     locks = ("FOR NO KEY UPDATE", "pg_advisory_xact_lock")
     locking = {path.stem for path in folder.glob("*.sql") if any(lock in path.read_text() for lock in locks)}
-    assert locking - {"delete_starts_taken_back"} == set(ASKED)  # that one is sent after a claim
+    # The first of these is sent after a claim. The second locks nothing, but may follow a batch.
+    assert locking - {"delete_starts_taken_back"} == set(ASKED) - {"select_queue_limits"}
 
 
 def test_a_drain_sets_no_idle_timeout_on_the_transaction_of_a_test(db):

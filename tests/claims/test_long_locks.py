@@ -24,7 +24,7 @@ def edit_queue():
 
 @pytest.fixture
 def claimer(monkeypatch):
-    monkeypatch.setattr(long_locks, "LONG", 0.0)
+    monkeypatch.setattr(long_locks, "LONG_LOCK", 0.0)
     Limit.objects.set("k", max_running=5)
     Queue.objects.set("default", concurrency=5)
     claimer = Claimer(ExecutorFactory.create().id, "default")
@@ -33,7 +33,7 @@ def claimer(monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("edit", "name"), [(edit_key, "limit key 'k'"), (edit_queue, "queue 'default'")], ids=["key", "queue"]
+    ("edit", "name"), [(edit_key, "Limit key 'k'"), (edit_queue, "Queue 'default'")], ids=["key", "queue"]
 )
 def test_a_transaction_that_locks_a_limit_is_logged_once_with_its_process_id(claimer, caplog, edit, name):
     waiting = echo.using(limit_key="k").enqueue()
@@ -61,4 +61,4 @@ def test_other_runs_start_while_a_limit_is_locked_and_the_lock_is_still_logged(c
         assert [run.id for _ in range(6) for run in claimer.claim("default", 1).runs] == free
     finally:
         editor.close()
-    assert "limit key 'k'" in caplog.text
+    assert "Limit key 'k'" in caplog.text

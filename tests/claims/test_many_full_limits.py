@@ -11,7 +11,7 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
 from django_durable.claims import usage
-from django_durable.claims.usage import OldestInFlight, counted_from
+from django_durable.claims.usage import OldestInFlight, build_count_params
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.planner.limits import QueueLimits, limit_bucket
 from tests.claims.test_claim_oracle import claimer_of
@@ -92,14 +92,14 @@ class TestKeys:
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
         oldest = OldestInFlight()
-        oldest.note_poll(second, frozenset())
+        oldest.record_poll(second, frozenset())
         full_keys(oldest)
-        assert oldest.of(limit_bucket("a")) == first
+        assert oldest.get(limit_bucket("a")) == first
         WorkflowStatus.objects.filter(claim_seq=first).update(claim_seq=second - 1 + second)
-        oldest.note(limit_bucket("a"), second)
+        oldest.record(limit_bucket("a"), second)
         assert full_keys(oldest) == ["a"]
-        oldest.note_poll(3 * second, frozenset())
-        oldest.note(limit_bucket("a"), 3 * second)
+        oldest.record_poll(3 * second, frozenset())
+        oldest.record(limit_bucket("a"), 3 * second)
         assert full_keys(oldest) == []
 
     def test_a_claim_respects_the_limits_of_keys_beyond_the_maximum_of_one_query(self, monkeypatch):
@@ -117,7 +117,7 @@ class TestKeys:
         QueueWorld([running("b", 1)], keys={key: {"max_running": 1} for key in "abc"}).load()
         known = OldestInFlight()
         for key in "cbdafe":
-            known.note(limit_bucket(key), 7)
+            known.record(limit_bucket(key), 7)
         with CaptureQueriesContext(connection) as sent:
             assert full_keys(known) == ["b"]
         assert times("'a\x1fb'", sent) == 1
@@ -154,7 +154,7 @@ class TestKeys:
 
 class TestPartitions:
     def named(self, **limits: int) -> set[str | None]:
-        counted = counted_from(HERE, ME, OldestInFlight())
+        counted = build_count_params(HERE, ME, OldestInFlight())
         return set(usage.full_partitions(QueueLimits(**limits), counted, "default"))
 
     def test_full_partitions_are_found_whatever_their_names_including_the_null_partition(self):
@@ -166,7 +166,7 @@ class TestPartitions:
     def test_the_null_partition_is_found_when_it_is_the_only_full_one(self):
         load_rows([running(None, 1, of_key=False)])
         assert usage.full_partitions(
-            QueueLimits(partition_concurrency=1), counted_from(HERE, ME, OldestInFlight()), "default"
+            QueueLimits(partition_concurrency=1), build_count_params(HERE, ME, OldestInFlight()), "default"
         ) == [None]
 
     def test_a_partition_is_full_by_its_limit_for_all_workers_or_for_this_worker(self):

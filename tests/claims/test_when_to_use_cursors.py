@@ -29,7 +29,7 @@ def engaged(settings, clock) -> CursorChoice:
     choice = CursorChoice()
     for extra in range(SLOW_READS):
         assert not choice.includes("q")
-        choice.note_front_read("q", SLOW + extra)
+        choice.record_front_read("q", SLOW + extra)
     return choice
 
 
@@ -38,8 +38,8 @@ def test_slow_claims_turn_cursors_on_even_if_polls_are_quick(settings, clock):
     choice = CursorChoice()
     for _ in range(SLOW_READS):
         assert not choice.includes("q")
-        choice.note_front_read("q", QUICK, "poll")
-        choice.note_front_read("q", SLOW)
+        choice.record_front_read("q", QUICK, "poll")
+        choice.record_front_read("q", SLOW)
     assert choice.includes("q")
 
 
@@ -47,39 +47,39 @@ def test_consecutive_slow_reads_turn_cursors_on_and_a_quick_read_resets_the_coun
     settings.DURABLE = {"CURSORS": "auto"}
     choice = CursorChoice()
     for seconds in [SLOW] * (SLOW_READS - 1) + [QUICK] + [SLOW] * (SLOW_READS - 1):
-        choice.note_front_read("q", seconds)
+        choice.record_front_read("q", seconds)
     assert not choice.includes("q")
-    choice.note_front_read("q", SLOW)
+    choice.record_front_read("q", SLOW)
     assert choice.includes("q")
 
 
 def test_an_occasional_slow_read_does_not_turn_cursors_off(engaged):
     for seconds in [SLOW * 99, SLOW, SLOW * 99, SLOW]:
-        assert not engaged.note_cursor_read("q", seconds)
+        assert not engaged.record_cursor_read("q", seconds)
     assert engaged.includes("q")
 
 
 def test_cursors_that_are_slower_than_front_reads_are_turned_off_for_a_while(engaged, clock):
-    found = [engaged.note_cursor_read("q", SLOW * 1.01) for _ in range(SLOW_READS)]
+    found = [engaged.record_cursor_read("q", SLOW * 1.01) for _ in range(SLOW_READS)]
     assert found == [False] * (SLOW_READS - 1) + [True]
     for _ in range(SLOW_READS):
-        engaged.note_front_read("q", SLOW)
+        engaged.record_front_read("q", SLOW)
     assert not engaged.includes("q")
     clock[0] += BACKOFF_IF_NO_GAIN
     for _ in range(SLOW_READS):
-        engaged.note_front_read("q", SLOW)
+        engaged.record_front_read("q", SLOW)
     assert engaged.includes("q")
 
 
 @pytest.mark.parametrize("are_too_many", [False, True])
 def test_cursors_that_were_slower_come_back_as_soon_as_dead_rows_make_them_faster(engaged, are_too_many):
     for _ in range(SLOW_READS):
-        engaged.note_cursor_read("q", SLOW * 1.01)
+        engaged.record_cursor_read("q", SLOW * 1.01)
     if are_too_many:
-        engaged.refuse("q")
+        engaged.back_off("q")
     for _ in range(SLOW_READS):
         assert not engaged.includes("q")
-        engaged.note_front_read("q", SLOW * 2)
+        engaged.record_front_read("q", SLOW * 2)
     assert engaged.includes("q") is not are_too_many
 
 
@@ -87,17 +87,17 @@ def test_cursor_reads_are_compared_with_the_time_of_poll_and_claim_together(sett
     settings.DURABLE = {"CURSORS": "auto"}
     choice = CursorChoice()
     for _ in range(SLOW_READS):
-        choice.note_front_read("q", SLOW, "poll")
-        choice.note_front_read("q", SLOW)
-    assert not any(choice.note_cursor_read("q", SLOW * 1.5) for _ in range(SLOW_READS))
+        choice.record_front_read("q", SLOW, "poll")
+        choice.record_front_read("q", SLOW)
+    assert not any(choice.record_cursor_read("q", SLOW * 1.5) for _ in range(SLOW_READS))
 
 
 def test_the_setting_always_keeps_cursors_however_slow_they_are(settings, clock):
     settings.DURABLE = {"CURSORS": "always"}
     choice = CursorChoice()
-    assert not any(choice.note_cursor_read("q", 99.0) for _ in range(SLOW_READS))
+    assert not any(choice.record_cursor_read("q", 99.0) for _ in range(SLOW_READS))
     assert choice.includes("q")
-    choice.refuse("q")
+    choice.back_off("q")
     assert not choice.includes("q")
 
 
@@ -105,18 +105,18 @@ def test_the_setting_never_keeps_cursors_off_however_slow_reads_are(settings, cl
     settings.DURABLE = {"CURSORS": "never"}
     choice = CursorChoice()
     for _ in range(SLOW_READS):
-        choice.note_front_read("q", SLOW)
+        choice.record_front_read("q", SLOW)
     assert not choice.includes("q")
 
 
 def test_a_quick_full_pass_ends_cursors_until_reads_become_clearly_slower(engaged, clock):
-    assert engaged.note_full_pass("q", QUICK)
+    assert engaged.record_full_pass("q", QUICK)
     clock[0] += BACKOFF_IF_NO_GAIN
     for _ in range(SLOW_READS):
-        engaged.note_front_read("q", SLOW)
+        engaged.record_front_read("q", SLOW)
     assert not engaged.includes("q")
     for _ in range(SLOW_READS):
-        engaged.note_front_read("q", SLOW * 2)
+        engaged.record_front_read("q", SLOW * 2)
     assert engaged.includes("q")
 
 
@@ -124,12 +124,12 @@ def test_cursors_stay_where_reads_were_slower_than_planning_and_the_network_expl
     settings.DURABLE = {"CURSORS": "auto"}
     choice = CursorChoice()
     for _ in range(SLOW_READS):
-        choice.note_front_read("q", 2 * cursors.OVERHEAD)
-    assert not choice.note_full_pass("q", QUICK)
+        choice.record_front_read("q", 2 * cursors.OVERHEAD)
+    assert not choice.record_full_pass("q", QUICK)
 
 
 def test_a_slow_full_pass_keeps_cursors(engaged):
-    assert not engaged.note_full_pass("q", SLOW)
+    assert not engaged.record_full_pass("q", SLOW)
     assert engaged.includes("q")
 
 
@@ -143,7 +143,7 @@ def test_slow_reads_get_cursors_only_where_these_have_something_to_skip(monkeypa
     Queue.objects.set("default", fair=fair)
     run, claimer = echo.enqueue(1), Claimer(uuid4(), "default")
     for _ in range(SLOW_READS):
-        claimer.cursors.note_front_read("default", 99.0)
+        claimer.cursors.choice.record_front_read("default", 99.0)
 
     assert [each.id for each in claimer.claim("default", 1).runs] == [run.id]
     assert claimer.cursors.is_used_for("default") is keeps

@@ -25,7 +25,7 @@ class Worker:
         self.executor = ExecutorFactory.create().id
 
     def takes(self, slots: int = 10, queue: str = "woken") -> list[str]:
-        mine = WorkerIdentity.of(self.executor, "default").new_claim()
+        mine = WorkerIdentity.load(self.executor, "default").new_claim()
         return sorted(run.id for run in WorkflowStatus.objects.claim_woken(queue, slots, mine))
 
 
@@ -136,11 +136,11 @@ def test_the_runs_of_a_worker_are_counted_only_if_the_queue_has_a_limit_per_work
 ):
     Queue.objects.set("woken", **limits)
     put("run")
-    params = {"queue": "woken", "slots": 5, **WorkerIdentity.of(worker.executor, "default").new_claim()}
+    params = {"queue": "woken", "slots": 5, **WorkerIdentity.load(worker.executor, "default").new_claim()}
     with connection.cursor() as cursor:
         cursor.execute(
             "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) " + sql.load("update_claimed_woken"),
-            {**params, "ahead": False},
+            {**params, "ahead": False, "alone": True},
         )
         plan = "\n".join(line for (line,) in cursor.fetchall())
     of_own = plan.partition("CTE own")[2].partition("CTE worker")[0]

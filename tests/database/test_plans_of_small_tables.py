@@ -45,7 +45,12 @@ def test_a_claim_reads_only_the_runs_that_it_takes_before_the_table_is_analyzed(
     execute("TRUNCATE durable_workflow_status")
     execute("DELETE FROM pg_statistic WHERE starelid = 'durable_workflow_status'::regclass")
     echo.enqueue_many([((1,), {})] * 10_000)
-    claim = {"queue": "default", "slots": 5, **WorkerIdentity.of(uuid4(), "default").new_claim()}
+    claim = {
+        "queue": "default",
+        "slots": 5,
+        "alone": True,
+        **WorkerIdentity.load(uuid4(), "default").new_claim(),
+    }
     read = "SELECT pg_stat_get_xact_tuples_returned('durable_line'::regclass)"
     connection.close()  # and with it the plans of other tests
     with transaction.atomic():

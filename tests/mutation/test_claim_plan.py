@@ -154,7 +154,7 @@ def rows_in_flight_are_no_load(original, line, capacity, busy, *more):
     original(line, capacity, {}, *more)
 
 
-@breaks(ordering, "group_of")
+@breaks(ordering, "get_group")
 def a_partition_and_a_limit_key_of_one_name_are_one_group(_, partition, key):
     return f"p:{partition or key}"
 

@@ -8,10 +8,10 @@ from itertools import chain
 import pytest
 from django.db import DatabaseError, connection
 
-from django_durable.claims import transaction as head_module
-from django_durable.claims.limited import LimitedClaim
-from django_durable.claims.readers import FrontReader, GroupHeads, Window
+from django_durable.claims import limited
+from django_durable.claims.readers import FrontReader, Window
 from django_durable.claims.usage import UsageCounter
+from django_durable.models import workflow
 from django_durable.planner.limits import Usage
 from tests.claims.test_claim_oracle import (
     CHOSEN,
@@ -37,8 +37,7 @@ def forgets_how_far_it_read(self, planner):
 
 
 def takes_a_part_for_all(self, planner, busy):
-    directory = right_walk(self, planner, busy)
-    return directory and GroupHeads(directory.positions, True)
+    return right_walk(self, planner, busy) or self._walked or None
 
 
 right_window, right_walk = FrontReader.next_window, FrontReader.walk
@@ -111,7 +110,7 @@ MUTANTS = [
             "w.group_line > seek.line",
         ),
     ),
-    Mutant("starts are counted", in_python(LimitedClaim, "_count_starts", lambda self, runs: None)),
+    Mutant("starts are counted", in_python(limited, "list_starts", lambda *_: [])),
     Mutant(
         "keys are counted as they are met", in_python(UsageCounter, "_count_keys", lambda self, keys: False)
     ),
@@ -124,9 +123,7 @@ MUTANTS = [
         in_sql("update_claimed_from_front", "durable_limit AS l ON", "(SELECT '' AS key) AS l ON"),
     ),
     Mutant("a paused queue rests", in_sql("update_claimed_from_front", "q.paused_at IS NULL", "true")),
-    Mutant(
-        "the fast path keeps the order", in_python(head_module, "in_rank_order", lambda runs: sorted(runs))
-    ),
+    Mutant("the fast path keeps the order", in_python(workflow, "attrgetter", lambda *_: lambda run: run.id)),
     Mutant("a claim leaves the line", in_sql("update_claimed_planned", "enqueued_xid = NULL, ", "")),
     Mutant(
         "a claim counts itself",

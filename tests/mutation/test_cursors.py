@@ -74,16 +74,16 @@ def test_the_histories_notice_a_group_that_is_forgotten_because_no_run_of_it_was
 def test_the_histories_notice_a_failed_claim_that_advances_cursors(monkeypatch: pytest.MonkeyPatch) -> None:
     from django_durable.claims.readers import CursorReader
 
-    take = CursorReader._take
+    take = CursorReader._sort_rows
 
     def take_and_rise(self: CursorReader, *args: Any) -> dict[Cursor, list[Candidate]]:
         rows = take(self, *args)
         for cursor, seen in list(self._seen.items()):
-            self.queue_cursors.advance(cursor, seen, frozenset(row.id for row in seen))
+            self.cursors.advance(cursor, seen, frozenset(row.id for row in seen))
         self._seen.clear()
         return rows
 
-    monkeypatch.setattr(CursorReader, "_take", take_and_rise)
+    monkeypatch.setattr(CursorReader, "_sort_rows", take_and_rise)
     assert differences(range(120))
 
 

@@ -28,24 +28,24 @@ def goes_past_what_it_found(self, bucket, first):
 def trusts_the_lowest_number_it_found(self, bucket, first):
     """What is in flight above the last number that is over may not be the lowest that will be seen there."""
     right_note(self, bucket, first)
-    self._of[bucket] = first or self._of[bucket]
+    self._oldest[bucket] = first or self._oldest[bucket]
 
 
 def looks_who_is_open_first(self):
     """What was drawn between the two looks is then taken for over."""
     under_way = {claim for claim, rows in self.open.items() if rows}
     self.draw()
-    self.oldest.note_poll(self.last, under_way)
+    self.oldest.record_poll(self.last, under_way)
 
 
-right_look, right_note = OldestInFlight.note_poll, OldestInFlight.note
+right_look, right_note = OldestInFlight.record_poll, OldestInFlight.record
 
 MUTANTS = [
-    (OldestInFlight, "note_poll", looks_at_numbers_alone),
-    (OldestInFlight, "note_poll", takes_open_claims_for_over),
-    (OldestInFlight, "note_poll", overlooks_a_sequence_set_back),
-    (OldestInFlight, "note", goes_past_what_it_found),
-    (OldestInFlight, "note", trusts_the_lowest_number_it_found),
+    (OldestInFlight, "record_poll", looks_at_numbers_alone),
+    (OldestInFlight, "record_poll", takes_open_claims_for_over),
+    (OldestInFlight, "record_poll", overlooks_a_sequence_set_back),
+    (OldestInFlight, "record", goes_past_what_it_found),
+    (OldestInFlight, "record", trusts_the_lowest_number_it_found),
     (History, "look", looks_who_is_open_first),
 ]
 

@@ -16,8 +16,8 @@ pytestmark = pytest.mark.django_db(transaction=True)
     [
         (
             claims.test_a_claim_finds_free_rows_even_if_peers_hold_more_rows_than_it_has_slots,
-            "(SELECT count(*) FROM free) = least((SELECT count(*) FROM seen), %(slots)s)",
-            "true",
+            "(SELECT count(*) FROM free) = least(",
+            "0 <= least(",
         ),
         (
             claims.test_rows_that_peers_hold_leave_their_slots_to_the_next_and_keep_their_place,

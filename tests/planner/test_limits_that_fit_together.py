@@ -9,7 +9,7 @@ import pytest
 from django.core.exceptions import ValidationError
 
 from django_durable.models import Limit
-from django_durable.planner.limits import QueueLimits, Rate, faults_of_queue
+from django_durable.planner.limits import QueueLimits, Rate, validate_queue_limits
 
 SECOND, MINUTE, HOUR = timedelta(seconds=1), timedelta(minutes=1), timedelta(hours=1)
 
@@ -27,7 +27,7 @@ SECOND, MINUTE, HOUR = timedelta(seconds=1), timedelta(minutes=1), timedelta(hou
     ids=str,
 )
 def test_limits_that_can_be_met_together_are_left_alone(limits):
-    assert faults_of_queue(QueueLimits(**limits)) == {}
+    assert validate_queue_limits(QueueLimits(**limits)) == {}
 
 
 @pytest.mark.parametrize(
@@ -89,7 +89,7 @@ def test_limits_that_can_be_met_together_are_left_alone(limits):
     ids=str,
 )
 def test_conflicting_limits_are_reported_at_the_wrong_column(limits, at, words):
-    assert words in faults_of_queue(QueueLimits(**limits))[at]
+    assert words in validate_queue_limits(QueueLimits(**limits))[at]
 
 
 def test_equal_rates_of_unlike_periods_are_equal():

@@ -12,7 +12,6 @@ from django.db.models.functions import Now
 from django_durable import Status
 from django_durable.claims import claimer as claiming
 from django_durable.claims.claimer import Claimer
-from django_durable.claims.transaction import ClaimTransaction
 from django_durable.database import statements
 from tests.factories import LimitFactory, QueueFactory, WorkflowFactory
 from tests.queue_world import HERE
@@ -85,7 +84,7 @@ def test_a_peer_that_does_not_end_is_waited_for_once_and_then_passed_by(peer, mo
     monkeypatch.setattr(claiming, "PEER_TIMEOUT", 0.02)
     claimer = after_meeting(LOCK_LIMIT, "k")
     assert ids(claimer.claim(HERE, 1)) == ["w1"]
-    assert not claimer.contention.waits(HERE)
+    assert not claimer.hints[HERE].waits_for_peers
     monkeypatch.setattr(claiming, "PEER_TIMEOUT", 3600.0)
     assert ids(claimer.claim(HERE, 1)) == ["w2"]
 
@@ -114,7 +113,7 @@ def test_a_lock_timeout_outside_the_wait_for_a_peer_is_raised(monkeypatch):
             cursor.execute("SET LOCAL lock_timeout = '1ms'")
             cursor.execute("SELECT FROM durable_queue WHERE name = %s FOR UPDATE", ["there"])
 
-    monkeypatch.setattr(ClaimTransaction, "_take_woken_first", times_out)
+    monkeypatch.setattr(Claimer, "_take_planned", times_out)
     with (
         held("SELECT name FROM durable_queue WHERE name = %s FOR UPDATE", "there"),
         pytest.raises(OperationalError) as raised,

@@ -26,7 +26,6 @@ from django.db import connection, connections, transaction
 from django_durable import Status
 from django_durable.claims import claimer as claimer_module
 from django_durable.claims import readers, usage
-from django_durable.claims import transaction as attempt_module
 from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.limited import LimitedClaim
 from django_durable.models import RateStart, WorkflowStatus
@@ -114,7 +113,7 @@ def peer(transactional_db) -> Iterator[Peer]:
 
 @pytest.fixture
 def crew(transactional_db, monkeypatch) -> Iterator[ThreadPoolExecutor]:
-    monkeypatch.setattr(attempt_module, "LimitedClaim", StoredCheckpoint)
+    monkeypatch.setattr(claimer_module, "LimitedClaim", StoredCheckpoint)
     monkeypatch.setattr(claimer_module, "PEER_TIMEOUT", WAIT)
     with ThreadPoolExecutor(MOST_CLAIMERS) as crew:
         yield crew
@@ -160,7 +159,7 @@ def committed(seed: int) -> QueueWorld:
 def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
     monkeypatch.setattr(claim_plan, "FIRST_WINDOW", rng.choice([1, 2, 4]))
     monkeypatch.setattr(readers, "STRETCH", rng.choice([1, 10, 500]))
-    monkeypatch.setattr(readers, "GROUPS_A_STEP", rng.choice([1, 5, 128]))
+    monkeypatch.setattr(readers, "GROUPS_PER_STEP", rng.choice([1, 5, 128]))
     monkeypatch.setattr(usage, "MANY_FULL", rng.choice([1, 2, 20]))
 
 

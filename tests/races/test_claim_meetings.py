@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import closing
 from datetime import timedelta
 from uuid import uuid4
 
@@ -13,6 +14,7 @@ from psycopg import IsolationLevel
 from django_durable import Status
 from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
+from django_durable.signals import transition
 from tests.factories import LimitFactory, QueueFactory
 from tests.queue_world import HERE, Row, load_rows
 from tests.races.stage import Stage, empty_tables, held
@@ -202,17 +204,22 @@ def test_two_claims_of_one_fair_queue_share_it_without_gaps(stage):
     assert ids(stage.results["late"]) == ["w5", "w2"]
 
 
-def test_a_claim_locks_only_the_rows_that_it_takes(stage):
+def test_a_claim_locks_only_the_rows_that_it_takes():
     QueueFactory(name=HERE, rate_limit=2, rate_period=timedelta(minutes=1))
     line(*[None] * 50)
-    stage.enter("claimer", lambda: claim(slots=20))
-    stage.run_to("claimer", "insert_starts")
-    with connection.cursor() as cursor:
-        cursor.execute(
-            "SELECT count(*) FROM (SELECT FROM durable_workflow_status FOR UPDATE SKIP LOCKED) AS free"
-        )
-        assert cursor.fetchone() == (48,)
-    stage.finish()
+    free = set()
+
+    def count_free_rows(**_):
+        with closing(connection.copy()) as other, other.cursor() as cursor:
+            cursor.execute("SELECT FROM durable_workflow_status FOR UPDATE SKIP LOCKED")
+            free.add(cursor.rowcount)
+
+    transition.connect(count_free_rows)
+    try:
+        claim(slots=20)
+    finally:
+        transition.disconnect(count_free_rows)
+    assert free == {48}
 
 
 @pytest.mark.parametrize("level", [IsolationLevel.REPEATABLE_READ, IsolationLevel.SERIALIZABLE])

@@ -1,4 +1,4 @@
-"""Notices: heard when they arrive, missed without harm, and known to be missed."""
+"""Notifications: heard when they arrive, missed without harm, and known to be missed."""
 
 from __future__ import annotations
 
@@ -25,18 +25,18 @@ class Ear:
 
     def __init__(self) -> None:
         self.listener = Listener("default")
-        self.notices = threading.Semaphore(0)
-        self.listener.on_notice = self.notices.release
+        self.notifications = threading.Semaphore(0)
+        self.listener.on_notification = self.notifications.release
         self.job_thread = JobThread(
             "listener", self.listener, using="default", interrupt=self.listener.interrupt
         )
 
     def hears(self) -> bool:
-        return self.notices.acquire(timeout=LONGEST)
+        return self.notifications.acquire(timeout=LONGEST)
 
     @property
     def hears_nothing(self) -> bool:
-        return not self.notices.acquire(blocking=False)
+        return not self.notifications.acquire(blocking=False)
 
 
 @pytest.fixture
@@ -90,7 +90,7 @@ def test_a_burst_of_notifications_is_followed_by_one_more_poll():
     listener.finish()
 
 
-def test_a_probe_of_another_worker_is_no_notice(ear):
+def test_a_probe_of_another_worker_is_no_notification(ear):
     other = Ear()
     other.job_thread.start()
     assert other.hears()
@@ -111,24 +111,24 @@ def test_the_listener_stops_at_once_while_it_waits(ear):
     assert ear.job_thread.stop(5)
 
 
-def test_the_listener_warns_once_and_closes_its_connection_if_no_notice_arrives(monkeypatch, caplog):
-    """As behind a transaction pooler: the statement succeeds, and the server's notice goes nowhere."""
+def test_the_listener_warns_once_and_closes_its_connection_if_no_notification_arrives(monkeypatch, caplog):
+    """As behind a transaction pooler: the statement succeeds, and the server's notification goes nowhere."""
     monkeypatch.setattr(module, "PROBE_TIMEOUT", 0.05)
-    monkeypatch.setattr(module, "_arrived", lambda pgconn: iter(()))
-    monkeypatch.setattr(Listener, "_receive", lambda self, notice: None)
+    monkeypatch.setattr(module, "_read_payloads", lambda pgconn: iter(()))
+    monkeypatch.setattr(Listener, "_receive", lambda self, notification: None)
     listener = Listener("default")
     with caplog.at_level(logging.INFO, "django_durable"):
-        assert listener.tick() == module.RETRY_WITHOUT_NOTICES
-        assert listener.tick() == module.RETRY_WITHOUT_NOTICES
+        assert listener.tick() == module.RETRY_IF_UNSUPPORTED
+        assert listener.tick() == module.RETRY_IF_UNSUPPORTED
     assert not listener.is_listening
     assert connection.connection is None
     assert [(record.event, record.levelname) for record in caplog.records] == [("deaf", "WARNING")]
     assert "LISTEN_DATABASE" in caplog.text
 
 
-def test_the_probe_notice_is_sent_from_another_session(monkeypatch):
+def test_the_probe_notification_is_sent_from_another_session(monkeypatch):
     """Through a transaction pooler a session hears what it sends itself, and nothing else."""
-    senders, arrived = [], module._arrived
+    senders, arrived = [], module._read_payloads
 
     class Noting:
         def __init__(self, pgconn):
@@ -138,12 +138,12 @@ def test_the_probe_notice_is_sent_from_another_session(monkeypatch):
             self.pgconn.consume_input()
 
         def notifies(self):
-            notice = self.pgconn.notifies()
-            if notice:
-                senders.append(notice.be_pid)
-            return notice
+            notification = self.pgconn.notifies()
+            if notification:
+                senders.append(notification.be_pid)
+            return notification
 
-    monkeypatch.setattr(module, "_arrived", lambda pgconn: arrived(Noting(pgconn)))
+    monkeypatch.setattr(module, "_read_payloads", lambda pgconn: arrived(Noting(pgconn)))
     listener = Listener("default")
     listener.tick()
     own = connection.connection.info.backend_pid
@@ -159,7 +159,7 @@ def test_a_connection_that_went_quiet_is_probed_again(monkeypatch):
     listener.tick()
     assert listener.is_listening
     probes = []
-    monkeypatch.setattr(listener, "_comes_back", lambda send: bool(probes.append(send)) or True)
+    monkeypatch.setattr(listener, "_probe", lambda send: bool(probes.append(send)) or True)
     listener.tick()
     assert probes == [listener._send]
     listener.finish()

@@ -69,33 +69,33 @@ def test_the_timer_requeues_woken_runs_that_hold_no_place(db):
     assert maintenance_timer.tick() == 9
 
 
-def test_the_timer_polls_at_once_on_the_first_notice_and_backs_off_if_nothing_was_due(
+def test_the_timer_polls_at_once_on_the_first_notification_and_backs_off_if_nothing_was_due(
     db, django_assert_num_queries
 ):
     wakes = []
     maintenance_timer = MaintenanceTimer("default")
     maintenance_timer.wake = lambda: wakes.append(1)
     maintenance_timer.tick()
-    maintenance_timer.notice()
+    maintenance_timer.notify()
     assert wakes == [1]
     assert maintenance_timer.tick() == LONGEST_SLEEP  # it looked
-    maintenance_timer._notice_backoff.between = lambda low, high: high
-    maintenance_timer.notice()
+    maintenance_timer._notification_backoff.between = lambda low, high: high
+    maintenance_timer.notify()
     with django_assert_num_queries(0):
         assert 0 < maintenance_timer.tick() <= LONGEST_BACKOFF
     delayed(0.5)
     assert 0 < maintenance_timer.tick() <= 0.5
 
 
-def test_the_timer_polls_at_once_on_the_next_notice_after_it_found_a_due_run(db):
+def test_the_timer_polls_at_once_on_the_next_notification_after_it_found_a_due_run(db):
     maintenance_timer = MaintenanceTimer("default")
-    maintenance_timer._notice_backoff.between = lambda low, high: high
+    maintenance_timer._notification_backoff.between = lambda low, high: high
     for _ in range(5):
-        maintenance_timer.notice()
+        maintenance_timer.notify()
         maintenance_timer.tick()
     delayed(-1)
     assert maintenance_timer.tick() == 0
-    maintenance_timer.notice()
+    maintenance_timer.notify()
     assert maintenance_timer.tick() == LONGEST_SLEEP  # it looked
 
 

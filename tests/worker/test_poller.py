@@ -162,14 +162,14 @@ def test_a_freed_slot_does_not_wake_a_poller_that_already_has_free_slots():
 
 
 def test_a_change_of_queues_right_after_they_were_read_is_read_within_a_second(monkeypatch):
-    monkeypatch.setattr("django_durable.worker.services.timing.INTERVAL", 3600.0)
+    monkeypatch.setattr("django_durable.worker.services.timing.REREAD_INTERVAL", 3600.0)
     served = ServedQueues("default", 1.0, is_listening=lambda: True)
     assert served.tick() == LISTENING_INTERVAL
     QueueFactory.create(name="new")
-    served.notice()
+    served.notify()
     assert 3000 < served.tick() <= 3600
     assert "new" not in served.queues
-    monkeypatch.setattr("django_durable.worker.services.timing.INTERVAL", 0.0)
+    monkeypatch.setattr("django_durable.worker.services.timing.REREAD_INTERVAL", 0.0)
     assert served.tick() == LISTENING_INTERVAL
     assert "new" in served.queues
 
@@ -228,7 +228,7 @@ def test_an_idle_poller_polls_once_per_interval(django_assert_num_queries):
         assert 9 < watch.tick() <= 10.5
 
 
-def test_the_poller_polls_less_often_while_it_listens_for_notices():
+def test_the_poller_polls_less_often_while_it_listens_for_notifications():
     watch = Watch(slots=1, interval=0.1)
     watch.served_queues.is_listening = lambda: True
     assert LISTENING_INTERVAL * 0.95 <= watch.tick() <= LISTENING_INTERVAL * 1.05
@@ -243,31 +243,18 @@ def test_a_queue_has_an_interval_of_its_own():
     assert 90 < watch.tick() <= 105
 
 
-def test_a_notice_triggers_a_poll_at_once_and_one_follow_up_poll(clock):
-    """What is enqueued next may come without a notice of its own."""
-    watch = Watch(slots=1, interval=100.0)
-    watch.tick()
-    watch.poller.notice()
-    assert watch.wakes == 1
-    assert 0 <= watch.tick() <= FOLLOW_UP
-    ready(1)
-    clock.now += FOLLOW_UP
-    watch.tick()
-    assert watch.taken == ["default"]
-
-
-def test_no_poll_competes_with_a_run_that_was_claimed_at_a_notice():
+def test_no_poll_competes_with_a_run_that_was_claimed_at_a_notification():
     watch = Watch(slots=2, interval=100.0)
     watch.tick()
     ready(1)
-    watch.poller.notice()
+    watch.poller.notify()
     assert watch.tick() == pytest.approx(SOON)
     assert watch.taken == ["default"]
 
 
 def test_the_poller_returns_to_its_interval_when_it_finds_nothing(clock):
     watch = Watch(slots=1, interval=100.0)
-    watch.poller.notice()
+    watch.poller.notify()
     while (rest := watch.tick()) <= FOLLOW_UP:
         clock.now += max(rest, SOON)
         assert clock.now < LONGEST
@@ -425,7 +412,7 @@ def test_a_run_that_suspends_here_wakes_on_time_despite_a_long_poll_interval(mon
         input="",
         started_at=Now(),
     )
-    watch.poller.run_waits()
+    watch.poller.run_suspended("default")
     assert watch.tick() <= 50
 
 

@@ -60,7 +60,7 @@ def test_after_the_wait_one_query_writes_the_outcome_and_claims_the_next_run(ful
     full.end(1)
     full.tick()
     with django_assert_num_queries(1):
-        assert full.tick() == math.inf
+        assert full.tick() == pytest.approx(1.0, rel=0.05)  # the time of the next poll
     assert len(full.taken) == SLOTS
     assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 1
     assert WorkflowStatus.objects.filter(status=Status.PENDING).count() == SLOTS
@@ -139,9 +139,9 @@ def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_ba
     Queue.objects.set("other")
     ready(1, "other")
     full.poller.served_queues.tick()
-    full.poller.notice()
+    full.poller.notify()
     full.tick()
-    assert full.poller.unlimited_claim(SLOTS).queue == "other"
+    assert full.poller.choose_claim(SLOTS).state.queue.name == "other"
 
 
 def test_the_worker_does_not_wait_for_more_outcomes_when_the_queue_is_empty():
@@ -150,6 +150,6 @@ def test_the_worker_does_not_wait_for_more_outcomes_when_the_queue_is_empty():
     ready(SLOTS - 1)
     assert write_and_claim.tick() != GATHER
     ready(1)
-    watch.poller.notice()
+    watch.poller.notify()
     write_and_claim.tick()
     assert len(watch.taken) == SLOTS

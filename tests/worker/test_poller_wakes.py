@@ -29,7 +29,7 @@ def sleeper(seconds: float = -1.0, queue: str = "default", **options: object) ->
 
 
 def cool(watch: Watch) -> float:
-    """Tick until nothing is left of what a notice or a find heated; then how long it rests."""
+    """Tick until nothing is left of what a notification or a find heated; then how long it rests."""
     until = time.monotonic() + LONGEST
     while (rest := watch.tick()) < 1.0 and time.monotonic() < until:
         pass
@@ -44,7 +44,7 @@ def full(request) -> Watch:
     watch = Watch(slots=5, interval=100.0)
     watch.tick()
     sleeper(partition_key="p")
-    watch.poller.notice()
+    watch.poller.notify()
     return watch
 
 
@@ -70,7 +70,7 @@ def test_a_held_back_woken_run_does_not_delay_woken_runs_of_other_queues(full):
     full.served_queues.tick()
     cool(full)
     sleeper(0.2, "other")
-    full.poller.notice()
+    full.poller.notify()
     until = time.monotonic() + LONGEST
     while "other" not in full.taken and time.monotonic() < until:
         full.tick()
@@ -85,7 +85,7 @@ def test_a_run_that_wakes_behind_a_run_of_a_full_partition_is_claimed_when_it_wa
     watch.tick()
     sleeper(partition_key="p")
     later = sleeper(4 * FOLLOW_UP, partition_key="another")
-    watch.poller.notice()
+    watch.poller.notify()
     until = time.monotonic() + 10
     while later.id not in {run.id for run in watch.pool.owned} and time.monotonic() < until:
         watch.tick()
@@ -99,7 +99,7 @@ def test_woken_runs_are_claimed_before_a_backlog_of_queued_runs(monkeypatch):
     watch = Watch(slots=1, interval=100.0)
     watch.tick()
     woken = sleeper()
-    watch.poller.run_waits()
+    watch.poller.run_suspended("default")
     watch.pool.end(watch.pool.owned[0])
     watch.tick()
     assert [run.id for run in watch.pool.owned] == [woken.id]

@@ -95,9 +95,9 @@ def test_woken_runs_are_claimed_ahead_only_where_no_limit_keeps_their_place(limi
     due(sleeps, [[1]])
     claimer = Claimer(uuid4(), "default")
     claimer.queues_with_work(["default"])
-    claim = claimer.unlimited_claim("default", 5)
+    assert claimer.can_claim_ahead("default")
     limit()
-    assert len(claim.send([], "default")[1]) == taken
+    assert len(claimer.claim("default", 0, ahead=5, batch=[("select_time", {})]).runs) == taken
 
 
 def test_runs_go_on_if_their_histories_cannot_be_read_together(monkeypatch, caplog):

@@ -352,9 +352,9 @@ def test_a_version_that_is_made_the_latest_gets_the_unversioned_runs(settings):
         promoted = now - timedelta(hours=age)
         AppVersion.objects.create(name=name, registered_at=promoted, promoted_at=promoted)
     settings.DURABLE = {"APP_VERSION": "old"}
-    assert not WorkerIdentity.of(uuid4(), "default").is_newest
+    assert not WorkerIdentity.load(uuid4(), "default").is_newest
     control.set_latest_version("old")
-    assert WorkerIdentity.of(uuid4(), "default").is_newest
+    assert WorkerIdentity.load(uuid4(), "default").is_newest
     with pytest.raises(AppVersion.DoesNotExist):
         control.set_latest_version("never deployed")
 

@@ -7,28 +7,29 @@
 --   returns    id, rank, line of each row read, then claimed_run_columns, or nulls if it was not claimed; no rows if
 --              the queue is now paused or limited, or if any key has a limit
 WITH plain AS MATERIALIZED (
-    SELECT {{commit_without_disk}}, {{idle_timeout}}
+    SELECT {{claim_settings}}
     FROM durable_queue AS q
     WHERE {{queue_without_limits}} AND {{read_committed}} AND NOT EXISTS (SELECT FROM durable_limit)
+        AND {{slots_left}} IS NOT NULL
 ), seen AS MATERIALIZED (
-    SELECT w.id, w.rank, w.line, w.ctid AS place
+    SELECT w.id, w.rank, w.line, w.ctid AS tid
     FROM durable_workflow_status AS w
     WHERE w.queue = %(queue)s AND w.line IS NOT NULL AND w.rank = %(rank)s AND w.line > %(line)s AND {{may_start_now}}
         AND EXISTS (SELECT FROM plain)
     ORDER BY w.rank, w.line
     LIMIT %(most)s
 ), free AS MATERIALIZED (
-    SELECT w.ctid AS place
+    SELECT w.ctid AS tid
     FROM durable_workflow_status AS w
-    WHERE w.ctid = ANY(ARRAY(SELECT seen.place FROM seen)) AND w.status = 'ENQUEUED'
+    WHERE w.ctid = ANY(ARRAY(SELECT seen.tid FROM seen)) AND w.status = 'ENQUEUED'
     ORDER BY w.rank, w.line
-    LIMIT %(slots)s
+    LIMIT {{slots_left}}
     FOR NO KEY UPDATE SKIP LOCKED
 ), taken AS (
     UPDATE durable_workflow_status AS w
     SET {{started_columns}}, {{dequeued_columns}}
-    WHERE w.ctid = ANY(ARRAY(SELECT free.place FROM free))
-        AND (SELECT count(*) FROM free) = least((SELECT count(*) FROM seen), %(slots)s)
+    WHERE w.ctid = ANY(ARRAY(SELECT free.tid FROM free))
+        AND (SELECT count(*) FROM free) = least((SELECT count(*) FROM seen), {{slots_left}})
     RETURNING {{claimed_run_columns}}
 )
 SELECT seen.id, seen.rank, seen.line, taken.*

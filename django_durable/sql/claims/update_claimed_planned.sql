@@ -11,12 +11,12 @@ WITH locked AS MATERIALIZED (
     WHERE w.id = ANY(%(ids)s::text[])
     FOR NO KEY UPDATE SKIP LOCKED
 ), whole AS MATERIALIZED (
-    SELECT array_agg(w.ctid) AS places, {{commit_without_disk}}, {{idle_timeout}}
+    SELECT array_agg(w.ctid) AS tids, {{claim_settings}}
     FROM locked AS w
     WHERE w.status = 'ENQUEUED' AND w.queue = %(queue)s AND {{may_start_now}}
     HAVING count(*) = cardinality(%(ids)s::text[])
 )
 UPDATE durable_workflow_status AS w
 SET {{started_columns}}, {{dequeued_columns}}
-WHERE w.ctid = ANY((SELECT whole.places FROM whole)::tid[])
+WHERE w.ctid = ANY((SELECT whole.tids FROM whole)::tid[])
 RETURNING {{claimed_run_columns}}

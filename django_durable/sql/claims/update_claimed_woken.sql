@@ -3,14 +3,14 @@
 -- statement then reads up to 10,000 due runs, chooses those that fit, and locks only these.
 --   rides on   durable_wake; durable_owned if the queue has a per-worker limit
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows that are due and fit
---   returns    claimed_run_columns of the claimed runs
+--   returns    claimed_run_columns of the claimed runs, or one row of nulls. It also sets slots_left for the next statement
 WITH allowed AS MATERIALIZED (
     SELECT q.worker_concurrency AS most, q.partition_worker_concurrency AS of_partition,
-        {{commit_without_disk}}, {{idle_timeout}}
+        {{claim_settings}}
     FROM durable_queue AS q
     WHERE q.name = %(queue)s AND q.paused_at IS NULL
-        -- a run that is claimed ahead may be released, and would then lose its place in a limit
-        AND (NOT %(ahead)s OR ({{queue_without_limits}} AND {{read_committed}} AND NOT EXISTS (SELECT FROM durable_limit)))
+        -- A run that is claimed ahead may be released, and would then lose its slot in a limit.
+        AND (NOT %(ahead)s OR ({{queue_without_limits}} AND NOT EXISTS (SELECT FROM durable_limit)))
 ), own AS MATERIALIZED (
     SELECT coalesce(w.partition_key, '') AS partition, count(*) AS running
     FROM durable_workflow_status AS w
@@ -55,9 +55,15 @@ WITH allowed AS MATERIALIZED (
     FROM durable_workflow_status AS w
     WHERE w.id = ANY(ARRAY(SELECT fitting.id FROM fitting))
     FOR NO KEY UPDATE SKIP LOCKED
+), taken AS (
+    UPDATE durable_workflow_status AS w
+    SET {{started_columns}}, wake_at = NULL, wait_topic = NULL, updated_at = clock_timestamp()
+    WHERE w.id = ANY(ARRAY(SELECT due.id FROM due UNION ALL SELECT held.id FROM held))
+        AND w.status = 'WAITING' AND w.wake_at <= statement_timestamp() AND w.queue = %(queue)s
+    RETURNING {{claimed_run_columns}}
+), remaining AS MATERIALIZED (
+    SELECT set_config(
+        'durable.slots_left', concat((SELECT %(slots)s - (SELECT count(*) FROM taken) FROM allowed)), true
+    )
 )
-UPDATE durable_workflow_status AS w
-SET {{started_columns}}, wake_at = NULL, wait_topic = NULL, updated_at = clock_timestamp()
-WHERE w.id = ANY(ARRAY(SELECT due.id FROM due UNION ALL SELECT held.id FROM held))
-    AND w.status = 'WAITING' AND w.wake_at <= statement_timestamp() AND w.queue = %(queue)s
-RETURNING {{claimed_run_columns}}
+SELECT taken.* FROM remaining LEFT JOIN taken ON true

@@ -1,5 +1,5 @@
--- Notify workers that a run was enqueued. The notice has no payload.
+-- Notify workers that a run was enqueued. The notification has no payload.
 --   rides on   nothing
---   locks      the notice queue, at commit
+--   locks      the notification queue, at commit
 --   returns    an unused value
 SELECT pg_notify('durable_line', '')

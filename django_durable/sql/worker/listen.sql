@@ -1,5 +1,5 @@
--- Listen for notices of new runs.
+-- Listen for notifications of new runs.
 --   rides on   nothing
---   locks      the notice queue, briefly
+--   locks      the notification queue, briefly
 --   returns    nothing
 LISTEN durable_line

@@ -29,28 +29,29 @@ from django_durable.worker.services.base import Job
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
 LONGEST_WAIT = 4.0  # seconds per wait, because a longer tick would count as stuck
 PROBE_AFTER = 20.0  # seconds without a notification, after which the connection is probed again
-RETRY_WITHOUT_NOTICES = 600.0
+RETRY_IF_UNSUPPORTED = 600.0
 RETRY_WHEN_FULL = 10.0  # seconds to stop listening when a run is waiting for a connection
-NO_NOTICES = (
-    "notices do not arrive over the database %r: new work is found by polling only. If a transaction pooler "
-    "is between, name a direct connection in DURABLE['LISTEN_DATABASE'] or give --no-listen"
+IDLE_NOTIFIER_PAUSE = 0.1  # seconds between attempts to notify while nobody needs the notifications
+NO_NOTIFICATIONS = (
+    "Notifications don't arrive from database %r, so this worker finds new work only by polling. If you use "
+    "a transaction pooler, set DURABLE['LISTEN_DATABASE'] to a direct connection or pass --no-listen."
 )
 
 logger = logging.getLogger("django_durable.worker")
 
 
 class Listener(Job):
-    """Calls `on_notice` after each notification and each time it connects.
+    """Calls `on_notification` after each notification and each time it connects.
 
-    A probe checks that notifications arrive. After a burst of notifications, `on_notice` is called once more,
-    because the sender's throttle may have dropped the last ones.
+    A probe checks that notifications arrive. After a burst, `on_notification` is called once more, because
+    the sender's throttle may have dropped the last ones.
     """
 
     name = "listener"
 
-    def __init__(self, using: str, on_notice: Callable[[], None] = lambda: None) -> None:
+    def __init__(self, using: str, on_notification: Callable[[], None] = lambda: None) -> None:
         self.using = using
-        self.on_notice = on_notice
+        self.on_notification = on_notification
         self.is_listening = False
         self._received: list[str] = []
         self._interrupt_reader: socket.socket | None = None
@@ -85,11 +86,11 @@ class Listener(Job):
         until_repeat = self._repeat_at - time.monotonic()
         if until_repeat <= 0:
             self._repeat_at = math.inf
-            self.on_notice()
+            self.on_notification()
         elif self._received or self._wait(min(until_repeat, LONGEST_WAIT)):
             self._pass_on()
-        elif time.monotonic() - self._last_received > PROBE_AFTER and not self._comes_back(self._send):
-            raise OperationalError("notices do not arrive any more") from psycopg.OperationalError()
+        elif time.monotonic() - self._last_received > PROBE_AFTER and not self._probe(self._send):
+            raise OperationalError("Notifications have stopped arriving") from psycopg.OperationalError()
         return 0.0
 
     def _connect(self) -> float:
@@ -98,13 +99,16 @@ class Listener(Job):
         if not self._shares_sessions():
             statements.fetch("listen", {}, self.using)
             self._raw.add_notify_handler(self._receive)
-            self.is_listening = self._comes_back(self._send_from_elsewhere)
-        self.on_notice()
+            self.is_listening = self._probe(self._send_from_elsewhere)
+        self._throttle.take(PER_SECOND)  # A burst may be in progress.
+        self.on_notification()
         if self.is_listening:
             return 0.0
-        self._warn_of_no_notices()
+        if not self._has_warned:
+            self._has_warned = True
+            logger.warning(NO_NOTIFICATIONS, self.using, extra={"event": "deaf", "database": self.using})
         self._disconnect()
-        return RETRY_WITHOUT_NOTICES
+        return RETRY_IF_UNSUPPORTED
 
     def _shares_sessions(self) -> bool:
         """Return whether the connection goes through a pooler in transaction mode.
@@ -119,8 +123,8 @@ class Listener(Job):
             first, second, others = server_process(own), server_process(own), server_process(other)
         return first != second or others == first
 
-    def _receive(self, notice: Any) -> None:
-        self._received.append(notice.payload)
+    def _receive(self, notification: Any) -> None:
+        self._received.append(notification.payload)
 
     @property
     def _raw(self) -> Any:
@@ -137,7 +141,7 @@ class Listener(Job):
                 end.close()
         self._interrupt_writer = self._interrupt_reader = None
 
-    def _comes_back(self, send: Callable[[str], None]) -> bool:
+    def _probe(self, send: Callable[[str], None]) -> bool:
         """Send a probe with `send`, and return whether it arrives."""
         probe = uuid4().hex
         send(probe)
@@ -165,15 +169,14 @@ class Listener(Job):
                 other.connection.execute(sql.load("notify_test"), {"probe": probe})
 
     def _pass_on(self) -> None:
-        """Call `on_notice` if a notification arrived. Unlike probes, notifications have an empty payload."""
+        """Report the notifications that have arrived. Unlike probes, they have an empty payload."""
         self._last_received = time.monotonic()
         received, self._received = self._received, []
         if count := received.count(""):
-            for _ in range(count):
-                self._throttle.take()
+            self._throttle.take(count)
             if self._throttle.permits < PER_SECOND / 2:
                 self._repeat_at = self._last_received + LONGEST_SILENCE
-            self.on_notice()
+            self.on_notification()
 
     def _wait(self, seconds: float) -> bool:
         """Collect notifications. Return False if none arrived before the timeout or an interrupt."""
@@ -185,7 +188,7 @@ class Listener(Job):
         with suppress(BlockingIOError):
             interrupt.recv(64)
         with connections[self.using].wrap_database_errors:
-            arrived = list(_arrived(raw.pgconn))
+            arrived = list(_read_payloads(raw.pgconn))
         self._received += arrived
         return bool(arrived)
 
@@ -197,29 +200,24 @@ class Listener(Job):
             self._interrupt_writer.setblocking(False)
         return self._interrupt_reader
 
-    def _warn_of_no_notices(self) -> None:
-        if not self._has_warned:
-            self._has_warned = True
-            extra = {"event": "deaf", "database": self.using}
-            logger.warning(NO_NOTICES, self.using, extra=extra)
 
-
-def _arrived(pgconn: Any) -> Iterator[str]:
+def _read_payloads(pgconn: Any) -> Iterator[str]:
     pgconn.consume_input()
-    while notice := pgconn.notifies():
-        yield notice.extra.decode(errors="replace")
+    while notification := pgconn.notifies():
+        yield notification.extra.decode(errors="replace")
 
 
-class CapacityNotices(Job):
-    """Collects the capacity that runs have freed in limits, and sends one notification for all of it."""
+class CapacityNotifier(Job):
+    """Collects the work and capacity that this worker leaves to others, and sends one notification for it."""
 
-    name = "capacity notices"
+    name = "Notifying other workers"
 
     def __init__(self, using: str, wake: Callable[[], None] = lambda: None) -> None:
         self.using = using
         self.wake = wake
         self._keys: set[str] = set()
         self._unfilled: Counter[str] = Counter()  # capacity freed since the last tick, by queue
+        self._paused_until = 0.0
 
     def limit_freed(self, limit_key: str) -> None:
         """Notify other workers that this limit has capacity, since their queues may be waiting for it."""
@@ -228,23 +226,26 @@ class CapacityNotices(Job):
             self.wake()
 
     def queue_freed(self, queue: str) -> None:
-        """Notify other workers that this queue has capacity, unless this worker uses it first."""
+        """Notify other workers that a run of this queue can start, unless this worker claims one first."""
         if settings().notify:
             self._unfilled[queue] += 1
             self.wake()
 
-    def note_claimed(self, runs: Sequence[Run]) -> None:
+    def record_claimed(self, runs: Sequence[Run]) -> None:
         """Subtract the capacity that this worker has used itself."""
         if self._unfilled:
             self._unfilled.subtract(run.queue for run in runs)
 
     def tick(self) -> float:
+        if (pause := self._paused_until - time.monotonic()) > 0:
+            return pause
         keys, self._keys = self._keys, set()
         unfilled, self._unfilled = self._unfilled, Counter()
         params = {"keys": list(keys), "of_queue": any(count > 0 for count in unfilled.copy().values())}
-        if any(params.values()):
-            statements.fetch("notify_of_capacity", params, self.using)
+        if any(params.values()) and not statements.fetch("notify_of_capacity", params, self.using):
+            self._paused_until = time.monotonic() + IDLE_NOTIFIER_PAUSE
         return math.inf
 
     def finish(self) -> None:
+        self._paused_until = 0.0
         self.tick()

@@ -17,7 +17,7 @@ from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, e
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
 from django_durable.worker.services.base import Job
-from django_durable.worker.services.timing import LISTENING_INTERVAL, Backoff
+from django_durable.worker.services.timing import LISTENING_INTERVAL, LONGEST_BACKOFF, FleetBackoff
 
 LONGEST_SLEEP = 1.0
 HELD_ELSEWHERE = 0.1  # seconds until rows that another worker has locked are checked again
@@ -55,22 +55,22 @@ class MaintenanceTimer(Job):
         self.wake = wake
         self.on_work = on_work
         self.is_listening = is_listening
-        self._notice_backoff = Backoff()
-        self._due_backoff = Backoff()
-        self._is_noticed = False
+        # Any worker can do this work, so a whole fleet need not react to notifications more often than one.
+        self._notification_backoff = FleetBackoff(per_worker=LONGEST_BACKOFF, limit=LISTENING_INTERVAL)
+        self._due_backoff = FleetBackoff()
+        self._is_notified = False
         self._next_check_at = 0.0
 
     def set_worker_count(self, workers: int) -> None:
         """Scale the back-offs to the number of workers, including this one."""
-        self._notice_backoff.set_worker_count(workers)
-        self._due_backoff.set_worker_count(workers)
+        self._notification_backoff.workers = self._due_backoff.workers = workers
 
-    def notice(self) -> None:
+    def notify(self) -> None:
         """Handle a notification, which may mean that something is due earlier than planned.
 
         All workers receive the same notification, so the poll happens after a back-off.
         """
-        self._is_noticed = True
+        self._is_notified = True
         self.wake()
 
     def expect(self, seconds: float) -> None:
@@ -82,42 +82,38 @@ class MaintenanceTimer(Job):
         now = time.monotonic()
         due_in = self._put_off(now)
         if due_in <= 0:
-            self._notice_backoff.take(now)
-            self._due_backoff.take(now)
+            self._notification_backoff.expire(now)
+            self._due_backoff.expire(now)
             due_in = self._poll()
             self._next_check_at = time.monotonic() + due_in
         return due_in
 
     def _put_off(self, now: float) -> float:
         """Return the seconds of back-off left after a notification. Zero or less means poll now."""
-        if not self._is_noticed:
+        if not self._is_notified:
             return 0.0
-        self._is_noticed = False
-        self._notice_backoff.begin(now)
-        return min(self._notice_backoff.ends_at, self._next_check_at) - now
+        self._is_notified = False
+        self._notification_backoff.schedule(now)
+        return min(self._notification_backoff.ends_at, self._next_check_at) - now
 
     def _poll(self) -> float:
         due = self.next_due()
         overdue = [seconds for seconds in due if seconds is not None and seconds <= 0]
         if not overdue:
             return self._until_due(min((seconds for seconds in due if seconds is not None), default=math.inf))
-        self._notice_backoff.reset()
+        self._notification_backoff.misses = 0
         done = self._enqueue_due(due)
         if _is_past(due.deadline) or _is_past(due.expiry):
             done += self._end_overdue()
         if done:
-            self._due_backoff.reset()
+            self._due_backoff.misses = 0
         return 0.0 if done else HELD_ELSEWHERE + self._due_backoff.between(0.0, self._due_backoff.length)
 
     def _until_due(self, seconds: float) -> float:
         """Return the seconds until the next poll, plus a back-off if other workers have been faster."""
         longest = LISTENING_INTERVAL if self.is_listening() else LONGEST_SLEEP
-        if seconds >= longest:
-            self._due_backoff.ends_at = math.inf
-            return longest
-        now = time.monotonic()
-        self._due_backoff.begin_at(now + seconds)
-        return self._due_backoff.ends_at - now
+        now, self._due_backoff.ends_at = time.monotonic(), math.inf
+        return longest if seconds >= longest else self._due_backoff.schedule(now + seconds) - now
 
     def next_due(self) -> DueTimes:
         may_fire = NO_SCHEDULES if self.scheduler is None else self.scheduler.may_fire

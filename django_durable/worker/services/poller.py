@@ -1,11 +1,9 @@
 """Polls the queues of a worker, and claims runs for its free slots.
 
-Each queue has its own polling interval. Notifications and wake-ups cause additional polls (see `timing`).
-
-One batch of bodies runs while the results of the previous batch are written. When there is a backlog, a
-single result doesn't wake the thread. It waits briefly for other results, and they are all written together
-with one claim. If runs take only milliseconds, the worker claims more runs than it has free slots, so that no
-slot is idle.
+`timing` decides when each queue is polled. One batch of bodies runs while the results of the previous batch
+are written. When there is a backlog, a single result doesn't wake the thread. It waits briefly for other
+results, and they are all written in one transaction with the next claim. If runs take only milliseconds, the
+worker claims more runs than it has free slots, so that no slot is idle.
 
 The poller also adopts runs that this worker owns but is not executing. Such runs appear when the response to
 a claim is lost, when a failover loses the outcome of a run, and when a claim is revoked because a failover
@@ -16,36 +14,43 @@ from __future__ import annotations
 
 import logging
 import math
+import random
 import time
+from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 from uuid import UUID
 
 from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.identity import WorkerIdentity
-from django_durable.claims.transaction import UnlimitedClaim
+from django_durable.claims.rates import seconds_to_next_start
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.errors import get_sqlstate, is_connection_lost, is_unavailable
-from django_durable.database.statements import Rows, Statement, text_array, uuid_array
+from django_durable.database.statements import Rows, Statement
+from django_durable.models import WorkflowStatus
 from django_durable.worker.pool.slots import ClaimAhead, Slots
 from django_durable.worker.services.base import Job
 from django_durable.worker.services.heartbeat import Heartbeat
 from django_durable.worker.services.timing import (
     FOLLOW_UP,
+    LISTENING_INTERVAL,
     SHORTEST_INTERVAL,
     SOON,
-    PollTimer,
+    WORKER_LIMIT,
+    FleetBackoff,
     QueueState,
     ServedQueues,
-    jitter,
 )
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.worker.wakeups import Wakeup
 
 LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
-VERSION_HOLDS = 10.0  # seconds between checks of whether this app version is the newest
+VERSION_INTERVAL = 10.0  # seconds between checks of whether this app version is the newest
+JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
+SMALL_FLEET = 5  # With more workers than this, each one makes fewer follow-up polls.
 
 GATHER = 0.005  # seconds to wait for more results, as a batch costs little more to write than one result
 ENOUGH = 5  # Stop gathering results once one slot in this many is free.
@@ -61,6 +66,16 @@ class FullPoll(NamedTuple):
 
     number: int
     found: bool
+
+
+class NextClaim(NamedTuple):
+    """A claim that the poller has chosen to send with a batch."""
+
+    claimer: Claimer
+    state: QueueState
+    slots: int
+    ahead: int = 0
+    count_slots: Callable[[], int] | None = None
 
 
 class Poller:
@@ -88,19 +103,20 @@ class Poller:
         self.on_lost_answer = on_lost_answer
         self.on_ready = on_ready
         self.may_begin = may_begin
-        self.timer = PollTimer()
+        self.backoff = FleetBackoff()
         self.last_full_poll = FullPoll(0, True)
         self._wanted_full_poll = 0
         self._queues: dict[str, QueueState] = {}  # in round-robin order
         self._claimer: Claimer | None = None
-        self._version_holds_until = 0.0
-        self._notices = Wakeup()
+        self._check_version_at = 0.0
+        self._notified = Wakeup()
+        self._found_at = -math.inf
         self._is_short_of_slots = False
         self._is_closed = False
 
-    def notice(self) -> None:
-        """Poll soon, as runs may be ready."""
-        self._notices.set()
+    def notify(self) -> None:
+        """Poll soon, as runs may be ready. Any thread may call this."""
+        self._notified.set()
         self.wake()
 
     def slot_freed(self) -> None:
@@ -118,32 +134,30 @@ class Poller:
         for _ in range(ready):
             self.on_ready(queue)
         state = self._queues.get(queue)
-        if state is None or self._claimer is None:
-            return
-        state.has_backlog = True
-        self._claimer.hints.expect_woken(queue)
+        if state is not None and self._claimer is not None:
+            state.has_backlog = True
+            state.made_ready += ready
+            self._claimer.expect_work(queue)
 
     def run_ended(self, queue: str, limit_key: str | None) -> None:
         """Claim again from the queues that were held back by a limit that this run counted toward."""
-        queues = self._queues
-        state = queues.get(queue)
-        waiting = [] if state is None or not state.is_limited else [state]
-        if limit_key is not None:
-            waiting += [other for other in queues.values() if other.waits_for_key(limit_key)]
-        for state in waiting:
-            state.is_limited, state.has_backlog = False, True
-        if waiting:
+        states = self._queues
+        for state in states.values() if limit_key is not None else [states.get(queue)]:
+            if state is not None and state.waits_for(queue, limit_key):
+                state.is_limited, state.has_backlog = False, True
+                self.wake()
+
+    def run_suspended(self, queue: str) -> None:
+        """Poll shortly to learn when the run wakes. One poll covers all suspended runs of the queue."""
+        state, instant = self._queues.get(queue), time.monotonic() + LEARN_WAKES
+        if state is not None and instant < state.next_poll_at:
+            state.poll_by(instant)
             self.wake()
 
-    def shares_places(self, queue: str) -> bool:
+    def has_shared_limit(self, queue: str) -> bool:
         """Return whether the last claim found that this queue has a concurrency limit across all workers."""
-        limits = None if self._claimer is None else self._claimer.hints.limits.get(queue)
+        limits = None if self._claimer is None else self._claimer.hints[queue].limits
         return limits is not None and limits.has_fleet_concurrency
-
-    def run_waits(self) -> None:
-        """Poll shortly to learn when a suspended run wakes. One poll covers all suspended runs."""
-        if self.timer.expect_wake(time.monotonic() + LEARN_WAKES):
-            self.wake()
 
     def poll_all(self) -> int:
         """Request a poll of every queue, and return the number that `last_full_poll` will then have."""
@@ -167,49 +181,102 @@ class Poller:
             return math.inf
         if not self.may_begin():
             return SOON
+        self._follow_served_queues()
+        is_notified = self._take_notification()
         self._is_short_of_slots = True  # Set this before the check, so that no wake-up is lost.
         # Keep polling while runs claimed ahead fill the slots, so that work in other queues is still found.
         if not (self._has_capacity or self.slots.unstarted):
             return math.inf
         wanted = self._wanted_full_poll
         is_full_poll = wanted > self.last_full_poll.number and self.served_queues.is_read
-        self._follow_served_queues()
-        claimer = self._claimer_of(executor)
-        found = self._claim_at_notice(claimer) or self._claim_each(self._poll(is_full_poll, claimer), claimer)
+        claimer = self._get_claimer(executor)
+        found = is_notified and not is_full_poll and self._claim_without_poll(claimer)
+        found = found or self._claim_each(self._poll(claimer, is_full_poll), claimer)
         if is_full_poll:
             self.last_full_poll = FullPoll(wanted, found or bool(self._backlogged))
-        return self._until_next_tick()
+        if not self._has_capacity:
+            return math.inf
+        self._is_short_of_slots = bool(self._backlogged)
+        return 0.0 if self.has_backlog else self.until_next_poll
 
-    def unlimited_claim(self, ahead: int) -> UnlimitedClaim | None:
-        """Return a claim for the free slots and `ahead` more, if a queue has a backlog and no limits."""
-        executor = self.executor
+    def choose_claim(self, ahead: int) -> NextClaim | None:
+        """Choose the claim to send with the next batch, if any. It may take `ahead` runs beyond the slots."""
+        executor, states = self.executor, self._queues.values()
         if executor is None or not self.may_begin():
             return None
-        backlogged = self._backlogged
-        if not backlogged or backlogged[0].overdue <= time.monotonic():
+        self._take_notification()
+        claimer = self._get_claimer(executor)
+        # The outcomes in the batch free capacity in the limits of their queues.
+        ended: Counter[str] = Counter()
+        if any(
+            claimer.hints[state.queue.name].needs_plan
+            for state in states
+            if state.has_backlog or state.is_limited
+        ):
+            ended.update(
+                each.run.queue for each, phase in self.slots.active.copy().items() if "ended" in phase
+            )
+        wanting = [
+            each for each in states if each.has_backlog or (each.is_limited and ended[each.queue.name])
+        ]
+        if not wanting or wanting[0].next_poll_at <= time.monotonic():
             return None
-        queue, count = backlogged[0].queue.name, max(self._capacity(backlogged[0], len(backlogged)), 0)
-        count += 0 if self.slots.has_only_async_runs(queue) else ahead
-        return self._claimer_of(executor).unlimited_claim(queue, count) if count > 0 else None
+        state, queue = wanting[0], wanting[0].queue.name
+        count_slots = partial(self._count_slots, state, len(wanting), ended[queue])
+        if not claimer.can_claim_ahead(queue) or self.slots.has_only_async_runs(queue):
+            ahead = 0
+        # Runs that end so quickly will probably free their slots again while the batch is being written.
+        expects_slots = (
+            ended[queue] and claimer.hints[queue].needs_plan and not self.slots.has_only_async_runs(queue)
+        )
+        claim = NextClaim(claimer, state, count_slots(), ahead, count_slots)
+        return claim if (claim.slots or ahead or expects_slots) and claimer.can_share(queue) else None
 
-    def took(self, runs: list[Run], claim: UnlimitedClaim) -> None:
-        """Dispatch the runs that an unlimited claim returned."""
-        self.dispatch(runs, claim.slots)
-        # A claim of only woken runs says nothing about queued runs, so assume that the backlog remains.
-        count = len(runs) if claim.only_woken else claim.slots
-        self._was_claimed(self._queues[claim.queue], ClaimResult(runs), count)
+    def finish_claim(self, claim: NextClaim, result: ClaimResult, began: float) -> None:
+        """Start the runs that a claim took, and decide when to return to its queue."""
+        claimer, state, slots, ahead, _ = claim
+        queue = state.queue.name
+        self.dispatch(result.runs, slots + ahead if ahead else 0)
+        state.record_claim(result)
+        if result.runs:
+            self.backoff.misses, self._found_at = 0, time.monotonic()
+            self._follow_up()
+            states = self._queues.copy()  # Work on a copy, because other threads read the dictionary.
+            states[queue] = states.pop(queue)
+            self._queues = states
+        limits = claimer.hints[queue].limits
+        if state.stopped_by is not None and limits is not None:
+            seconds = seconds_to_next_start(
+                queue, limits, state.stopped_by, time.monotonic() - began, claimer.using
+            )
+            if seconds is not None:
+                state.poll_by(time.monotonic() + max(seconds, SHORTEST_INTERVAL))
+
+    def dispatch(self, runs: list[Run], ahead: int = 0) -> None:
+        """Start claimed runs, of which `ahead` may wait for a slot."""
+        if runs := self.admit(runs):
+            # Start the runs first, so that they aren't stranded if the callback raises.
+            self.slots.start(runs, ahead)
+            self.on_claimed(runs)
 
     @property
     def until_next_poll(self) -> float:
         """The seconds until the next poll is due."""
-        if self._notices.is_set or self._wanted_full_poll > self.last_full_poll.number:
+        if self._notified.is_set or (
+            self._wanted_full_poll > self.last_full_poll.number and self.served_queues.is_read
+        ):
             return 0.0
-        return self._until_planned_poll()
+        next_poll_at = min((state.next_poll_at for state in self._queues.values()), default=math.inf)
+        return max(0.0, next_poll_at - time.monotonic())
 
     @property
     def has_backlog(self) -> bool:
         """Whether any queue has work for a free slot."""
         return any(self.slots.capacity(state.queue.name) > 0 for state in self._backlogged)
+
+    @property
+    def has_several_backlogs(self) -> bool:
+        return len(self._backlogged) > 1
 
     @property
     def _has_capacity(self) -> bool:
@@ -222,141 +289,105 @@ class Poller:
         return [state for state in self._queues.values() if state.has_backlog]
 
     def _follow_served_queues(self) -> None:
-        served, is_listening = self.served_queues.queues, self.served_queues.is_listening()
+        served = self.served_queues.queues
+        shortest = LISTENING_INTERVAL if self.served_queues.is_listening() else 0.0
         kept = {name: state for name, state in self._queues.items() if name in served}
         self._queues = kept | {name: QueueState(queue) for name, queue in served.items() if name not in kept}
         for name, state in self._queues.items():
-            state.follow(served[name], is_listening=is_listening)
+            state.queue, state.interval = served[name], max(served[name].interval, shortest)
 
-    def _claimer_of(self, executor: UUID) -> Claimer:
+    def _get_claimer(self, executor: UUID) -> Claimer:
         """Return the claimer, updating its identity for the current lease, version and unknown workflows."""
         now, using = time.monotonic(), self.served_queues.using
         claimer = self._claimer = self._claimer or Claimer(executor, using)
         identity, skipped = claimer.identity, self.slots.runner.deferrals.skipped_names(now)
-        if identity.executor != executor or identity.skipped != skipped or now > self._version_holds_until:
-            claimer.identity = replace(WorkerIdentity.of(executor, using), skipped=skipped)
-            self._version_holds_until = math.inf if claimer.identity.version is None else now + VERSION_HOLDS
+        if identity.executor != executor or identity.skipped != skipped or now > self._check_version_at:
+            claimer.identity = replace(WorkerIdentity.load(executor, using), skipped=skipped)
+            self._check_version_at = math.inf if claimer.identity.version is None else now + VERSION_INTERVAL
         return claimer
 
-    def _claim_at_notice(self, claimer: Claimer) -> bool:
-        """Claim without polling if a notification can only refer to one queue.
+    def _take_notification(self) -> bool:
+        """Schedule a poll of every queue if a notification has arrived, and return whether one has."""
+        if not self._notified.wait(0):
+            return False
+        instant = self.backoff.schedule(time.monotonic())
+        for state in self._queues.values():
+            # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
+            state.poll_by(max(instant, state.polled_at + FOLLOW_UP) if state.has_backlog else instant)
+        return True
 
-        Return whether there was work.
-        """
-        if len(self._queues) != 1 or self.timer.backoff.length or not self._notices.wait(0):
+    def _follow_up(self) -> None:
+        """Poll again after work was found. Senders throttle notifications, so more may come without one."""
+        now = time.monotonic()
+        if now < self._found_at + FOLLOW_UP:
+            pause = max(SOON, SOON * self.backoff.workers / SMALL_FLEET, now - self._found_at)
+            for state in self._queues.values():
+                if not (state.is_limited or state.has_backlog):
+                    state.poll_by(now + pause)
+
+    def _claim_without_poll(self, claimer: Claimer) -> bool:
+        """Claim at once if a notification can only refer to one queue. Return whether there was work."""
+        if len(self._queues) != 1 or self.backoff.misses:
             return False
         (state,) = self._queues.values()
-        free = 0 if state.has_backlog or state.is_limited else self._capacity(state, 1)
-        if free > 0 and self._claim(state, free, claimer):
-            self.timer.pause(time.monotonic())
-            return True
-        self._notices.set()  # The notification was about something else, so leave it for a poll.
-        return False
+        if state.has_backlog or state.is_limited or not self._claim_each([state], claimer):
+            return False
+        # The notification may also have meant something else, so the poll is only postponed.
+        state.next_poll_at = time.monotonic() + SOON
+        self.backoff.ends_at = math.inf
+        return True
 
-    def _poll(self, is_full_poll: bool, claimer: Claimer) -> list[QueueState]:
+    def _poll(self, claimer: Claimer, is_full_poll: bool) -> list[QueueState]:
         """Poll the queues that are due. Return all queues that have work, in round-robin order."""
-        ready: set[str] = set()
-        if names := self._due_queues(is_full_poll):
-            ready.update(claimer.queues_with_work(names))
+        now, states, found = time.monotonic(), self._queues, []
+        self.backoff.expire(now)
+        if states and (is_full_poll or any(state.next_poll_at <= now for state in states.values())):
+            names = [name for name, state in states.items() if is_full_poll or state.joins_poll(now)]
+            found = claimer.queues_with_work(names)
             # All queues get the same jitter, so that they continue to be polled together.
-            now, spread = time.monotonic(), jitter()
+            now, jitter = time.monotonic(), random.uniform(1 - JITTER, 1 + JITTER)
             for name in names:
-                self._queues[name].was_polled(now)
-                if name not in ready:
-                    self._queues[name].was_empty(now, spread)
-            if claimer.wakes:
-                self.timer.expect_wake(now + max(min(claimer.wakes.values()), SHORTEST_INTERVAL))
-        return [state for name, state in self._queues.items() if name in ready or state.has_backlog]
+                states[name].record_poll(now, jitter, has_work=name in found)
+                if (seconds := claimer.hints[name].wakes_in) is not None:
+                    states[name].poll_by(self.backoff.schedule(now + max(seconds, SHORTEST_INTERVAL)))
+            self._follow_up()
+        return [state for name, state in states.items() if state.has_backlog or name in found]
 
-    def _due_queues(self, is_full_poll: bool) -> list[str]:
-        now = time.monotonic()
-        is_wake = self.timer.take_wake(now)
-        if self._notices.wait(0) or is_wake:
-            self.timer.noticed(now)
-        is_noticed = self.timer.take_notice(now)
-        for state in self._queues.values():
-            if is_wake:  # The run that woke may be in any queue.
-                state.overdue = now
-            elif is_noticed:
-                # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
-                state.overdue = min(state.overdue, state.polled_at + FOLLOW_UP)
-        reasons = (now, is_full_poll or is_noticed, is_noticed or self.timer.take_follow_up(now))
-        if not any(state.needs_poll(*reasons) for state in self._queues.values()):
-            return []
-        return [name for name, state in self._queues.items() if state.joins_poll(*reasons)]
-
-    def _claim_each(self, with_work: list[QueueState], claimer: Claimer) -> bool:
+    def _claim_each(self, states: list[QueueState], claimer: Claimer) -> bool:
         """Divide the free slots among these queues and claim runs. Return whether there was work."""
         found = False
-        for index, state in enumerate(with_work):
-            free = self._capacity(state, len(with_work) - index)
-            if free > 0 and not self._is_closed:
-                found |= self._claim(state, free, claimer)
+        for index, state in enumerate(states):
+            if self.slots.capacity(state.queue.name) <= 0:
+                state.has_backlog = True
+            elif not (slots := self._count_slots(state, len(states) - index)):
+                state.stop_claiming(WORKER_LIMIT)
+            elif not self._is_closed:
+                found |= self._claim(NextClaim(claimer, state, slots))
         return found
 
-    def _capacity(self, state: QueueState, sharers: int) -> int:
-        free = self.slots.capacity(state.queue.name)
-        if free <= 0:
-            state.has_backlog = True
-            return 0
-        share = math.ceil(free / sharers)
-        most = state.queue.worker_concurrency
-        left = share if most is None else min(share, most - self.slots.counts.in_queue(state.queue.name))
-        if left <= 0:
-            state.reached_worker_limit()
-        return left
+    def _count_slots(self, state: QueueState, sharers: int, ended: int = 0) -> int:
+        """Return a queue's share of the free slots. `ended` of its runs end in the same transaction."""
+        share, limit = (
+            math.ceil(self.slots.capacity(state.queue.name) / sharers),
+            state.queue.worker_concurrency,
+        )
+        if limit is not None:
+            share = min(share, limit - self.slots.active.in_queue(state.queue.name) + ended)
+        return max(share, 0)
 
-    def _claim(self, state: QueueState, count: int, claimer: Claimer) -> bool:
-        began = time.monotonic()
+    def _claim(self, claim: NextClaim) -> bool:
+        began, claim.state.made_ready = time.monotonic(), 0
         try:
-            result = claimer.claim(state.queue.name, count)
+            result = claim.claimer.claim(claim.state.queue.name, claim.slots)
         except Exception as error:
             if get_sqlstate(error) is None or is_connection_lost(error):
                 # The server didn't confirm a rollback, so the claim may have committed.
                 self.on_lost_answer()
             if is_unavailable(error):
                 raise
-            return state.failed(error)
-        self.dispatch(result.runs)
-        if result.peer_at_work and not result.runs:
-            state.met_a_peer()
-            return True
-        self._was_claimed(state, result, count)
-        if state.stopped_by is not None:
-            seconds = claimer.seconds_to_next_start(
-                state.queue.name, state.stopped_by, time.monotonic() - began
-            )
-            if seconds is not None:
-                state.poll_in(seconds)
-        return bool(result.runs)
-
-    def _was_claimed(self, state: QueueState, result: ClaimResult, count: int) -> None:
-        state.was_claimed(result, count)
-        if result.runs:
-            self.timer.found(time.monotonic())
-            queues = self._queues.copy()  # Work on a copy, because other threads read the dictionary.
-            queues[state.queue.name] = queues.pop(state.queue.name)
-            self._queues = queues
-
-    def dispatch(self, runs: list[Run], ahead: int = 0) -> None:
-        """Start claimed runs, of which `ahead` may wait for a slot."""
-        if runs := self.admit(runs):
-            # Start the runs first, so that they aren't stranded if the callback raises.
-            self.slots.start(runs, ahead)
-            self.on_claimed(runs)
-
-    def _until_next_tick(self) -> float:
-        if not self._has_capacity:
-            return math.inf
-        if self.has_backlog:
-            return 0.0
-        self._is_short_of_slots = bool(self._backlogged)
-        return self._until_planned_poll()
-
-    def _until_planned_poll(self) -> float:
-        now = time.monotonic()
-        due = min((state.due for state in self._queues.values() if not state.has_backlog), default=math.inf)
-        return max(0.0, min(due, self.timer.next_at(now)) - now)
+            return claim.state.record_failure(error)
+        self.finish_claim(claim, result, began)
+        return bool(result.runs) or result.peer_at_work
 
 
 class WriteAndClaim(Job):
@@ -372,16 +403,18 @@ class WriteAndClaim(Job):
         self._ahead = ClaimAhead(slots)
         self._is_gathering = False
         self._is_called = False  # whether a tick was requested since the last one began
-        self._goes_apart = False  # After an error, write and claim separately to find out which one fails.
+        self._sent: tuple[NextClaim, ClaimResult, float] | None = None
+        self._has_failed = False
 
     def tick(self) -> float:
         self._is_called = False
         self._is_gathering = not self._is_gathering and self._may_gather
         if self._is_gathering:
             return GATHER
-        if self.writer.backlog and self._write() and (until_next := self.poller.until_next_poll) > 0:
-            return min(until_next, self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
-        return min(self.poller.tick(), self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
+        # After a full claim, let more slots become free before the next one.
+        is_full = self.writer.backlog and self._write() and not self.poller.has_several_backlogs
+        until_next = (self.poller.until_next_poll if is_full else 0.0) or self.poller.tick()
+        return min(until_next, self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
 
     def finish(self) -> None:
         self.writer.finish()
@@ -400,35 +433,44 @@ class WriteAndClaim(Job):
             self.wake()
 
     def _write(self) -> bool:
-        """Write the results, with a claim if possible. Return whether that claim was filled."""
+        """Write the results, with a claim if possible. Return whether that claim filled its slots."""
         self._ahead.throughput.note(self.slots.ended, time.monotonic())
-        ahead = self._ahead.count
-        sent: list[tuple[list[Run], UnlimitedClaim]] = []
-
-        def send(batch: Sequence[Statement]) -> list[Rows]:
-            claim = self.poller.unlimited_claim(ahead)
-            if claim is None:
-                return statements.fetch_all(batch, self.writer.using)
-            answers, runs = claim.send(batch, self.writer.using)
-            sent.append((runs, claim))
-            return answers
-
-        goes_apart, self._goes_apart = self._goes_apart, True
+        # After an error, write without a claim, so that a failing claim can't hold the results back.
+        send, self._has_failed = None if self._has_failed else self._send, False
         try:
-            self.writer.write(None if goes_apart else send)
-        except BaseException:
-            if not goes_apart:
-                self.poller.on_lost_answer()
-            raise
-        self._goes_apart = False
-        if not sent:
+            self.writer.write(send)
+        finally:
+            # Start the runs only now, because the results have freed the slots for them.
+            sent, self._sent = self._sent, None
+            if sent is not None:
+                self.poller.finish_claim(*sent)
+        if sent is None:
             return False
-        runs, claim = sent[0]
-        if runs:
-            self.poller.took(runs, claim)
-            if ahead:
-                self._ahead.claimed_at = time.monotonic()
-        return len(runs) == claim.slots
+        claim, result, _ = sent
+        if claim.ahead and result.runs:
+            self._ahead.claimed_at = time.monotonic()
+        return result.has_more and len(result.runs) >= claim.slots + claim.ahead
+
+    def _send(self, batch: Sequence[Statement]) -> list[Rows]:
+        """Send a batch and the next claim in one transaction. Return the batch's rows after the commit."""
+        began, claim = time.monotonic(), self.poller.choose_claim(self._ahead.count) if batch else None
+        if claim is None:
+            return statements.fetch_all(batch, self.writer.using)
+        claim.state.made_ready = 0
+        try:
+            result = claim.claimer.claim(
+                claim.state.queue.name,
+                claim.slots,
+                ahead=claim.ahead,
+                batch=batch,
+                count_slots=claim.count_slots,
+            )
+        except BaseException:
+            self._has_failed = True
+            self.poller.on_lost_answer()
+            raise
+        self._sent = claim, result, began
+        return list(result.batch_rows)
 
 
 class AdoptStrayRuns(Job):
@@ -466,10 +508,5 @@ class AdoptStrayRuns(Job):
 
 
 def adopt_stray_runs(executor: UUID, known: Sequence[Run], using: str) -> list[Run]:
-    """Reclaim and return the executor's runs that are not in `known`."""
-    params = {
-        "executor": executor,
-        "ids": text_array(run.id for run in known),
-        "tokens": uuid_array(run.token for run in known),
-    }
-    return [Run(*row) for row in statements.fetch("update_adopted", params, using)]
+    runs: list[Run] = WorkflowStatus.objects.db_manager(using).adopt(executor, known)
+    return runs

@@ -1,8 +1,8 @@
 """Decides which queues a worker polls, and when.
 
-A worker polls at regular intervals, after a notification, and when a waiting run wakes. Senders throttle
-their notifications, so one notification may stand for several enqueues. A poll that finds work is therefore
-followed by a few more, and a poll that finds nothing is followed by one more.
+Each queue has one time for its next poll. A poll sets it one interval ahead, and anything that suggests
+earlier work calls `poll_by`: a notification, a run that will wake, a rate limit that will allow a start, a
+lock that a peer will release, or a claim that has just found runs.
 """
 
 from __future__ import annotations
@@ -15,150 +15,65 @@ from collections.abc import Callable, Collection, Iterable
 from typing import NamedTuple
 
 from django_durable.claims.claimer import ClaimResult
+from django_durable.core.retry import Backoff
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.models import Queue
 from django_durable.planner.ordering import StoppedBy
 from django_durable.worker.services.base import FailureLog, Job
 
 LISTENING_INTERVAL = 10.0  # seconds between polls while notifications are being received
+REREAD_INTERVAL = 1.0  # minimum seconds between two reads of the queues' settings
+SHORTEST_INTERVAL = 0.005
 SOON = 0.02  # seconds that another worker needs to finish a claim
 FOLLOW_UP = 0.25  # seconds of follow-up polls after work was found; the pauses between them double
-JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
-SMALL_FLEET = 5  # With up to this many workers, each one polls every 20 ms while it finds work.
-EXTRA_BACKOFFS = 3  # The poll that follows an empty one may be delayed by this many extra back-offs.
+EARLY = 0.8  # After this fraction of its interval, a queue joins the polls of other queues.
+LONGEST_BACKOFF = 0.25  # seconds, unless the fleet is large
 
-LONGEST_BACKOFF = 0.25  # maximum seconds of back-off in a small fleet
-# Seconds of back-off per worker, so that the first worker responds as quickly in a large fleet as in a small
-# one.
-PER_WORKER = 0.02
-LONGEST_IN_ANY_FLEET = 1.0
-
-Between = Callable[[float, float], float]  # returns a random number in a range
-
-INTERVAL = 1.0
-COLUMNS = ("name", "paused_at", "polling_interval", "worker_concurrency")
-
-SHORTEST_INTERVAL = 0.005  # minimum seconds until a queue is polled again
-SLOWEST = 120.0  # maximum seconds between two polls, no matter how many conflicts there are
 SLOWER = 2.0  # multiplies the interval after a conflict
-FASTER = 0.9  # multiplies the interval after a claim without a conflict
-EARLY_SHARE = 0.2  # fraction of its interval by which a queue may be polled early, together with others
-WORKER_LIMIT = "the limit of a worker"
+FASTER = 0.9  # multiplies the interval at each poll, until it is back to normal
+SLOWEST = 120.0
 DEADLOCK = "40P01"  # Claims take locks in a fixed order, so a deadlock is a bug and is logged as an error.
+WORKER_LIMIT = "a per-worker limit"
 
 logger = logging.getLogger("django_durable.worker")
 
 
-class PollTimer:
-    """Tracks the times of the next polls on the monotonic clock."""
-
-    def __init__(self, between: Between = random.uniform) -> None:
-        self.backoff = Backoff(between)
-        self._again_at = self._wake_at = math.inf
-        self._found_at = self._follow_until = self._next_follow_up = 0.0
-        self._shortest_pause = SOON
-
-    def set_worker_count(self, workers: int) -> None:
-        """Slow down in a large fleet, so that all workers together poll as often as a few would."""
-        self.backoff.set_worker_count(workers)
-        self._shortest_pause = SOON * max(1.0, workers / SMALL_FLEET)
-
-    def noticed(self, now: float) -> None:
-        """Schedule a poll in response to a notification."""
-        self.backoff.begin(now)
-
-    def expect_wake(self, instant: float) -> bool:
-        """Schedule a poll for a run that wakes at `instant`. Return whether it is the earliest such poll."""
-        is_first = instant < self._wake_at
-        if is_first:
-            self._wake_at = instant
-        return is_first
-
-    def take_wake(self, now: float) -> bool:
-        """Return True, once, when a waiting run wakes."""
-        if now < self._wake_at:
-            return False
-        self._wake_at = math.inf
-        return True
-
-    def take_notice(self, now: float) -> bool:
-        """Return True, once, when the poll for a notification is due.
-
-        Also schedule one more poll, in case this one finds nothing.
-        """
-        latest = FOLLOW_UP + EXTRA_BACKOFFS * self.backoff.length
-        if not self.backoff.take(now):
-            return False
-        self.pause(now)
-        self._again_at = now + self.backoff.between(SOON, latest)
-        return True
-
-    def pause(self, now: float) -> None:
-        """Delay the next follow-up poll, because a notification has just been handled."""
-        self._next_follow_up = now + self._shortest_pause
-
-    def take_follow_up(self, now: float) -> bool:
-        """Return True, once, when a follow-up to a successful or an empty poll is due."""
-        if now >= self._again_at:
-            self._again_at = math.inf
-        elif now >= self._follow_until or now < self._next_follow_up:
-            return False
-        self._next_follow_up = now + max(self._shortest_pause, now - self._found_at)
-        return True
-
-    def found(self, now: float) -> None:
-        """Record that runs were claimed."""
-        self.backoff.reset()
-        self._again_at = math.inf
-        self._found_at, self._follow_until = now, now + FOLLOW_UP
-
-    def next_at(self, now: float) -> float:
-        """Return the time of the next scheduled poll."""
-        next_at = min(self.backoff.ends_at, self._again_at, self._wake_at)
-        return min(next_at, self._next_follow_up) if now < self._follow_until else next_at
-
-
-class Backoff:
+class FleetBackoff:
     """A random delay before a worker reacts to something that all workers learn at once.
 
-    It doubles each time another worker gets there first, and returns to zero once this worker finds work.
+    It doubles each time another worker gets there first, and returns to zero once this worker finds work. Its
+    maximum grows by `per_worker` seconds with each worker, so the fleet as a whole reacts just as quickly.
     """
 
-    def __init__(self, between: Between = random.uniform) -> None:
-        self.between = between
-        self.length = 0.0
-        self.longest = LONGEST_BACKOFF
+    def __init__(self, per_worker: float = SOON, limit: float = 1.0) -> None:
+        self.per_worker = per_worker
+        self.limit = limit
+        self.workers = 1
+        self.misses = 0
         self.ends_at = math.inf
+        self.between: Callable[[float, float], float] = random.uniform
 
-    def set_worker_count(self, workers: int) -> None:
-        self.longest = min(max(LONGEST_BACKOFF, workers * PER_WORKER), LONGEST_IN_ANY_FLEET)
+    @property
+    def length(self) -> float:
+        longest = min(max(LONGEST_BACKOFF, self.workers * self.per_worker), self.limit)
+        return Backoff(SOON, longest).delay(self.misses)
 
-    def begin(self, now: float) -> None:
-        """Start a delay, unless one is already running.
+    def schedule(self, instant: float) -> float:
+        """Return when to react to an event at `instant`.
 
-        Drawing a new random delay for each notification would push it toward zero.
+        Events share a delay that is in progress. Drawing a new one for each would push it toward zero.
         """
-        if self.ends_at == math.inf:
-            self.begin_at(now)
+        if instant <= self.ends_at <= instant + self.length:
+            return self.ends_at
+        ends_at = instant + self.between(0.0, self.length)
+        self.ends_at = min(self.ends_at, ends_at)
+        return ends_at
 
-    def begin_at(self, instant: float) -> None:
-        """Start a delay at `instant`, replacing any earlier one."""
-        self.ends_at = instant + self.between(0.0, self.length)
-
-    def take(self, now: float) -> bool:
-        """Return True, once, when the delay is over, and double the next one."""
-        if now < self.ends_at:
-            return False
-        self.ends_at = math.inf
-        self.length = min(max(2 * self.length, SOON), self.longest)
-        return True
-
-    def reset(self) -> None:
-        self.length = 0.0
-
-
-def jitter() -> float:
-    return random.uniform(1 - JITTER, 1 + JITTER)
+    def expire(self, now: float) -> None:
+        """If the delay is over, count it as a miss. Set `misses` to zero if there is work after all."""
+        if now >= self.ends_at:
+            self.ends_at = math.inf
+            self.misses += 1
 
 
 class ServedQueue(NamedTuple):
@@ -175,7 +90,7 @@ class ServedQueues(Job):
     If a read fails, the previous set is kept, because an empty one would stop all work.
     """
 
-    name = "reading the queues"
+    name = "Reading the queues"
 
     def __init__(
         self,
@@ -200,21 +115,23 @@ class ServedQueues(Job):
         self.queues: dict[str, ServedQueue] = {}
         self.is_read = False
         self._read_at = -math.inf
-        self._is_noticed = False
+        self._is_notified = False
         self._missing: set[str] = set()
-        self._seldom: set[str] = set()
+        self._slow: set[str] = set()
 
-    def notice(self) -> None:
+    def notify(self) -> None:
         """Reread the queues, at most once a second, because the notification may mean that they changed."""
-        if not self._is_noticed:
-            self._is_noticed = True
+        if not self._is_notified:
+            self._is_notified = True
             self.wake()
 
     def tick(self) -> float:
-        if self._is_noticed and (left := self._read_at + INTERVAL - time.monotonic()) > 0:
+        if self._is_notified and (left := self._read_at + REREAD_INTERVAL - time.monotonic()) > 0:
             return left
-        self._is_noticed = False
-        rows = Queue.objects.using(self.using).only(*COLUMNS)
+        self._is_notified = False
+        rows = Queue.objects.using(self.using).only(
+            "name", "paused_at", "polling_interval", "worker_concurrency"
+        )
         found = {row.name: row for row in rows if self._is_served(row.name)}
         self._warn_of_missing(found)
         self._warn_of_slow_polls(found.values())
@@ -227,7 +144,7 @@ class ServedQueues(Job):
             self.queues, self.is_read = queues, True
             self.on_change()
         self._read_at = time.monotonic()
-        return LISTENING_INTERVAL if self.is_listening() else INTERVAL
+        return LISTENING_INTERVAL if self.is_listening() else REREAD_INTERVAL
 
     def _is_served(self, name: str) -> bool:
         return name not in self.exclude and (not self.only or name in self.only)
@@ -236,126 +153,98 @@ class ServedQueues(Job):
         missing = set(self.only) - set(found) - self.exclude
         for name in sorted(missing - self._missing):
             extra = {"event": "no_such_queue", "queue": name}
-            logger.warning("queue %r does not exist; it is served as soon as it does", name, extra=extra)
+            logger.warning(
+                "Queue %r does not exist. It will be served once it is created.", name, extra=extra
+            )
         self._missing = missing
 
     def _warn_of_slow_polls(self, rows: Iterable[Queue]) -> None:
-        seldom = {row.name: row.polling_interval for row in rows if (row.polling_interval or 0) >= self.lease}
-        for name in sorted(seldom.keys() - self._seldom):
+        slow = {row.name: row.polling_interval for row in rows if (row.polling_interval or 0) >= self.lease}
+        for name in sorted(slow.keys() - self._slow):
             message = (
-                "the polling interval of queue %r (%g s) is not below DURABLE['LEASE'] (%g s): "
-                "recovered runs may wait longer than a lease for the next poll"
+                "The polling interval of queue %r (%g s) should be shorter than DURABLE['LEASE'] (%g s). "
+                "Recovered runs may wait longer than a lease for the next poll."
             )
             extra = {"event": "seldom", "queue": name}
-            logger.warning(message, name, seldom[name], self.lease, extra=extra)
-        self._seldom = set(seldom)
+            logger.warning(message, name, slow[name], self.lease, extra=extra)
+        self._slow = set(slow)
 
 
 class QueueState:
     """The polling state of one queue. Times are monotonic.
 
-    A queue is polled when it is `due`. If it has a backlog, the worker claims from it without polling until
-    it is `overdue`. It must be polled then, because only a poll finds the runs that have woken.
+    While a queue has a backlog, the worker claims from it without waiting for a poll. It still polls at
+    `next_poll_at`, because only a poll finds the runs that other workers have woken.
     """
 
     def __init__(self, queue: ServedQueue) -> None:
         self.queue = queue
-        self.due = self.overdue = self.polled_at = 0.0
+        self.interval = queue.interval
+        self.next_poll_at = 0.0
+        self.polled_at = -math.inf
         self.has_backlog = False
         self.is_limited = False
         self.stopped_by: StoppedBy | None = None
-        self._failure_log = FailureLog(f"claiming from queue {queue.name!r}")
-        self._usual_interval = queue.interval
+        self.made_ready = 0  # runs that this worker has made ready since its last claim began
         self._slowdown = 1.0
-        self._may_be_early = True
+        self._found_nothing = False
+        self._failure_log = FailureLog(f"Claiming from queue {queue.name!r}")
         self._logged_limit = ""
 
-    @property
-    def interval(self) -> float:
-        """The seconds between two polls. Conflicts increase it."""
-        return min(self._usual_interval * self._slowdown, max(self._usual_interval, SLOWEST))
+    def poll_by(self, instant: float) -> None:
+        self.next_poll_at = min(self.next_poll_at, instant)
 
-    def follow(self, queue: ServedQueue, *, is_listening: bool) -> None:
-        """Apply the queue's settings. While the worker is listening for notifications, it polls rarely."""
-        self.queue = queue
-        self._usual_interval = max(queue.interval, LISTENING_INTERVAL) if is_listening else queue.interval
+    def joins_poll(self, now: float) -> bool:
+        """Return whether to include this queue in a poll that is sent now."""
+        return now >= min(self.next_poll_at, self.polled_at + EARLY * self.interval * self._slowdown)
 
-    def needs_poll(self, now: float, polls_all: bool, is_follow_up: bool) -> bool:
-        if self.has_backlog:
-            return self.overdue <= now
-        return polls_all or self.due <= now or (is_follow_up and not self.is_limited)
+    def waits_for(self, queue: str, limit_key: str | None) -> bool:
+        """Return whether the end of a run with this queue and key frees a limit that held runs back."""
+        keys = self.stopped_by.limit_keys if self.stopped_by else ()
+        return self.is_limited and (queue == self.queue.name or limit_key in keys)
 
-    def joins_poll(self, now: float, polls_all: bool, is_follow_up: bool) -> bool:
-        """Return whether to include this queue in a poll that another queue needs."""
-        early = self.interval * EARLY_SHARE if self._may_be_early else 0.0
-        return self.needs_poll(now + early, polls_all, is_follow_up)
+    def record_poll(self, now: float, jitter: float, *, has_work: bool) -> None:
+        self._slowdown = max(1.0, self._slowdown * FASTER)
+        self.polled_at, self.next_poll_at = now, now + self.interval * self._slowdown * jitter
+        if not has_work:
+            self._found_nothing = False
+            self.stop_claiming()
 
-    def waits_for_key(self, key: str) -> bool:
-        """Return whether this key's limit held runs back in the last claim."""
-        return self.is_limited and self.stopped_by is not None and key in self.stopped_by.limit_keys
-
-    def was_polled(self, now: float) -> None:
-        self.polled_at = now
-        self.overdue = now + self.interval
-
-    def was_empty(self, now: float, spread: float) -> None:
-        self._wait_an_interval(now, spread)
-        self._log_limit("")
-
-    def was_claimed(self, result: ClaimResult, slots: int) -> None:
-        """Record the result of a claim for `slots` slots."""
-        self._wait_an_interval(time.monotonic(), jitter())
+    def record_claim(self, result: ClaimResult) -> None:
         self._failure_log.succeeded()
-        self.has_backlog = len(result.runs) >= slots
-        if not self.has_backlog:
-            stopped = result.stopped_by
-            self.stopped_by = None if stopped is None or stopped.queue_ended else stopped
-            self.is_limited = self.stopped_by is not None or result.leaves_woken
-        self._log_limit(self.stopped_by.in_words if self.stopped_by else "")
+        if result.has_more or len(result.runs) < self.made_ready:
+            self.has_backlog, self.is_limited, self.stopped_by = True, False, None
+        elif result.peer_at_work and not result.runs:
+            self.stop_claiming()
+            self.poll_by(time.monotonic() + SOON)
+        elif (stopped := result.stopped_by) is not None and not stopped.queue_ended:
+            self.stop_claiming(stopped.in_words, stopped)
+        else:
+            self.stop_claiming(WORKER_LIMIT if result.leaves_woken else "")
+        if not (result.runs or self.is_limited or self._found_nothing):
+            # The runs may only have been locked for a moment, and nobody would announce them again.
+            self.poll_by(time.monotonic() + FOLLOW_UP)
+        self._found_nothing = not result.runs
 
-    def reached_worker_limit(self) -> None:
-        self._wait_an_interval(time.monotonic(), jitter())
-        self.is_limited = True
-        self._log_limit(WORKER_LIMIT)
-
-    def poll_in(self, seconds: float) -> None:
-        """Poll when a limit has capacity again, if that is before the end of the interval."""
-        instant = time.monotonic() + max(seconds, SHORTEST_INTERVAL)
-        if instant < self.due:
-            self.due, self._may_be_early = instant, False
-
-    def met_a_peer(self) -> None:
-        """Poll again soon, because another worker holds a lock that the claim needs."""
-        self._wait_an_interval(time.monotonic(), 1.0)
-        self.poll_in(SOON)
-
-    def met_conflict(self) -> None:
-        """Poll less often after a serialization failure (40001), which means too many concurrent claims."""
-        self._wait_an_interval(time.monotonic(), jitter(), SLOWER)
-
-    def failed(self, error: Exception) -> bool:
+    def record_failure(self, error: Exception) -> bool:
         """Record that a claim failed with a database error. Return whether there may still be work."""
-        match classify_error(error):
-            case ErrorKind.TIME_LIMIT:
-                self.met_a_peer()
-            case ErrorKind.CONFLICT if get_sqlstate(error) != DEADLOCK:
-                self.met_conflict()
-            case _:
-                self._failure_log.failed(error)
-                self._wait_an_interval(time.monotonic(), jitter())
-                return False
+        self.stop_claiming()
+        kind, now = classify_error(error), time.monotonic()
+        if kind is ErrorKind.TIME_LIMIT:  # Another transaction holds a lock.
+            self.poll_by(now + SOON)
+        elif kind is ErrorKind.CONFLICT and get_sqlstate(error) != DEADLOCK:  # Too many claims compete.
+            self._slowdown = min(self._slowdown * SLOWER, max(SLOWEST / self.interval, 1.0))
+            self.next_poll_at = now + self.interval * self._slowdown
+        else:
+            self._failure_log.failed(error)
+            return False
         return True
 
-    def _wait_an_interval(self, now: float, spread: float, factor: float = FASTER) -> None:
-        self.has_backlog = self.is_limited = False
-        self.stopped_by = None
-        self._may_be_early = True
-        self._slowdown = max(1.0, self.interval * factor / self._usual_interval)
-        self.due = now + self.interval * spread
-
-    def _log_limit(self, limit: str) -> None:
-        """Log which limit holds the queue back, when that changes."""
+    def stop_claiming(self, limit: str = "", stopped_by: StoppedBy | None = None) -> None:
+        """Wait for the next poll. If `limit` describes what holds the queue back, log it when it changes."""
+        self.has_backlog, self.stopped_by = False, stopped_by
+        self.is_limited = bool(limit) or stopped_by is not None
         if limit != self._logged_limit:
             self._logged_limit = limit
             extra = {"event": "held_back", "queue": self.queue.name, "by": limit}
-            logger.debug("queue %r is held back by %s", self.queue.name, limit or "nothing", extra=extra)
+            logger.debug("Queue %r is held back by %s", self.queue.name, limit or "nothing", extra=extra)

@@ -1,4 +1,4 @@
-"""A worker that frees a place under a limit notifies the others."""
+"""A worker that frees capacity under a limit notifies the others."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import pytest
 from django.db import connection
 
 from django_durable.models import Limit
-from django_durable.worker.services.listener import CapacityNotices
+from django_durable.worker.services.listener import CapacityNotifier
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready
@@ -16,8 +16,8 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture
-def notices():
-    """How many notices another worker has heard since it was asked last."""
+def notifications():
+    """How many notifications another worker has heard since it was asked last."""
     connection.ensure_connection()
     with psycopg.connect(connection.connection.info.dsn, autocommit=True) as ears:
         ears.execute("LISTEN durable_line")
@@ -33,29 +33,33 @@ def notices():
     ("key", "workers", "expected"),
     [("limited", 2, 1), ("limited", 1, 0), ("rated", 2, 0), ("unlimited", 2, 0)],
 )
-def test_other_workers_get_a_notice_when_a_place_under_a_limit_is_freed(notices, key, workers, expected):
+def test_other_workers_are_notified_when_capacity_under_a_limit_is_freed(
+    notifications, key, workers, expected
+):
     Limit.objects.set("limited", max_running=1)
     Limit.objects.set("rated", max_starts=1, per=60)
     for _ in range(workers):
         ExecutorFactory.create()
-    notices()
-    sender = CapacityNotices("default")
+    notifications()
+    sender = CapacityNotifier("default")
     sender.limit_freed(key)
     sender.tick()
-    assert notices() == expected
+    assert notifications() == expected
     sender.tick()
-    assert notices() == 0
+    assert notifications() == 0
 
 
 @pytest.mark.parametrize(("freed", "expected"), [(1, 0), (2, 1)])
-def test_other_workers_get_a_notice_only_for_places_that_this_worker_did_not_fill(notices, freed, expected):
+def test_other_workers_are_notified_only_for_capacity_that_this_worker_did_not_fill(
+    notifications, freed, expected
+):
     ExecutorFactory.create_batch(2)
     echo.enqueue()
     claimed = claim_ready(1)
-    notices()
-    sender = CapacityNotices("default")
+    notifications()
+    sender = CapacityNotifier("default")
     for _ in range(freed):
         sender.queue_freed("default")
-    sender.note_claimed(claimed)
+    sender.record_claimed(claimed)
     sender.tick()
-    assert notices() == expected
+    assert notifications() == expected

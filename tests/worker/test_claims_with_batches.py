@@ -1,0 +1,162 @@
+"""A claim shares its transaction with the batch of writes before it, with or without limits."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from datetime import timedelta
+
+import pytest
+from django.db import Error, connection
+from django.db.models.functions import Now
+from django.test.utils import CaptureQueriesContext
+
+from django_durable import Status
+from django_durable.claims import usage
+from django_durable.claims.claimer import Claimer
+from django_durable.models import Limit, Queue, WorkflowStatus
+from django_durable.runs.writes import Ending
+from django_durable.worker.services.poller import WriteAndClaim
+from django_durable.worker.services.writer import ResultWriter
+from tests.factories import ExecutorFactory, WorkflowFactory
+from tests.faults import CLAIMS, fault
+from tests.races.stage import held
+from tests.still_clock import StillClock
+from tests.worker.test_poller import POLLING, Watch, ready
+
+pytestmark = pytest.mark.django_db(transaction=True)
+BATCH = [("select_time", {})]
+LIMITS = {
+    "concurrency": lambda: Queue.objects.set("default", concurrency=1),
+    "worker": lambda: Queue.objects.set("default", worker_concurrency=1),
+    "partition": lambda: Queue.objects.set("default", partition_concurrency=1, rate_limit=9, rate_period=60),
+    "key": lambda: Limit.objects.set("k", max_running=1),
+}
+
+
+@pytest.fixture(autouse=True)
+def clock(monkeypatch, settings) -> StillClock:
+    settings.DURABLE = {"CURSORS": "never"}
+    return StillClock(monkeypatch, *POLLING, "claims.usage", "claims.claimer")
+
+
+class Worker(Watch):
+    def __init__(self) -> None:
+        ready(3, partition_key="p", limit_key="k")
+        super().__init__(slots=5)
+        self.job = WriteAndClaim(self.pool.runner.writer, self.poller, self.pool, self._wake)
+        self.job.tick()
+        self.job.tick()
+
+    def end_run(self) -> None:
+        (execution,) = self.pool.threads.executions
+        self.pool.end_body(execution)
+        self.job.writer.end(Ending(execution.fence, execution.outcome), execution.written)
+
+
+def count(status: Status) -> int:
+    return WorkflowStatus.objects.filter(status=status).count()
+
+
+@pytest.mark.parametrize("limit", LIMITS)
+def test_one_transaction_writes_an_outcome_and_claims_the_capacity_that_it_frees(limit):
+    LIMITS[limit]()
+    worker = Worker()
+    worker.end_run()
+    with CaptureQueriesContext(connection) as captured:
+        worker.job.tick()
+    sent = [query["sql"] for query in captured]
+    assert sent[0] == "BEGIN"
+    assert sent.index("COMMIT") - 1 <= {"key": 4, "partition": 3}.get(limit, 2)
+    assert (count(Status.SUCCESS), count(Status.PENDING), len(worker.taken)) == (1, 1, 1)
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT DISTINCT xmin::text FROM durable_workflow_status WHERE status <> 'ENQUEUED'")
+        assert cursor.rowcount == 1
+
+
+def test_a_claim_that_keeps_failing_does_not_keep_the_outcome_from_being_written():
+    LIMITS["concurrency"]()
+    worker = Worker()
+    worker.end_run()
+    with fault("P0001", times=99, condition=CLAIMS):
+        with suppress(Error):
+            worker.job.tick()
+        worker.job.tick()
+    assert (count(Status.SUCCESS), count(Status.PENDING)) == (1, 0)
+
+
+def test_a_locked_queue_does_not_delay_the_outcome():
+    LIMITS["concurrency"]()
+    worker = Worker()
+    worker.end_run()
+    with held("SELECT FROM durable_queue FOR UPDATE"):
+        worker.job.tick()
+        assert (count(Status.SUCCESS), count(Status.PENDING)) == (1, 0)
+
+
+def test_a_run_whose_outcome_was_rolled_back_with_a_claim_still_counts_toward_the_limit(monkeypatch):
+    monkeypatch.setattr(usage, "POLL_INTERVAL", 0.0)
+    LIMITS["concurrency"]()
+    worker = Worker()
+    worker.end_run()
+    with fault("53100", times=1, condition=CLAIMS), pytest.raises(Error):
+        worker.job.tick()
+    worker.poller.poll_all()
+    worker.poller.tick()
+    assert (count(Status.SUCCESS), count(Status.PENDING)) == (0, 1)
+
+
+@pytest.mark.parametrize("limits", [{}, {"concurrency": 9}], ids=["unplanned", "planned"])
+@pytest.mark.parametrize("slots", [1, 2, 3])
+def test_a_claim_fills_the_slots_that_woken_runs_leave_with_queued_runs(limits, slots):
+    Queue.objects.set("default", **limits)
+    woken = WorkflowFactory.create_batch(2, status=Status.WAITING, wake_at=Now() - timedelta(seconds=1))
+    ready(3)
+    claimer = Claimer(ExecutorFactory.create().id, "default")
+    claimer.queues_with_work(["default"])
+    with CaptureQueriesContext(connection) as captured:
+        result = claimer.claim("default", slots, batch=BATCH)
+    assert [run.id in {row.id for row in woken} for run in result.runs] == [True, True, False][:slots]
+    assert len(result.batch_rows[0]) == 1
+    assert limits or len(captured) == 1
+
+
+@pytest.mark.parametrize("limits", [{}, {"concurrency": 9}], ids=["unplanned", "planned"])
+def test_a_claim_with_a_batch_leaves_the_commit_synchronous(limits):
+    Queue.objects.set("default", **limits)
+    ready(1)
+    claimer = Claimer(ExecutorFactory.create().id, "default")
+    claimer.queues_with_work(["default"])
+    is_asynchronous = f"{CLAIMS} AND current_setting('synchronous_commit') = 'off'"
+    with connection.cursor() as cursor, fault("P0001", times=1, condition=is_asynchronous):
+        cursor.execute("SET synchronous_commit = on")
+        try:
+            assert claimer.claim("default", 1, batch=BATCH).runs
+        finally:
+            cursor.execute("RESET synchronous_commit")
+
+
+@pytest.mark.parametrize("cursors", ["never", "always"])
+@pytest.mark.parametrize("limits", [{}, {"concurrency": 9}], ids=["unplanned", "planned"])
+@pytest.mark.parametrize("is_empty", [False, True])
+def test_runs_that_a_batch_enqueues_are_claimed_without_a_poll(settings, cursors, limits, is_empty):
+    """A released run, like a child, has the id of the claim's own transaction, and lies before the cursor."""
+    settings.DURABLE = {"CURSORS": cursors}
+    Queue.objects.set("default", **limits)
+    ready(1 if is_empty else 3)
+    claimer = Claimer(ExecutorFactory.create().id, "default")
+    claimer.queues_with_work(["default"])
+    (run,) = claimer.claim("default", 1).runs
+    taken = []
+
+    def send(batch):
+        result = claimer.claim("default", 1, batch=batch)
+        taken.extend(result.runs)
+        return result.batch_rows
+
+    writer = ResultWriter("default", expect_work=lambda queue, ready: claimer.expect_work(queue))
+    writer.release([run])
+    writer.write(send)
+    assert cursors == "always" or [each.id for each in taken] == [run.id]
+    taken += claimer.claim("default", 5).runs
+    assert run.id in [each.id for each in taken]
+    assert count(Status.ENQUEUED) == 0
