@@ -57,13 +57,13 @@ def due(body, each):
 
 @pytest.fixture
 def sent(monkeypatch):
-    names, fetch_all = Counter(), statements.fetch_all
+    names, send = Counter(), statements.send
 
     def counting(asked, using):
         names.update(name for name, _ in asked)
-        return fetch_all(asked, using)
+        return send(asked, using)
 
-    monkeypatch.setattr(statements, "fetch_all", counting)
+    monkeypatch.setattr(statements, "send", counting)
     return names
 
 
