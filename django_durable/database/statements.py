@@ -23,7 +23,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
-from django_durable import sql
+from django_durable import compat, sql
 from django_durable.database.errors import mark_own_errors
 from django_durable.database.prepared import PreparedStatements, get_plans
 
@@ -174,7 +174,7 @@ def _add_settings(statements: Sequence[Statement], plans: PreparedStatements, *,
 def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list[Result]:
     names = [name for name, _ in script]
     try:
-        with cursor.db.wrap_database_errors:
+        with compat.wrap_database_errors(cursor.db):
             texts = plans.get_texts(names)
         cursor.execute(*_join(script, texts))
     except Error as error:
@@ -182,7 +182,7 @@ def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list
             raise
         cursor.execute(*_join(script, {name: sql.load(name) for name in names}))
     results, raw = [], cursor.cursor  # All results have arrived, so the driver's cursor can be read directly.
-    with cursor.db.wrap_database_errors:
+    with compat.wrap_database_errors(cursor.db):
         for _, params in script:
             if params is not None:
                 results.append(Result(raw.fetchall() if raw.pgresult.nfields else [], raw.rowcount))
@@ -217,7 +217,7 @@ def _sync_pipeline(connection: BaseDatabaseWrapper) -> Iterator[None]:
     Entering and leaving a nested pipeline has that effect.
     """
     pipeline = connection.connection.pipeline() if _is_in_pipeline(connection) else nullcontext()
-    with connection.wrap_database_errors, pipeline:
+    with compat.wrap_database_errors(connection), pipeline:
         yield
 
 

@@ -427,7 +427,7 @@ def _warn_of_early_expiry(name: str, options: Options) -> None:
 
 def _warn_of_other_transaction(using: str) -> None:
     """Warn if the caller's transaction is on another database, where a rollback wouldn't remove the run."""
-    if len(connections.settings) == 1 or connections[using].in_atomic_block:
+    if len(list(connections)) == 1 or connections[using].in_atomic_block:
         return
     for other in connections.all(initialized_only=True):
         if other.in_atomic_block and not routing.is_executing_in(other.alias):

@@ -15,6 +15,7 @@ from typing import Any
 
 from asgiref.sync import async_to_sync
 
+from django_durable import compat
 from django_durable.exceptions import ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import looked_up_at_once
@@ -123,7 +124,9 @@ class Body:
             before = set(self.context.branches.tasks)
             traceback.clear_frames(error.__traceback__)
             await asyncio.sleep(0)  # Let the loop start the tasks that close the generators, in order.
-            if closing := set(filter(_ends_a_generator, self.context.branches.tasks.keys() - before)):
+            if closing := set(
+                filter(compat.is_closing_generator, self.context.branches.tasks.keys() - before)
+            ):
                 await asyncio.wait(closing)
             raise
 
@@ -145,7 +148,3 @@ async def _await_until(due: float, body: Awaitable[Any], workflow_id: str) -> An
         if limit.expired():
             raise DeadlinePassed(workflow_id) from None
         raise
-
-
-def _ends_a_generator(task: asyncio.Task[Any]) -> bool:
-    return type(task.get_coro()).__name__ == "async_generator_athrow"

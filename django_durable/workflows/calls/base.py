@@ -12,6 +12,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from django.db import connections
 
+from django_durable import compat
 from django_durable.core.run import Wait
 from django_durable.database import routing, statements
 from django_durable.database.retry import retry_on_outage, transaction
@@ -220,7 +221,7 @@ def commit_alone(
 
 def depth(using: str) -> int:
     """Return the number of open atomic blocks on this thread's connection."""
-    return len(connections[using].atomic_blocks)
+    return compat.get_atomic_depth(connections[using])
 
 
 def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = lambda value: value) -> Any:

@@ -25,6 +25,7 @@ from weakref import WeakKeyDictionary
 from django.db import connections
 from django.utils.crypto import salted_hmac
 
+from django_durable import compat
 from django_durable.core.options import Options
 from django_durable.core.run import Run
 from django_durable.database.retry import retry_on_outage
@@ -191,7 +192,7 @@ def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
     context = enclosing_workflow() if step is None or step.is_task else None
     if context is None or wants_coroutine.get() or find_task(context.run.name) is None:
         return nullcontext()
-    is_in_transaction = len(connections[context.using].atomic_blocks) > context.atomic_depth
+    is_in_transaction = compat.get_atomic_depth(connections[context.using]) > context.atomic_depth
     if not is_in_transaction:
         return nullcontext()
     if context.broken_by is not None:

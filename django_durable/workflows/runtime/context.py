@@ -21,6 +21,7 @@ from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.functional import cached_property
 
+from django_durable import compat
 from django_durable.core.run import Fence, Run, Wait, Waiting
 from django_durable.database.retry import UserCodeRetryState
 from django_durable.exceptions import (
@@ -260,7 +261,7 @@ class WorkflowContext:
         # Don't look the connection up from an asyncio task, because Django gives it a different one.
         if self._connection is None and current_task() is None:
             self._connection = connections[self.using]
-        if self._connection is not None and len(self._connection.atomic_blocks) > self.atomic_depth:
+        if self._connection is not None and compat.get_atomic_depth(self._connection) > self.atomic_depth:
             raise InsideTransaction(
                 call, "a rollback would undo its record. Move the whole atomic() block into a step"
             )

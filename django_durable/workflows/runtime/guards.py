@@ -9,8 +9,8 @@ a body is waiting for a thread at the moment of the call. That is not proof, so 
 
 from __future__ import annotations
 
+import inspect
 import logging
-import sys
 import threading
 from collections.abc import Callable
 from functools import lru_cache
@@ -21,6 +21,7 @@ from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 
+from django_durable import compat
 from django_durable.core.run import Run
 from django_durable.exceptions import CallLeftBehind, UnknownPatch
 from django_durable.registry import workflows
@@ -62,23 +63,22 @@ def warn_if_thread_of_body() -> None:
     thread = threading.current_thread()
     if thread is threading.main_thread() or thread.name.startswith("durable-"):
         return
-    frames = sys._current_frames()
+    frames = compat.get_thread_frames()
     for thread_id, run in sync_bodies.copy().items():
         if run.name not in _warned and _body_waits_for_thread(frames.get(thread_id)):
             _warned.add(run.name)
             logger.warning(NOT_RECORDED, thread.name, run.name, run.id, extra={"event": "thread_of_body"})
 
 
-def _body_waits_for_thread(frame: FrameType | None) -> bool:
+def _body_waits_for_thread(innermost: FrameType | None) -> bool:
     """Return whether this stack waits for a thread in the body's own code, rather than in a step."""
     waits = False
-    while frame is not None:
+    for frame in compat.walk_stack(innermost):
         module = frame.f_globals.get("__name__", "")
         if module.startswith("django_durable."):
             return waits and module == CALLER_OF_BODIES
         if module.startswith(THREAD_POOLS) or frame.f_code.co_qualname in ("Thread.start", "Thread.join"):
             waits = True
-        frame = frame.f_back
     return False
 
 
@@ -93,9 +93,7 @@ def watch_connections() -> None:
 
 
 def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
-    if _check_query not in connection.execute_wrappers:
-        # Insert the wrapper at the front, because `execute_wrapper()` pops the last one on exit.
-        connection.execute_wrappers.insert(0, _check_query)
+    compat.add_execute_wrapper(connection, _check_query)
 
 
 def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
@@ -120,11 +118,9 @@ def _warn_of_write() -> None:
 
 def _find_source_line() -> str:
     """Return the project's source line that sent the query. An async body is not on this stack."""
-    frame: FrameType | None = sys._getframe(1)
-    while frame is not None:
+    for frame in compat.walk_stack(inspect.currentframe()):
         if frame.f_globals.get("__name__", "").partition(".")[0] not in NOT_THE_PROJECT:
             return f"{frame.f_code.co_filename}:{frame.f_lineno}"
-        frame = frame.f_back
     return "by an async call"
 
 

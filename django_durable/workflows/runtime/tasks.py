@@ -16,14 +16,13 @@ from __future__ import annotations
 
 import asyncio
 import json
-import sys
 import time
 from collections.abc import Coroutine, Generator
 from contextlib import suppress
 from contextvars import Context, copy_context
-from types import FrameType
 from typing import Any, NamedTuple
 
+from django_durable import compat
 from django_durable.core.run import Wait
 from django_durable.database import tenants
 from django_durable.exceptions import (
@@ -42,9 +41,6 @@ from django_durable.workflows.runtime.guards import refuse_left_behind
 from django_durable.workflows.runtime.threads import on_thread_uncancellable
 
 Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
-
-MAKERS = ("as_completed", "_AsCompletedIterator")
-DEEPEST = 10  # frames between the start of a task and as_completed
 
 POLL_TAKES = 0.002  # seconds that one poll of a waiting branch takes
 LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
@@ -84,9 +80,10 @@ class CountingTaskFactory:
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
             return self._make(loop, work, **options)
-        in_order = not _is_started_as_completed()
+        in_order = not compat.is_called_by_as_completed()
         own = TaskScope(
-            scope.numbering, scope.numbering.started(scope.branch, _kind_of(work), in_order=in_order)
+            scope.numbering,
+            scope.numbering.started(scope.branch, compat.get_coroutine_name(work), in_order=in_order),
         )
         given = options.get("context")
         options["context"] = _context_of(own, scope, copy_context() if given is None else given)
@@ -105,30 +102,6 @@ def _context_of(own: TaskScope, scope: TaskScope, context: Context) -> Context:
     context = context if context.get(scope_here) is scope else context.copy()
     context.run(scope_here.set, own)
     return context
-
-
-def _kind_of(work: Any) -> str:
-    """Return the name of the function that a task runs, skipping coroutines that wrap another."""
-    for _ in range(DEEPEST):
-        frame = getattr(work, "cr_frame", None)
-        arguments = [] if frame is None else map(frame.f_locals.get, frame.f_code.co_varnames)
-        inner = next((each for each in arguments if isinstance(each, Coroutine)), None)
-        if inner is None:
-            break
-        work = inner
-    return str(getattr(work, "__qualname__", type(work).__name__)).rpartition("<locals>.")[2]
-
-
-def _is_started_as_completed() -> bool:
-    """Return whether `asyncio.as_completed()` is starting this task. It uses a set, so order is arbitrary."""
-    frame: FrameType | None = sys._getframe(1)
-    for _ in range(DEEPEST):
-        if frame is None:
-            break
-        if frame.f_globals.get("__name__") == "asyncio.tasks" and frame.f_code.co_qualname.startswith(MAKERS):
-            return True
-        frame = frame.f_back
-    return False
 
 
 MARGIN = 5.0  # extra seconds that a replay waits for a cancellation, beyond the recorded time
