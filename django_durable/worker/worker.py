@@ -30,8 +30,8 @@ from django_durable.database.sessions import close_idle_connections
 from django_durable.maintenance.retention import Pruner
 from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
+from django_durable.worker.pool.admission import Suspects
 from django_durable.worker.pool.slots import Slots
-from django_durable.worker.pool.suspects import Suspects
 from django_durable.worker.services.base import Job, JobThread, OutageLog
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.listener import CapacityNotices, Listener
@@ -333,7 +333,7 @@ class ExitCondition:
         changed either. The order of the reads matters: first the poll, then the count, then the owned runs.
         Each read catches what the previous one missed.
         """
-        last, taken = self.threads.poller.last_full_poll, self.threads.slots.active.totals["claimed"]
+        last, taken = self.threads.poller.last_full_poll, self.threads.slots.active.totals.get("claimed", 0)
         if not self.threads.is_drained or taken != self._taken:
             self._awaited_poll, self._taken = None, taken
         elif self._awaited_poll is None:

@@ -66,10 +66,10 @@ SNOOZED_AFTER_REPLAY = (
     "step max_attempts"
 )
 
-A_SECOND = 50
+DEFERRALS_PER_SECOND = 50
 SHORTEST_DEFERRAL = 5.0
 LONGEST_DEFERRAL = 600.0
-MANY = 100  # distinct runs of one unknown workflow after which claims skip that workflow
+SKIP_AFTER = 100  # distinct runs of one unknown workflow after which claims skip that workflow
 SKIPPING = "Many runs of the unknown workflow %r are queued, so this worker stops claiming them for now."
 
 logger = logging.getLogger("django_durable.worker")
@@ -173,10 +173,10 @@ def _classify(
 
 def _snooze(delay: Any) -> Outcome:
     try:
-        length = check_duration("the delay of Snooze", delay)
-    except InvalidOption as refused:
-        return Failed(serializer.encode_error(refused), refused)
-    return Deferred(length.total_seconds(), forgiven=1)
+        seconds = check_duration("the delay of Snooze", delay).total_seconds()
+    except InvalidOption as invalid:
+        return Failed(serializer.encode_error(invalid), invalid)
+    return Deferred(seconds, forgiven=1)
 
 
 def _encode(error: BaseException, origin: FailureOrigin | None) -> str:
@@ -197,7 +197,7 @@ class Deferrals:
     """Spreads out the runs that one process defers. Times are in seconds on the monotonic clock."""
 
     def __init__(self) -> None:
-        self._last = 0.0  # when the last deferred run is due, at a rate of A_SECOND runs per second
+        self._last = 0.0  # when the last deferred run is due, at a steady rate
         self._lock = threading.Lock()
         self._unknown: defaultdict[str, set[str]] = defaultdict(set)  # run ids by workflow name
         self._skipped: tuple[str, ...] = ()
@@ -214,24 +214,24 @@ class Deferrals:
     def after(self, least: float, now: float) -> float:
         """Return a delay of at least `least` seconds that puts the next run after those already deferred."""
         with self._lock:
-            self._last = max(self._last, now) + 1 / A_SECOND
+            self._last = max(self._last, now) + 1 / DEFERRALS_PER_SECOND
             return max(least, self._last - now)
 
-    def leave_to_others(self, run: Run, not_here: BaseException) -> Outcome:
+    def leave_to_others(self, run: Run, reason: BaseException) -> Outcome:
         """Defer a run for a worker that has its code. The back-off is a tenth of the run's age."""
-        with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(not_here)):
+        with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(reason)):
             age = (run.started_at - run.created_at).total_seconds()
-        if isinstance(not_here, UnknownWorkflow) and not_here.name == run.name:
+        if isinstance(reason, UnknownWorkflow) and reason.name == run.name:
             self._count_unknown(run)
         seconds = self.after(max(age / 10, SHORTEST_DEFERRAL), time.monotonic())
-        error = serializer.encode_error(not_here)
+        error = serializer.encode_error(reason)
         return Deferred(min(seconds, LONGEST_DEFERRAL), forgiven=1, keeps_position=True, error=error)
 
     def _count_unknown(self, run: Run) -> None:
         with self._lock:
             ids = self._unknown[run.name]
             ids.add(run.id)
-            if len(ids) < MANY or run.name in self._skipped:
+            if len(ids) < SKIP_AFTER or run.name in self._skipped:
                 return
             self._skipped += (run.name,)
         logger.warning(SKIPPING, run.name, extra={"event": "workflow_skipped", "workflow": run.name})

@@ -39,7 +39,7 @@ from django_durable.exceptions import (
     UnknownWorkflow,
     WorkflowParked,
 )
-from django_durable.instrumentation import Span, report
+from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
@@ -51,7 +51,6 @@ from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.outcome import Deferrals, conclude
 from django_durable.workflows.replay.history import HistoryCache, read_topics
-from django_durable.workflows.runtime import telemetry
 from django_durable.workflows.runtime.context import AwaitOnLoop, WorkflowContext
 from django_durable.workflows.runtime.threads import in_thread
 from django_durable.workflows.steps.call import call_step
@@ -74,14 +73,6 @@ class Execution:
     """
 
     outcome: Outcome  # set when the body has ended
-    started_at: float | None = None  # monotonic time at which it started, or None if it isn't running
-    is_stopped = False
-    context: WorkflowContext | None = None
-    _task: asyncio.Task[Any] | None = None
-    _is_cancelled = False
-    _seconds = 0.0
-    _has_crashed = False
-    _sentry_scope: Any = None
 
     def __init__(
         self,
@@ -95,10 +86,16 @@ class Execution:
         self.due = None  # the run's deadline on this process's monotonic clock
         if run.deadline_us is not None:
             self.due = time.monotonic() + (run.deadline_us - run.started_us) / 1_000_000
+        self.started_at: float | None = None  # on the monotonic clock; None if it isn't running
+        self.is_stopped = self._is_cancelled = self._has_crashed = False
+        self.context: WorkflowContext | None = None
+        self._task: asyncio.Task[Any] | None = None
+        self._seconds = 0.0
+        self._sentry_scope: Any = None
         self._on_written = on_written
 
     def __enter__(self) -> None:
-        self._sentry_scope = telemetry.get_sentry_scope()
+        self._sentry_scope = get_sentry_scope()
         if self.context is not None and self.context.is_async:
             self._task = asyncio.current_task()
         if self.is_stopped:
@@ -125,23 +122,24 @@ class Execution:
             self._seconds, self.started_at = time.monotonic() - self.started_at, None
         if crash is not None:
             self._has_crashed = True
-            self._report(crash)
+            self._report(None, crash)
 
     def written(self, was_owned: bool) -> None:
         """Report the outcome after its write, so that the logs never show one that was not written."""
         try:
             self._on_written(self, was_owned)
         finally:
-            outcome = self.outcome if was_owned else NoLongerOwned()
-            if not self._has_crashed and isinstance(outcome, Failed):
-                with telemetry.use_sentry_scope(self._sentry_scope):
-                    self._report(outcome=outcome)
-            elif not self._has_crashed:
-                self._report(outcome=outcome)
+            if self._has_crashed:
+                pass  # The crash has been reported in place of the outcome.
+            elif was_owned and isinstance(self.outcome, Failed):
+                with use_sentry_scope(self._sentry_scope):
+                    self._report(self.outcome)
+            else:
+                self._report(self.outcome if was_owned else NoLongerOwned())
 
-    def _report(self, error: BaseException | None = None, **facts: Outcome) -> None:
-        run = {"workflow": self.run.name, "id": self.run.id, "queue": self.run.queue}
-        report(Span("workflow", run | facts, self._seconds, error))
+    def _report(self, outcome: Outcome | None, error: BaseException | None = None) -> None:
+        facts = {"workflow": self.run.name, "id": self.run.id, "queue": self.run.queue, "outcome": outcome}
+        report(Span("workflow", facts, self._seconds, error))
 
     def _cancel(self) -> None:
         """Cancel the body's task. Call this only on its loop."""

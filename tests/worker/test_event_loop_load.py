@@ -9,8 +9,8 @@ from django.core.management import call_command
 
 from django_durable import workflow
 from django_durable.models import Queue
-from django_durable.worker.pool import load
-from django_durable.worker.pool.load import FEWEST_RUNS, LOAD_SAMPLE, RUNS_PER_IDLE_SAMPLE, LoopLoad
+from django_durable.worker.pool import admission
+from django_durable.worker.pool.admission import FEWEST_RUNS, LOAD_SAMPLE, RUNS_PER_IDLE_SAMPLE, LoopLoad
 from tests.worker.test_poller import Watch
 
 
@@ -45,8 +45,8 @@ class Loop:
 @pytest.fixture
 def loop(monkeypatch):
     loop = Loop()
-    monkeypatch.setattr(load, "time", loop)
-    monkeypatch.setattr(load, "asyncio", loop)
+    monkeypatch.setattr(admission, "time", loop)
+    monkeypatch.setattr(admission, "asyncio", loop)
     loop.load = LoopLoad(loop.runs.__len__, lambda: loop.wakes.append(loop.load.capacity))
     loop.load.watch()
     return loop
@@ -107,7 +107,7 @@ def test_a_full_loop_holds_back_only_queues_without_sync_runs(monkeypatch):
 
 
 def test_a_busy_loop_takes_larger_batches_only_while_its_runs_are_short(loop):
-    for ended, room in ((100, load.LARGEST_BATCH), (0, 0)):
+    for ended, room in ((100, admission.LARGEST_BATCH), (0, 0)):
         for _ in range(20):
             loop.load.ended += ended
             if loop.timers:

@@ -19,7 +19,7 @@ from django_durable import Snooze, Status, control, sleep, step, workflow, workf
 from django_durable.core.run import Run
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
-from django_durable.worker.pool import connections as pool_connections
+from django_durable.worker.pool import threads as pool_threads
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.writer import ResultWriter
@@ -326,10 +326,10 @@ def test_a_connection_is_kept_after_queries_that_do_not_change_its_session(house
 
 def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house, monkeypatch):
     seen: list[int] = []
-    kept_for = [LONGEST, LONGEST, pool_connections.BRIEF]  # the next run is in time on a slow machine too
+    kept_for = [LONGEST, LONGEST, pool_threads.BRIEF]  # the next run is in time on a slow machine too
 
     def body() -> None:
-        monkeypatch.setattr(pool_connections, "BRIEF", kept_for.pop(0))
+        monkeypatch.setattr(pool_threads, "BRIEF", kept_for.pop(0))
         seen.append(ask("SELECT pg_backend_pid()"))
 
     house.run(body, body, body)

@@ -14,7 +14,7 @@ from django_durable.core.retry import Backoff
 from django_durable.database import retry
 from django_durable.models import WorkflowStatus
 from django_durable.worker.in_web_server import BackgroundWorker
-from django_durable.worker.pool import suspects
+from django_durable.worker.pool import admission
 from django_durable.worker.services import monitors
 from django_durable.worker.services.base import Job, JobThread
 from tests.lifecycle.workers import until
@@ -88,7 +88,7 @@ def test_a_step_is_blamed_for_lost_connections_only_if_it_alone_loses_them(
 @pytest.mark.parametrize("patience", [30, 0.02], ids=["quick", "slow"])
 def test_runs_on_their_last_attempt_are_executed_one_at_a_time(worker, settings, monkeypatch, patience):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
-    monkeypatch.setattr(suspects, "PATIENCE", patience)
+    monkeypatch.setattr(admission, "PATIENCE", patience)
     alone = threading.Lock()
 
     @workflow(name="test.suspect")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.workflows.outcome import A_SECOND, Deferrals
+from django_durable.workflows.outcome import DEFERRALS_PER_SECOND, Deferrals
 
 LEAST = 5.0
 
@@ -16,13 +16,15 @@ def test_a_few_deferred_runs_all_get_the_shortest_delay():
 
 def test_many_deferred_runs_come_back_at_a_limited_rate():
     deferrals = Deferrals()
-    count = 100 * A_SECOND
+    count = 100 * DEFERRALS_PER_SECOND
     instants = [0.002 * number for number in range(count)]
     back = [now + deferrals.after(LEAST, now) for now in instants]
     assert back == sorted(back)
     assert back[-1] == pytest.approx(100.0)
     assert all(
-        later - earlier > 0.9 for earlier, later in zip(back, back[A_SECOND:], strict=False) if earlier > 20
+        later - earlier > 0.9
+        for earlier, later in zip(back, back[DEFERRALS_PER_SECOND:], strict=False)
+        if earlier > 20
     )
 
 
@@ -31,7 +33,7 @@ def test_the_delay_is_the_shortest_again_once_the_deferred_runs_are_back():
     for _ in range(1000):
         deferrals.after(LEAST, now=0.0)
     assert deferrals.after(LEAST, now=0.0) > 20
-    assert deferrals.after(LEAST, now=1000 / A_SECOND + 1) == LEAST
+    assert deferrals.after(LEAST, now=1000 / DEFERRALS_PER_SECOND + 1) == LEAST
 
 
 def test_a_long_deferral_does_not_delay_other_runs():

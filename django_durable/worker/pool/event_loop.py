@@ -15,8 +15,7 @@ from typing import Any
 
 from django_durable import compat
 from django_durable.runs.headers import default_context
-from django_durable.worker.pool.connections import lend
-from django_durable.worker.pool.threads import ClosingThreads, SerialExecutor, ThreadPool
+from django_durable.worker.pool.threads import ClosingThreads, SerialExecutor, ThreadPool, lend_connections
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import CountingTaskFactory
@@ -57,13 +56,13 @@ class EventLoop:
 
         Meanwhile the slot gives up its idle connections if they are scarce, as the step may need one.
         """
-        lend()
+        lend_connections()
         answer = self.submit(attempt)
         while not wait([answer], CHECK_INTERVAL).done:
             if context.broken_by is not None:
                 answer.cancel()
                 raise context.broken_by
-            lend()
+            lend_connections()
         return answer.result()
 
     def start_task(self, work: Coroutine[Any, Any, None]) -> None:

@@ -6,7 +6,7 @@ import logging
 import math
 import threading
 import time
-from collections import Counter
+from collections import defaultdict
 from collections.abc import Callable
 from functools import partial
 from typing import Literal
@@ -27,10 +27,9 @@ from django_durable.registry import workflows
 from django_durable.runs.headers import default_context
 from django_durable.runs.writer import Writer
 from django_durable.worker.options import ASYNC_SLOTS
-from django_durable.worker.pool.connections import leave_clean, refresh
+from django_durable.worker.pool.admission import LoopLoad, Throughput
 from django_durable.worker.pool.event_loop import EventLoop
-from django_durable.worker.pool.load import LoopLoad, Throughput
-from django_durable.worker.pool.threads import ThreadPool
+from django_durable.worker.pool.threads import ThreadPool, refresh_connections, reset_connections
 from django_durable.workflows.replay.history import read_short_histories
 from django_durable.workflows.runner import Execution, History, Runner
 
@@ -64,17 +63,14 @@ class ActiveRuns:
     """The executions whose outcome hasn't been written yet, each with its state. Thread-safe."""
 
     def __init__(self) -> None:
-        self.in_state: Counter[State] = Counter()
-        self.totals: Counter[str] = Counter()  # how many runs were claimed, and how they ended
-        self._in_queue: Counter[str] = Counter()
+        self.in_state: dict[State, int] = defaultdict(int)
+        self.totals: dict[str, int] = defaultdict(int)  # how many runs were claimed, and how they ended
+        self._in_queue: dict[str, int] = defaultdict(int)
         self._states: dict[Execution, State] = {}
         self._lock = threading.Lock()
 
     def __len__(self) -> int:
         return len(self._states)
-
-    def __contains__(self, execution: Execution) -> bool:
-        return execution in self._states
 
     def in_queue(self, queue: str) -> int:
         return self._in_queue[queue]
@@ -85,9 +81,10 @@ class ActiveRuns:
     def add(self, executions: list[Execution], state: State) -> None:
         with self._lock:
             self.in_state[state] += len(executions)
-            self._in_queue.update([execution.run.queue for execution in executions])
+            for execution in executions:
+                self._in_queue[execution.run.queue] += 1
+                self._states[execution] = state
             self.totals["claimed"] += len(executions)
-            self._states.update(dict.fromkeys(executions, state))
 
     def move(self, execution: Execution, state: State) -> None:
         """Change the state of an execution, unless it has already been removed."""
@@ -252,7 +249,9 @@ class Slots:
         return self.event_loop.close(deadline, self._stop_all) and have_ended
 
     def _limit(self, free: int) -> int:
-        return free if self.max_runs is None else min(free, self.max_runs - self.active.totals["claimed"])
+        return (
+            free if self.max_runs is None else min(free, self.max_runs - self.active.totals.get("claimed", 0))
+        )
 
     def _predict_kinds(self, queue: str) -> list[bool]:
         """Return whether the queue's next runs may be async (True) or sync (False). A new queue has both."""
@@ -269,12 +268,12 @@ class Slots:
 
     def _execute(self, execution: Execution) -> None:
         try:
-            refresh()
+            refresh_connections()
             self._defaults.copy().run(self.runner.execute, execution)
         except BaseException as error:  # The slot must survive anything that a body raises.
             self.runner.defer_crashed(execution, error)
         finally:
-            leave_clean()
+            reset_connections()
             self.active.move(execution, "sync ended")
             self.ended += 1
             self.on_slot_free()

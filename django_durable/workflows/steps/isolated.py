@@ -25,8 +25,8 @@ from django.db import connections
 from django_durable.database import tenants
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES, requesting_connection
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
+from django_durable.instrumentation import capture_trace
 from django_durable.registry import Limits, StepDeclaration
-from django_durable.workflows.runtime import telemetry
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import is_eager
 from django_durable.workflows.steps import fork_server
@@ -155,7 +155,7 @@ def _pickle_call(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) 
         {alias: connections[alias].settings_dict["NAME"] for alias in connections},
         tenants.get_active(),
         get_levels(),
-        telemetry.capture_trace(),
+        capture_trace(),
     )
     try:
         return pickle.dumps(call)

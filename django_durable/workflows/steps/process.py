@@ -28,9 +28,9 @@ from django_durable.core.run import Run
 from django_durable.database import routing, sessions, tenants
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepTimeout
 from django_durable.exceptions.tracebacks import show_traceback
+from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.registry import Limits
 from django_durable.signals import process_started, process_stopping
-from django_durable.workflows.runtime import telemetry
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, running_workflow, step_here
 
 NUMBER_SIZE = 8  # bytes of a number on the channel
@@ -193,7 +193,7 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
     connections.close_all()
     sys.stdout.flush()
     sys.stderr.flush()
-    telemetry.flush()
+    flush_telemetry()
 
 
 def _prepare(call: IsolatedCall) -> None:
@@ -254,7 +254,7 @@ def _call_in_context(call: IsolatedCall, started: float) -> Any:
             stack.enter_context(restored(run.headers, run.id))
         # The caller's tenant and span may differ from those with which the run began.
         tenants.activate(call.tenants)
-        telemetry.continue_trace(call.trace)
+        continue_trace(call.trace)
         return _call_with_soft_timeout(target, target.bind(call.args, call.kwargs), started)
 
 
