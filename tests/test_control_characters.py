@@ -126,6 +126,6 @@ def test_the_admin_links_to_a_run_whose_id_is_a_dot_segment(admin_client, run_id
     (link,) = set(re.findall(r'href="([^"]*/change/)"', admin_client.get(runs).text))
     page = admin_client.get(urljoin(f"http://testserver{runs}", link))
     assert page.context["original"].pk == run_id
-    (cancel,) = set(re.findall(r'action="([^"]*/cancel/[^"]*)"', page.text))
+    (cancel,) = set(re.findall(r'href="([^"]*/cancel/[^"]*)"', page.text))
     admin_client.post(urljoin(f"http://testserver{runs}", cancel))
     assert WorkflowStatus.objects.get().status == "CANCELLED"

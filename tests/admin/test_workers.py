@@ -7,6 +7,9 @@ from datetime import timedelta
 from django.core.management import call_command
 from django.db.models.functions import Now
 
+from django_durable import Status
+from django_durable.maintenance.recovery import Recovery
+from tests.admin.runs import run_in
 from tests.factories import ExecutorFactory
 
 
@@ -29,3 +32,13 @@ def test_the_list_shows_capacity_and_missed_heartbeats_and_finds_a_worker_by_its
     assert response.context["cl"].result_list == [worker]
     assert "of 12 slots" in response.text
     assert "No heartbeat" in response.text
+
+
+def test_a_lost_worker_stays_listed_after_its_runs_were_recovered(admin_client, capsys):
+    worker = ExecutorFactory.create(hostname="crashed", lost=True)
+    run_in(Status.PENDING, worker=worker)
+    Recovery("default", lease=30).run_once()
+    assert admin_client.get("/admin/durable/executor/").context["cl"].result_list == []
+    assert str(worker) in admin_client.get("/admin/durable/executor/").text
+    call_command("durable_status")
+    assert str(worker) in capsys.readouterr().out
