@@ -23,7 +23,7 @@ from typing import Any, NamedTuple
 
 from django.db import Error, connections
 
-from django_durable import sql
+from django_durable import compat, sql
 from django_durable.conf import settings
 from django_durable.database import statements
 
@@ -95,10 +95,10 @@ def _notify_on_commit(using: str, *, is_sent: bool) -> None:
     connection: Any = connections[using]
     if not connection.in_atomic_block and connection.get_autocommit():
         _AfterCommit(using, is_sent)()
-    elif not _runs_commit_hooks(connection):
+    elif not compat.runs_commit_hooks(connection):
         if not is_sent:
             _send(using)
-    elif not any(isinstance(hook, _AfterCommit) for _, hook, _ in connection.run_on_commit):
+    elif not compat.has_commit_hook(connection, _AfterCommit):
         connection.on_commit(_AfterCommit(using, is_sent))
 
 
@@ -106,9 +106,3 @@ def _send(using: str) -> None:
     """Send the bare statement. It reads no table, so it needs none of the usual planner settings."""
     with connections[using].cursor() as cursor:
         cursor.execute(sql.load("notify_workers"))
-
-
-def _runs_commit_hooks(connection: Any) -> bool:
-    """Return whether atomic(), rather than the caller or a TestCase, will end the open transaction."""
-    blocks = connection.atomic_blocks
-    return bool(blocks) and connection.commit_on_exit and not blocks[0]._from_testcase
