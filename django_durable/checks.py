@@ -14,7 +14,7 @@ from django.utils.module_loading import import_string
 from django_durable.conf import Settings, is_eager_configured, settings
 from django_durable.database import routing
 from django_durable.models import DEFAULT_QUEUE, Queue
-from django_durable.models.sync import declared_queues, not_as_declared
+from django_durable.models.sync import declared_queues, find_queue_mismatches
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
 
@@ -94,7 +94,9 @@ def check_queues(databases: Sequence[str] | None = None, **_: Any) -> list[Check
     ]
     hint = "Run `manage.py migrate`. It applies DURABLE['QUEUES'] even if there are no new migrations."
     return [
-        Warning(each, hint=hint, id="durable.W003") for alias in checked for each in not_as_declared(alias)
+        Warning(each, hint=hint, id="durable.W003")
+        for alias in checked
+        for each in find_queue_mismatches(alias)
     ]
 
 

@@ -25,7 +25,7 @@ from asgiref.sync import markcoroutinefunction, sync_to_async
 
 from django_durable.core.options import Options
 from django_durable.core.retry import RetryOn, RetryPolicy
-from django_durable.core.templates import refuse_in_templates
+from django_durable.core.validators import mark_alters_data
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import check_option_names, quoted
 from django_durable.registry import (
@@ -299,9 +299,9 @@ class Workflow(Enqueuer[P, R]):
         return f"<workflow function {self.name}>"
 
 
-refuse_in_templates(Enqueuer, "enqueue", "enqueue_many", "start")
-refuse_in_templates(Debounced, "enqueue")
-refuse_in_templates(Workflow, "call")
+mark_alters_data(Enqueuer, "enqueue", "enqueue_many", "start")
+mark_alters_data(Debounced, "enqueue")
+mark_alters_data(Workflow, "call")
 
 
 def _parse_call(number: int, call: Any) -> tuple[tuple[Any, ...], dict[str, Any]]:

@@ -99,9 +99,6 @@ class Options:
 NAMES = tuple(f.name for f in fields(Options) if f.name != "inherits_deadline")
 
 
-given_duration = check_duration
-
-
 def _check_attributes(attributes: object) -> None:
     if not isinstance(attributes, Mapping):
         raise invalid("attributes", "a dict", attributes)

@@ -172,3 +172,12 @@ def check_template(option: str, key: str, parameters: Collection[str], owner: st
 def fill_templates(templates: Mapping[str, str], arguments: Mapping[str, Any]) -> dict[str, str]:
     """Fill the template of each option from the arguments of a call."""
     return {option: template.format_map(arguments) for option, template in templates.items()}
+
+
+def mark_alters_data(owner: type, *names: str) -> None:
+    """Set `alters_data` on methods and their async variants, so that Django templates do not call them."""
+    for name in names:
+        for method in (name, f"a{name}"):
+            call: Any = vars(owner).get(method)
+            if call is not None:
+                call.alters_data = True

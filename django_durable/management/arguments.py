@@ -26,7 +26,7 @@ from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.registry import workflows
-from django_durable.workflows.filters import Filters, fitting
+from django_durable.workflows.filters import Filters, build_queryset
 
 BATCH = 500  # runs in one transaction
 STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.items()} | {
@@ -179,7 +179,7 @@ def has_filters(options: dict[str, Any]) -> bool:
 def filter_runs(options: dict[str, Any], using: str) -> QuerySet[WorkflowStatus]:
     """Return the runs that match the ids and filters on the command line."""
     given = {name: options[name] for name in (*TEXT_FILTERS, *TIME_FILTERS)}
-    runs = fitting(Filters(ids=options.get("ids") or None, **given), using)
+    runs = build_queryset(Filters(ids=options.get("ids") or None, **given), using)
     runs = runs.filter(Q(*map(has_status, options["status"] or ()), _connector=Q.OR))
     if options["error"]:
         names = [format_error_type(name) for name in options["error"] if is_storable(name)]
@@ -197,7 +197,7 @@ def reject_misspelt_names(options: dict[str, Any], using: str) -> None:
     known = [each.name for each in workflows]
     for name in options["name"] or ():
         meant = None if name in workflows else closest(name, known)
-        if meant and not fitting(Filters(name=name), using).exists():
+        if meant and not build_queryset(Filters(name=name), using).exists():
             raise CommandError(f"there is no workflow named {quoted(name)}{did_you_mean(meant)}")
 
 

@@ -14,8 +14,7 @@ from django.db.models import Count, OuterRef, Q, Value
 from django.db.models.functions import Concat, Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.core.templates import refuse_in_templates
-from django_durable.core.validators import check_identifier
+from django_durable.core.validators import check_identifier, mark_alters_data
 from django_durable.database.statements import Seconds
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.exceptions.messages import quoted
@@ -109,7 +108,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return await sync_to_async(self.in_use)(keys)
 
 
-refuse_in_templates(LimitQuerySet, "set", "clear")
+mark_alters_data(LimitQuerySet, "set", "clear")
 
 
 def _check_keys(keys: Iterable[str]) -> list[str]:

@@ -11,8 +11,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from django_durable import compat
-from django_durable.core.templates import refuse_in_templates
-from django_durable.core.validators import check_identifier
+from django_durable.core.validators import check_identifier, mark_alters_data
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidIdentifier
@@ -65,7 +64,7 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
     def clear(self, name: str) -> bool:
         """Remove a queue's limits, keeping its other options. Return whether it had any limits."""
         row = self.for_queue(name).filter(pk=name).first()
-        had_limits = row is not None and row.limits_anything
+        had_limits = row is not None and row.has_limits
         if had_limits:
             self.for_queue(name).upsert(name, dict.fromkeys(LIMITS))
         return had_limits
@@ -84,7 +83,7 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
         return self.filter(paused_at__isnull=False).update(paused_at=None)
 
 
-refuse_in_templates(QueueQuerySet, "set", "clear", "pause", "unpause")
+mark_alters_data(QueueQuerySet, "set", "clear", "pause", "unpause")
 
 
 class Queue(Settable):
@@ -155,7 +154,7 @@ class Queue(Settable):
         return QueueLimits(**limits, fair=self.fair, paused=self.paused_at is not None)
 
     @property
-    def limits_anything(self) -> bool:
+    def has_limits(self) -> bool:
         return any(getattr(self, limit) is not None for limit in LIMITS)
 
     @property

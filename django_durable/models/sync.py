@@ -4,7 +4,7 @@ After each `migrate`, the default queue and the queues in DURABLE['QUEUES'] are 
 declared queue is owned by the code, so its limits are reset each time. A queue that is no longer declared
 keeps its limits and its runs, and becomes editable again.
 
-After `loaddata` has loaded runs, `take_over()` prepares them for the workers of this database.
+After `loaddata` has loaded runs, `adopt_loaded_runs()` prepares them for the workers of this database.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ def sync_queues(*, using: str, apps: Any = installed, **_: object) -> None:
         _write(table._default_manager.using(using), _get_declared(using))
 
 
-def make_missing(using: str) -> None:
+def create_missing_queues(using: str) -> None:
     """Create the default and declared queues that are missing, as after a flush or a settings override."""
     existing = set(Queue.objects.using(using).values_list("name", flat=True))
     missing = [queue for queue in _get_declared(using) if queue.name not in existing]
@@ -66,7 +66,7 @@ def make_missing(using: str) -> None:
         notify_workers(using)
 
 
-def not_as_declared(using: str) -> Iterator[str]:
+def find_queue_mismatches(using: str) -> Iterator[str]:
     """Describe each queue that differs from the settings, or that a workflow uses but that is missing."""
     if Queue._meta.db_table not in connections[using].introspection.table_names():
         return  # The database has not been migrated yet.
@@ -143,17 +143,17 @@ def register() -> None:
 
 
 def _on_run_saved(raw: bool, using: str, **_: Any) -> None:
-    """Call `take_over()` on commit if the run was loaded from a fixture (`raw`)."""
+    """Call `adopt_loaded_runs()` on commit if the run was loaded from a fixture (`raw`)."""
     connection = transaction.get_connection(using)
-    if raw and not compat.has_commit_hook(connection, _TakeOver):
-        transaction.on_commit(_TakeOver(take_over, using), using=using)
+    if raw and not compat.has_commit_hook(connection, _AdoptOnCommit):
+        transaction.on_commit(_AdoptOnCommit(adopt_loaded_runs, using), using=using)
 
 
-class _TakeOver(partial[None]):
+class _AdoptOnCommit(partial[None]):
     """A commit callback with its own type, so that it is registered only once per transaction."""
 
 
-def take_over(using: str) -> None:
+def adopt_loaded_runs(using: str) -> None:
     """Advance the sequences past the loaded runs, update their transaction ids and notify the workers."""
     statements.fetch("select_raised_sequences", {}, using)
     statements.change("update_enqueued_xids", {}, using)

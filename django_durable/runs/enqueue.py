@@ -15,9 +15,10 @@ from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast
 
 from django_durable.conf import settings
-from django_durable.core.options import Options, given_duration
+from django_durable.core.options import Options
 from django_durable.core.run import from_microseconds
 from django_durable.core.states import ACTIVE
+from django_durable.core.validators import check_duration
 from django_durable.database import routing, statements
 from django_durable.database.notifications import fetch_and_notify, notify_workers
 from django_durable.database.statements import ClockTimestamp, batch_slices, text_array
@@ -30,12 +31,12 @@ from django_durable.exceptions import (
 )
 from django_durable.models.history import Message
 from django_durable.models.queue import DEFAULT_QUEUE, Queue
-from django_durable.models.sync import make_missing
+from django_durable.models.sync import create_missing_queues
 from django_durable.models.workflow import CALL_HEADER, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
 from django_durable.runs.headers import capture
-from django_durable.runs.ids import free_ids, own_id, uuid7, uuid7s
+from django_durable.runs.ids import build_child_id, find_free_ids, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
 
 # Dropped arguments are stored as messages with this topic, which no run receives.
@@ -181,12 +182,12 @@ def enqueue_child(
     given = encoded(name, call)
     if options.id is not None:
         return enqueue_one(name, options, given, parent, **kept)
-    own = own_id(parent, time=restarts + 1)
+    own = build_child_id(parent, time=restarts + 1)
     while True:
         try:
             return enqueue_one(name, options.changed(id=own, on_conflict="reject"), given, parent, **kept)
         except (WorkflowIDInUse, ConflictingWorkflow):
-            [own] = free_ids(parent, [None], routing.current(), restarts + 1)
+            [own] = find_free_ids(parent, [None], routing.current(), restarts + 1)
 
 
 def enqueue_one(
@@ -260,7 +261,7 @@ def enqueue_children(
     """Enqueue many children. Return their ids, made of the parent's id, the step number and an index."""
     using = routing.current()
     while True:
-        ids = free_ids(parent, range(1, len(calls) + 1), using, restarts + 1)
+        ids = find_free_ids(parent, range(1, len(calls) + 1), using, restarts + 1)
         try:
             with transaction.atomic(using=using):
                 return insert_many(name, options, ids, calls, parent)
@@ -282,13 +283,13 @@ def build_children(
     _warn_of_early_expiry(name, options)
     shared = run_params(name, options, parent)
     if not is_many:
-        return [{**shared, "id": own_id(parent, time=restarts + 1), "input": encoded(name, calls[0])}]
+        return [{**shared, "id": build_child_id(parent, time=restarts + 1), "input": encoded(name, calls[0])}]
     own = _build_columns(name, options, calls)
     return [
         {
             **shared,
             **{column.removesuffix("s"): values[index] for column, values in own.items()},
-            "id": own_id(parent, index + 1, time=restarts + 1),
+            "id": build_child_id(parent, index + 1, time=restarts + 1),
         }
         for index in range(len(calls))
     ]
@@ -349,7 +350,7 @@ def _insert(
     queue_exists = not answer or answer[0][2]
     if not queue_exists and makes_queue:
         # If the settings declare the queue, this creates it with its limits.
-        make_missing(using)
+        create_missing_queues(using)
         Queue.objects.using(using).get_or_create(name=params["queue"])
     if inserted:
         _announce(list(inserted), params, queue_exists=queue_exists or makes_queue)
@@ -397,7 +398,7 @@ def _in_seconds(length: timedelta | float | None) -> str | None:
     """Format a duration as an interval without days. A day's length depends on the session's time zone."""
     if length is None:
         return None
-    length = given_duration("a duration", length)
+    length = check_duration("a duration", length)
     return f"{length // HOUR} hours {(length % HOUR).total_seconds():f} seconds"
 
 
@@ -419,8 +420,8 @@ def _warn_of_early_expiry(name: str, options: Options) -> None:
     if options.expires_in is None and options.expires_at is None:
         return
     now = datetime.now(UTC)
-    due = options.run_at or now + given_duration("delay", options.delay or 0)
-    expiry = options.expires_at or now + given_duration("expires_in", options.expires_in or 0)
+    due = options.run_at or now + check_duration("delay", options.delay or 0)
+    expiry = options.expires_at or now + check_duration("expires_in", options.expires_in or 0)
     if now < due and expiry <= due:
         logger.warning(EXPIRES_EARLY, name, (due - now).total_seconds(), (expiry - now).total_seconds())
 

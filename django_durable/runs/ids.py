@@ -66,7 +66,7 @@ IDS_PER_QUERY = 1000
 TIMES_PER_QUERY = 100
 
 
-def own_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) -> str:
+def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) -> str:
     """Build a child's id, `parent-number[.time][-index]`. A parent id that is too long is hashed."""
     parent_id, number = parent
     tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{index}" if index else "")
@@ -75,10 +75,12 @@ def own_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) 
     return f"{sha256(parent_id.encode()).hexdigest()}{tail}"
 
 
-def free_ids(parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1) -> list[str]:
+def find_free_ids(
+    parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1
+) -> list[str]:
     """Return an id for each index, using the lowest suffix from `time` upward that makes them all free."""
     while True:
-        ids = [own_id(parent, index, time=time) for index in indexes]
+        ids = [build_child_id(parent, index, time=time) for index in indexes]
         if not _find_taken(ids, using):
             return ids
         time = _find_free_time(parent, indexes[0], time, using)
@@ -87,7 +89,9 @@ def free_ids(parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str,
 def _find_free_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
     """Return the next `time` whose first id is free, checking many in each query."""
     for start in count(time + 1, TIMES_PER_QUERY):
-        ids = {own_id(parent, first, time=each): each for each in range(start, start + TIMES_PER_QUERY)}
+        ids = {
+            build_child_id(parent, first, time=each): each for each in range(start, start + TIMES_PER_QUERY)
+        }
         free = [ids[each] for each in ids.keys() - _find_taken(list(ids), using)]
         if free:
             return min(free)

@@ -26,7 +26,7 @@ from django_durable.instrumentation import Span, subscribe
 from django_durable.maintenance.recovery import requeue_runs_of
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
 from django_durable.models import Executor, Queue, StepOutput
-from django_durable.models.sync import make_missing
+from django_durable.models.sync import create_missing_queues
 from django_durable.runs.headers import restored
 from django_durable.runs.writer import Writer
 from django_durable.workflows.calls.results import RESULT
@@ -83,7 +83,7 @@ class Drain:
 
     def __enter__(self) -> Drain:
         for using in self.databases:
-            make_missing(using)
+            create_missing_queues(using)
         _check_queue_names(self.queues, self.databases)
         self._token = is_draining.set(True)
         self._unsubscribe = subscribe(self._track_outcome)

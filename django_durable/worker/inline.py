@@ -78,7 +78,7 @@ def _check_limits(options: Options, using: str) -> None:
 
 def _is_restricted(name: str, using: str) -> bool:
     queue = Queue.objects.using(using).filter(pk=name).first()
-    return queue is None or queue.paused_at is not None or queue.limits_anything
+    return queue is None or queue.paused_at is not None or queue.has_limits
 
 
 def _is_limited(key: str | None, using: str) -> bool:

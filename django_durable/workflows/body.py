@@ -73,7 +73,7 @@ class Body:
                 context.is_over = True
                 # Cancel the branches that outlived the body. Tasks that made no durable call keep running, as
                 # they would on any event loop.
-                if context.numbering.has_tasks and (tasks := context.branches.that_called()):
+                if context.numbering.has_tasks and (tasks := context.branches.get_callers()):
                     for task in tasks:
                         task.cancel()
                     await asyncio.wait(tasks)

@@ -128,7 +128,7 @@ TIMESTAMPS = {"created": "created_at", "started": "started_at", "completed": "co
 def find(filters: Filters, using: str) -> list[WorkflowStatus]:
     order = ("-created_at", "-id") if filters.newest_first else ("created_at", "id")
     end = None if filters.limit is None else filters.offset + filters.limit
-    return list(fitting(filters, using).defer(*HEAVY).order_by(*order)[filters.offset : end])
+    return list(build_queryset(filters, using).defer(*HEAVY).order_by(*order)[filters.offset : end])
 
 
 def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:
@@ -139,12 +139,12 @@ def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:
         if column not in GROUPS:
             raise InvalidOption(f"cannot count by {quoted(column)}; choose from {', '.join(GROUPS)}")
     times = {name: TIME_GROUPS[name] for name in by if name in TIME_GROUPS}
-    runs = fitting(filters, using).order_by().annotate(**times)
+    runs = build_queryset(filters, using).order_by().annotate(**times)
     rows = runs.values_list(*by).annotate(runs=Count("*"))
     return {row[0] if len(by) == 1 else row[:-1]: row[-1] for row in rows}
 
 
-def fitting(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
+def build_queryset(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
     runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using)
     for name, column in COLUMNS.items():
         value = getattr(filters, name)

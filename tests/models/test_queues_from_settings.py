@@ -25,7 +25,7 @@ def declare(settings):
 
 def test_a_migrated_database_has_the_default_queue_without_limits():
     queue = Queue.objects.get()
-    assert (queue.name, queue.limits_anything, queue.code_owned) == ("default", False, False)
+    assert (queue.name, queue.has_limits, queue.code_owned) == ("default", False, False)
 
 
 def test_a_declared_queue_gets_its_limits_and_belongs_to_the_code(declare):

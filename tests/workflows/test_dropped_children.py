@@ -7,7 +7,7 @@ import pytest
 from django_durable import Status, gather, recv, send, step, workflow
 from django_durable.models import WorkflowStatus
 from django_durable.runs import enqueue
-from django_durable.runs.ids import free_ids
+from django_durable.runs.ids import find_free_ids
 from django_durable.testing import fail_step
 from tests.factories import WorkflowFactory
 from tests.worker_jobs import claim_ready, end_delays, execute_claimed
@@ -50,12 +50,12 @@ def strangers(monkeypatch):
     ids: list[str] = []
 
     def found_free(*asked):
-        found = free_ids(*asked)
+        found = find_free_ids(*asked)
         while ids:
             WorkflowFactory.create(id=ids.pop())
         return found
 
-    monkeypatch.setattr(enqueue, "free_ids", found_free)
+    monkeypatch.setattr(enqueue, "find_free_ids", found_free)
     return ids
 
 

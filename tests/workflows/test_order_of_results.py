@@ -11,7 +11,6 @@ from django_durable.exceptions import CallLeftBehind
 from django_durable.models import StepOutput
 from django_durable.testing import drain as drain_all
 from django_durable.testing import freeze
-from django_durable.workflows.replay import ordering
 
 pytestmark = pytest.mark.django_db
 ORDER = [2, 0, 3, 1]
@@ -230,7 +229,7 @@ def test_a_replay_holds_back_a_result_until_an_earlier_cancelled_call_is_cancell
 
 
 def test_an_earlier_call_that_is_not_made_again_holds_nothing_up(die_once, monkeypatch):
-    monkeypatch.setattr(ordering, "SKIP_AFTER", 0.001)
+    monkeypatch.setattr("django_durable.workflows.replay.branches.SKIP_AFTER", 0.001)
     branches = [[1, 0], [0]]
 
     @workflow

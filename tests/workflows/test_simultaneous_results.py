@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 
+from django_durable.workflows.replay.branches import TURNS, ResultOrder
 from django_durable.workflows.replay.numbering import Numbering
-from django_durable.workflows.replay.ordering import TURNS, ResultOrder
 
 
 async def turns_of(deliveries: ResultOrder, calls: int) -> list[int]:

@@ -32,7 +32,7 @@ from django_durable.management.output import ProgressBar, pluralize, printable
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.workflows.calls.base import database_of, find
-from django_durable.workflows.filters import HEAVY, Filters, fitting
+from django_durable.workflows.filters import HEAVY, Filters, build_queryset
 
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
 VERBS = {
@@ -178,8 +178,8 @@ class Command(DurableCommand):
 def _find_run(run_id: str) -> WorkflowStatus:
     """Return the run that has this id, or else the only one whose id starts with it."""
     using = database_of(run_id)
-    found = list(fitting(Filters(ids=run_id), using)) or list(
-        fitting(Filters(id_prefix=run_id), using)[:MOST_SUGGESTED]
+    found = list(build_queryset(Filters(ids=run_id), using)) or list(
+        build_queryset(Filters(id_prefix=run_id), using)[:MOST_SUGGESTED]
     )
     if not found:
         raise CommandError(f"there is no run {run_id!r}")

@@ -12,7 +12,7 @@ from asgiref.sync import sync_to_async
 from django.db.models import Q
 
 from django_durable.core.states import Status
-from django_durable.core.templates import refuse_in_templates
+from django_durable.core.validators import mark_alters_data
 from django_durable.database import routing, statements
 from django_durable.exceptions import (
     InvalidIdentifier,
@@ -274,4 +274,4 @@ class Handle(Generic[R]):
         return status
 
 
-refuse_in_templates(Handle, "result", "cancel", "resume", "retry", "rewind", "fork", "delete")
+mark_alters_data(Handle, "result", "cancel", "resume", "retry", "rewind", "fork", "delete")

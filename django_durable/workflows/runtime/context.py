@@ -42,9 +42,8 @@ from django_durable.runs.checkpoints import (
     StoredCheckpoint,
 )
 from django_durable.runs.writes import Children, Ending, Receipt, Write
-from django_durable.workflows.replay.branches import Branches, SyncBodyTasks
+from django_durable.workflows.replay.branches import Branches, ResultOrder, SyncBodyTasks
 from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
-from django_durable.workflows.replay.ordering import ResultOrder
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light, mismatch
 
 if TYPE_CHECKING:

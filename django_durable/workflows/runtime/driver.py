@@ -18,8 +18,7 @@ from django_durable.core.run import Wait
 from django_durable.database import tenants
 from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePassed, Superseded, Suspended
 from django_durable.runs.writes import ChildrenRejected
-from django_durable.workflows.replay.branches import cancelled_when
-from django_durable.workflows.replay.ordering import LAST
+from django_durable.workflows.replay.branches import UNRECORDED, cancelled_when
 from django_durable.workflows.replay.records import (
     AwaitAttempt,
     Commit,
@@ -119,7 +118,7 @@ def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], Durabl
         begun = _raising(end)
     finally:
         context.numbering.noted = None
-    index = context.deliveries.get_index(numbers) if context.history else LAST
+    index = context.deliveries.get_index(numbers) if context.history else UNRECORDED
     return _adrive(context, begun, AsyncCall(call, numbers[0], index) if numbers else None)
 
 
@@ -234,7 +233,7 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
         if context.history and context.was_given_up(call.number):
             with context.deliveries.until_given_up(index):
                 await give_up_again(context, call)
-            index = LAST
+            index = UNRECORDED
         result = await adrive(context, begun, partial(refuse_to_record, context, call))
         # Ordering matters only during a replay or with concurrent tasks.
         if context.history or context.numbering.has_tasks:

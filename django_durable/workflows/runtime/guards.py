@@ -129,7 +129,7 @@ def refuse_left_behind(context: WorkflowContext) -> None:
 
     Nothing is checked once a task has been cancelled, because that task may have got further the first time.
     """
-    if context.broken_by is not None or context.branches.was_one_cancelled:
+    if context.broken_by is not None or context.branches.has_cancelled_task:
         return
     row = context.numbering.left_behind()
     if row is not None:
@@ -141,7 +141,7 @@ def refuse_to_end(context: WorkflowContext) -> None:
     if not context.history:
         return
     refuse_left_behind(context)
-    if context.broken_by is not None or context.branches.was_one_cancelled:
+    if context.broken_by is not None or context.branches.has_cancelled_task:
         return
     left = [
         row for row in context.history.values() if row.step > 0 and not context.numbering.has_taken(row.step)

@@ -33,9 +33,8 @@ from django_durable.exceptions import (
     UnexpectedStep,
 )
 from django_durable.runs.writes import Change
-from django_durable.workflows.replay.branches import Branches
+from django_durable.workflows.replay.branches import LEAVING, Branches
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
-from django_durable.workflows.replay.ordering import LEAVING
 from django_durable.workflows.runtime.context import GIVEN_UP, WorkflowContext, current
 from django_durable.workflows.runtime.guards import refuse_left_behind
 from django_durable.workflows.runtime.threads import on_thread_uncancellable

@@ -160,7 +160,7 @@ def call_unrecorded(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[s
 async def _drive_on_loop(call: StepCall) -> Any:
     """Run an unrecorded async step. It sends no queries of its own, so it needs no thread."""
     call.restart_clock()
-    operation, answer = call.run(), None
+    operation, answer, result = call.run(), None, None
     try:
         while True:
             turn = operation.send(answer)
