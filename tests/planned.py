@@ -204,7 +204,8 @@ EXECUTION = {
             "output": "{}",
             "key": None,
             "attempts": 1,
-        }
+        },
+        inserts=True,
     ),
     "insert_cancelled_call": Wanted(
         {**GIVEN_UP, "output": "{}", "error": "late", "seconds": 1.0, "key": None}, 200

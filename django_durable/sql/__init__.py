@@ -23,7 +23,7 @@ GENERATED_FRAGMENTS = {
         "partition_periods": [name for name in PERIODS.values() if name.startswith("partition_")],
     }.items()
 }
-_FRAGMENT = re.compile(r"\{\{(\w+)\}\}")
+_FRAGMENT = re.compile(r"\{\{(\w+) ?([\w.]*)\}\}")
 NO_STATEMENTS = frozenset({"fragments", "schema"})
 
 
@@ -40,7 +40,7 @@ def load_schema(name: str) -> str:
 
 
 def _filled(text: str) -> str:
-    return _FRAGMENT.sub(lambda found: load_fragment(found[1]), text)
+    return _FRAGMENT.sub(lambda found: load_fragment(found[1]).replace("{{}}", found[2]), text)
 
 
 @cache

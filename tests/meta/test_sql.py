@@ -89,7 +89,7 @@ def loose_fragments(root: Path) -> list[str]:
     """Fragments that no statement takes, and those taken that do not exist."""
     folder = root / PACKAGE / "sql"
     texts = [path.read_text() for path in folder.rglob("*.sql")]
-    taken = {name for text in texts for name in re.findall(r"\{\{(\w+)\}\}", text)}
+    taken = {name for text in texts for name in re.findall(r"\{\{(\w+)[\w. ]*\}\}", text)}
     return sorted(
         (taken - GENERATED_FRAGMENTS.keys()) ^ {path.stem for path in folder.glob("fragments/*.sql")}
     )

@@ -5,14 +5,14 @@
 --   returns    the skipped runs, and the array indexes (from 0) of the receivers that don't exist
 WITH blocked AS MATERIALIZED (
     SELECT given.writer, given.position::int - 1 AS index,
-        (SELECT true FROM durable_workflow_status AS w WHERE w.id = given.id) IS NULL AS is_missing
+        (SELECT true {{run_by_id given.id}}) IS NULL AS is_missing
     FROM unnest(%(writers)s::text[], %(ids)s::text[], %(has_keys)s::boolean[])
         WITH ORDINALITY AS given (writer, id, has_key, position)
     WHERE CASE
         WHEN given.writer = ANY({{skipped}}) THEN true
         WHEN given.has_key
-            THEN (SELECT true FROM durable_workflow_status AS w WHERE w.id = given.id FOR UPDATE SKIP LOCKED)
-        ELSE (SELECT true FROM durable_workflow_status AS w WHERE w.id = given.id FOR KEY SHARE SKIP LOCKED)
+            THEN (SELECT true {{run_by_id given.id}} FOR UPDATE SKIP LOCKED)
+        ELSE (SELECT true {{run_by_id given.id}} FOR KEY SHARE SKIP LOCKED)
     END IS NULL
 )
 SELECT {{skip_blocked}}, ARRAY(SELECT blocked.index FROM blocked WHERE blocked.is_missing)

@@ -5,11 +5,11 @@
 --   returns    nothing that the caller uses; `durable.blocked` lists the runs that did not get all their locks
 WITH {{conditions}}, locked AS MATERIALIZED (
     SELECT c.waiter, c.kind, c.id, CASE c.kind
-        WHEN 'message' THEN (SELECT true FROM durable_workflow_status AS w WHERE w.id = c.id FOR UPDATE SKIP LOCKED)
-        WHEN 'result' THEN (SELECT true FROM durable_workflow_status AS w WHERE w.id = c.id FOR NO KEY UPDATE SKIP LOCKED)
+        WHEN 'message' THEN (SELECT true {{run_by_id c.id}} FOR UPDATE SKIP LOCKED)
+        WHEN 'result' THEN (SELECT true {{run_by_id c.id}} FOR NO KEY UPDATE SKIP LOCKED)
         -- The publisher of an event may not exist yet.
-        WHEN 'event' THEN (SELECT true FROM durable_workflow_status AS w WHERE w.id = c.id FOR SHARE SKIP LOCKED)
-            OR (SELECT true FROM durable_workflow_status AS w WHERE w.id = c.id) IS NULL
+        WHEN 'event' THEN (SELECT true {{run_by_id c.id}} FOR SHARE SKIP LOCKED)
+            OR (SELECT true {{run_by_id c.id}}) IS NULL
     END AS is_held
     FROM conditions AS c
 ), marked AS (

@@ -8,7 +8,7 @@ WITH blocked AS MATERIALIZED (
     FROM unnest(%(ids)s::text[], %(parents)s::text[], %(steps)s::int[])
         WITH ORDINALITY AS given (id, parent, step, position)
     WHERE given.parent <> ALL({{skipped}})
-        AND (SELECT true FROM durable_workflow_status AS w WHERE w.id = given.id)
+        AND (SELECT true {{run_by_id given.id}})
         AND (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = given.parent AND s.step = given.step) IS NULL
 )
 SELECT {{skip_blocked}}, ARRAY(SELECT blocked.index FROM blocked)

@@ -13,7 +13,7 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
             LIMIT 1
         )
         WHEN 'event' THEN (SELECT true FROM durable_event AS e WHERE e.workflow_id = c.id AND e.key = c.key)
-        WHEN 'result' THEN (SELECT w.completed_at IS NULL FROM durable_workflow_status AS w WHERE w.id = c.id) IS NOT TRUE
+        WHEN 'result' THEN (SELECT w.completed_at IS NULL {{run_by_id c.id}}) IS NOT TRUE
     END
 ), asleep AS MATERIALIZED (
     SELECT given.*, owned.address

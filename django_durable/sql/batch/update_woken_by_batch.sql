@@ -14,7 +14,7 @@ WITH ended AS MATERIALIZED (
 ), {{waiters}}, blocked AS MATERIALIZED (
     SELECT waiters.writer
     FROM waiters
-    WHERE (SELECT true FROM durable_workflow_status AS w WHERE w.id = waiters.id FOR NO KEY UPDATE SKIP LOCKED) IS NULL
+    WHERE (SELECT true {{run_by_id waiters.id}} FOR NO KEY UPDATE SKIP LOCKED) IS NULL
 ), woken AS (
     UPDATE durable_workflow_status AS w
     -- A claim in the same round trip compares the time with its statement_timestamp(), which is the same.

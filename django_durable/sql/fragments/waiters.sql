@@ -1,7 +1,6 @@
 -- Find the suspended runs that wait for one of the `topics`, or for the end of one of the runs in `ended`.
 -- `writer` is the run whose write ends the wait.
 -- A topic with an id concerns only that run. A run that is already due needs no wake-up.
--- In the lookup by id, `status || ''` rules out the partial indexes.
 news AS MATERIALIZED (
     SELECT topics.writer, topics.id, topics.topic FROM topics
     UNION ALL
@@ -21,8 +20,8 @@ news AS MATERIALIZED (
         WHERE news.id IS NULL AND w.status = 'WAITING' AND w.wait_topic = 'any' AND w.wait_topics && ARRAY[news.topic]
         UNION ALL
         SELECT w.id, w.wake_at
-        FROM durable_workflow_status AS w
-        WHERE w.id = news.id AND w.status || '' = 'WAITING' AND w.wait_topic IN (news.topic, 'any')
+        FROM (SELECT w.id, w.wake_at, w.status, w.wait_topic {{run_by_id news.id}} OFFSET 0) AS w
+        WHERE w.status = 'WAITING' AND w.wait_topic IN (news.topic, 'any')
         OFFSET 0
     ) AS waiter
     WHERE waiter.wake_at IS NULL OR waiter.wake_at > clock_timestamp()
