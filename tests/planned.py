@@ -37,7 +37,7 @@ TOKENS = [TOKEN] * len(IDS)
 NOW = datetime.now(UTC)
 GIVEN_UP = {"id": IDS[0], "token": TOKEN, "step": 1, "name": "durable.given_up"}
 READY = {"version": None, "newest": True, "skipped": None}
-MINE = {"queue": QUEUE, "ahead": False, "executor": ME, "token": TOKEN, **READY}
+MINE = {"queue": QUEUE, "ahead": False, "alone": True, "executor": ME, "token": TOKEN, **READY}
 OUT = {"keys": "full", "partitions": ["p1"], "key_groups": ["k1"]}
 COUNTED = {"queue": QUEUE, "executor": ME, "oldest": "oldest"}
 START = {"rank": -(1 << 30), "line": 0}
@@ -150,7 +150,8 @@ CLAIM = {
     "select_new_arrivals": Wanted({"xmax": "xmax", "running": ["0"], "most": 1000}, sorts=True),
     "select_waiting_groups_and_priorities": Wanted({"queue": QUEUE, "most": 100}, 700, walks_graves=True),
     "select_waiting_priorities": Wanted({"queue": QUEUE}, walks_graves=True),
-    "select_next_wake_times": Wanted({"queues": [QUEUE, "other"], **READY}),
+    "select_queue_work": Wanted({"queues": [QUEUE, "other"], "from_front": [], **READY}),
+    "insert_starts_of_claim": Wanted({"ids": IDS, "buckets": ["b"] * 20, **MINE}, 300),
 }
 LINE = {
     "select_queues_with_work": Wanted({"queues": [QUEUE, "other"], **READY}, walks_graves=True),

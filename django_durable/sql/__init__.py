@@ -1,6 +1,7 @@
 """The statements of the package, one file each, in a folder named after the code that sends them.
 
 `{{name}}` in a statement stands for the fragment of that name in fragments/ or GENERATED_FRAGMENTS.
+A fragment may take one argument: `{{name argument}}` puts it wherever the fragment has `{{}}`.
 A statement's name is unique over all folders, so it is loaded by its name alone.
 """
 
