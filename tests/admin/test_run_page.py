@@ -24,6 +24,7 @@ from django_durable import (
     arecv,
     asleep,
     close_stream,
+    continue_as_new,
     control,
     gather,
     recv,
@@ -179,7 +180,7 @@ class TestCommands:
         admin_client.post(command(parent, "cancel"), {"reason": "duplicate"})
         assert control.handle(child.pk).status == Status.CANCELLED
         for run in (parent, child):
-            assert shown(admin_client, run)["headline"].startswith("Cancelled by admin at ")
+            assert shown(admin_client, run)["headline"].startswith("by admin at ")
             assert shown(admin_client, run)["activity"][0].reason == "duplicate"
 
     def test_a_delayed_run_starts_now(self, admin_client):
@@ -435,8 +436,21 @@ class TestSteps:
         run = run_in(Status.WAITING, timeout=timedelta(minutes=3))
         shift(timedelta(minutes=3))
         drain()
-        assert shown(admin_client, run)["headline"].startswith("Timed out after 3")
-        assert times(admin_client, run) == {"Total": 3}
+        assert shown(admin_client, run)["headline"] == "after 3 min"
+        assert "Timed out" in shown(admin_client, run)["status"]
+        assert times(admin_client, run) == {"Not recorded": 3, "Total": 3}
+
+    def test_earlier_rounds_are_not_counted_as_time_in_the_queue(self, admin_client):
+        @workflow(name="shop.poll")
+        def poll(round):
+            sleep(timedelta(hours=1))
+            continue_as_new(round + 1)
+
+        run = poll.enqueue(1)
+        drain()
+        shift(timedelta(hours=1))
+        drain()
+        assert times(admin_client, run) == {"Not recorded": 60, "Total so far": 60}
 
     def test_a_parent_sums_up_its_children(self, admin_client):
         @workflow(name="shop.invert")

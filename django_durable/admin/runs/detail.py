@@ -12,8 +12,9 @@ from typing import Any, NamedTuple
 from django.contrib.admin.models import LogEntry
 from django.contrib.contenttypes.models import ContentType
 from django.http import HttpRequest
-from django.utils.html import format_html
+from django.utils.html import format_html, strip_tags
 from django.utils.safestring import SafeString
+from django.utils.timezone import get_current_timezone_name
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
@@ -169,10 +170,12 @@ class RunPage:
         reasons = [reason for reason in run.reasons if not (problems and reason.cause == Cause.RETRY)]
         values = PublishedValues(run, self.using, with_payloads=may_see)
         message, steps = self._build_message_form(), self._build_step_page()
+        status = run_chip(run)
         given, output = Payload.of(run, "input"), Payload.of(run, "output")
         return {
-            "status": run_chip(run),
-            "headline": self._write_headline(),
+            "status": status,
+            # The headline continues the chip, so it doesn't repeat the chip's words.
+            "headline": self._write_headline().removeprefix(strip_tags(status)).lstrip(": "),
             "has_code": run.name in workflows,
             "problems": problems,
             "reasons": ReasonsOnPage(self.links, may_pause=may(request, "pause_queue")).shown(reasons),
@@ -354,7 +357,7 @@ class RunPage:
     def _list_times(self) -> list[tuple[str, str]]:
         spent = self._current.measure()
         total = _("Total") if self.run.status in FINAL else _("Total so far")
-        labels = (_("In queue"), _("Working"), _("Waiting"), total)
+        labels = (_("In queue"), _("Working"), _("Waiting"), _("Not recorded"), total)
         return [(label, length(time)) for label, time in zip(labels, spent, strict=True) if time is not None]
 
     def _count_children(self, page: StepPage) -> dict[str, Any] | None:
@@ -471,6 +474,7 @@ class RunPage:
             _("Expires"): run.expires_at,
         }
         yield from ((label, exact(time)) for label, time in times.items() if time)
+        yield _("Time zone"), get_current_timezone_name()
 
     def _describe_worker(self) -> SafeString | str:
         """Name the worker that is executing the run, or the last one that did."""

@@ -109,11 +109,15 @@ class Call:
 
 
 class Durations(NamedTuple):
-    """How a run has spent its time. `working` and `waiting` are None if its history is too long to read."""
+    """How a run has spent its time. `working` and `waiting` are None if its history is too long to read.
+
+    `unknown` covers the time before its last continue_as_new(), and from its last record to a cancellation.
+    """
 
     queued: timedelta | None
     working: timedelta | None
     waiting: timedelta | None
+    unknown: timedelta | None
     total: timedelta
 
 
@@ -125,6 +129,9 @@ class History:
         self.now, self.created_at = to_utc(run.clock), to_utc(run.created_at)
         self.end = to_utc(run.completed_at or run.clock)
         self.claimed_at = run.started_at and to_utc(run.started_at)
+        # continue_as_new() deletes the history. A fork copies this header from its original.
+        restarted_at = parse_time(run.headers.get("restarted_at"))
+        self.restarted_at = restarted_at if restarted_at and restarted_at > self.created_at else None
         before = self._read(Q(step__gt=0, step__lt=around), "-step") if around > 1 else []
         after = self._read(Q(step__gte=around), "step") if around < LAST_STEP else []
         self.has_start, self.has_end = len(before) < RECORDS_READ, len(after) < RECORDS_READ
@@ -292,7 +299,7 @@ class History:
     def _claims(self) -> list[datetime]:
         """Return the known times at which a worker claimed the run. Those before a wait are overwritten."""
         earlier = [parse_time(entry.get("started_at")) for entry in (*self.activity, *self.failed_attempts)]
-        return sorted(claim for claim in (*earlier, self.claimed_at) if claim)
+        return sorted(claim for claim in (*earlier, self.claimed_at, self.restarted_at) if claim)
 
     @cached_property
     def _seen_running(self) -> list[datetime]:
@@ -301,7 +308,9 @@ class History:
 
     @cached_property
     def _first_due(self) -> datetime:
-        """Return when the run could first have started."""
+        """Return when the run could first have started, or when its current round did."""
+        if self.restarted_at:
+            return self.restarted_at
         due = self.run.due_at and to_utc(self.run.due_at)
         is_first = due and not any(seen < due for seen in self._seen_running[:1])
         return max(due, self.created_at) if is_first else self.created_at
@@ -310,7 +319,7 @@ class History:
     def first_start(self) -> datetime | None:
         """Return when the run first started, or None if it has not, or if that is no longer known."""
         first = next((call for call in self.calls if not self.is_copied(call)), None)
-        if not self.has_start or not self._seen_running:
+        if not self.has_start or not self._seen_running or self.restarted_at:
             return None
         # If the run began with a wait that suspended it, the only claim on record is the one after the wait.
         is_lost = (
@@ -329,15 +338,17 @@ class History:
         total = self.end - self.created_at
         if not (self.has_start and self.has_end):
             first = self.first_start
-            return Durations(first and first - self._first_due, None, None, total)
+            return Durations(first - self._first_due if first else None, None, None, None, total)
         spent = _add_up([*self._periods, *self._list_idle_periods()], self.created_at, self.end)
         working = spent[State.WORKING] + spent[State.OTHER]
-        return Durations(spent[State.QUEUED], working, spent[State.WAITING] + spent[State.SUSPENDED], total)
+        waiting = spent[State.WAITING] + spent[State.SUSPENDED]
+        unknown = spent[State.UNKNOWN] if spent[State.UNKNOWN] >= timedelta(seconds=1) else None
+        return Durations(spent[State.QUEUED], working, waiting, unknown, total)
 
     def _list_idle_periods(self) -> Iterator[Period]:
         """Yield the periods in which the run was queued, delayed or stopped outside of any call."""
         ready = [self._first_due, *self._ready_at]
-        yield Period(self.created_at, self._first_due, State.WAITING)
+        yield Period(self.created_at, self._first_due, State.UNKNOWN if self.restarted_at else State.WAITING)
         for entry in self.activity:
             at, stopped_at = parse_time(entry.get("at")), parse_time(entry.get("ended_at"))
             if at and str(entry.get("event")) in REQUEUES:
@@ -370,6 +381,8 @@ class History:
             woken_at = min(to_utc(run.wake_at or run.clock), self.end)
             yield Period(max(progress, self.claimed_at or progress), woken_at, State.WAITING)
             yield Period(woken_at, self.end, State.QUEUED)
+        elif run.status == Status.CANCELLED and not self._seen_running and run.seq is None:
+            yield Period(progress, self.end, State.WAITING)  # It was delayed, and never reached the queue.
         elif run.status in (Status.CANCELLED, PARKED) and self._seen_running:
             # The run may have been working or waiting. A wait that is on record is the exception.
             waits = [period.end for period in self._periods if period.state == State.WAITING]

@@ -212,14 +212,19 @@ class Steps:
         return [self._build_row(call, payloads, children.get(call.child or "")) for call in calls]
 
     def _read_payloads(self, numbers: list[int], columns: dict[str, Any]) -> dict[int, Any]:
+        if not numbers:
+            return {}
         steps = StepOutput.objects.using(self.history.using).filter(workflow_id=self.run.pk, step__in=numbers)
         rows: Any = steps.annotate(**columns).values_list("step", *columns, named=True)
         return {row.step: row for row in rows}
 
     def _read_children(self, ids: list[str]) -> dict[str, Any]:
+        if not ids:
+            return {}
         runs = WorkflowStatus.objects.using(self.history.using).filter(pk__in=ids)
         children = list(runs.only(*CHILD_COLUMNS).annotate(clock=ClockTimestamp()))
-        explain([child for child in children if child.status in (Status.WAITING, Status.DELAYED)], runs.db)
+        if waiting := [child for child in children if child.status in (Status.WAITING, Status.DELAYED)]:
+            explain(waiting, runs.db)  # Their chips say whether they are retrying.
         return {child.pk: child for child in children}
 
     def _build_row(self, call: Call, payloads: dict[int, Any], child: Any) -> StepRow:
@@ -320,7 +325,8 @@ class Steps:
             return
         row.title, row.name, row.url = child.name, child.pk, self.links.run(child.pk)
         suffix = child.pk.removeprefix(f"{self.run.pk}-")  # By default, a child's id extends its parent's.
-        row.detail = short(child.pk) if suffix == child.pk else f"…-{suffix}"
+        if suffix != str(call.number):
+            row.detail = short(child.pk) if suffix == child.pk else f"…-{suffix}"
         row.status = run_chip(child)
         if call.name == RESULT and not row.is_copied:  # The call that started it is not in this row.
             row.begin = max(to_utc(child.created_at), self.history.created_at)
@@ -363,13 +369,16 @@ class Steps:
                 return None
             title, kind, bar, note = _("Queued"), "wait", "waiting", ""  # Its sleep is over.
         elif status == Status.WAITING:
-            if (title := self._name_unrecorded_wait(rows)) is None:
+            if not (title := self._name_unrecorded_wait(rows) or ""):
                 return None
             kind, bar, note = "wait", "waiting", ""
             begin = begin if history.records else history.claimed_at or begin
         elif status == PARKED:
             title, kind, bar = _("Never finished"), "step", "bad"
             note = _("The run lost its worker here, in the next step or in the workflow's own code.")
+        elif status == Status.CANCELLED and rows and all(call.end for call in history.calls):
+            title, kind, bar = _("Interrupted"), "wait", "wait"
+            note = _("Nothing more had been recorded when the run was cancelled.")
         elif status in (Status.ENQUEUED, Status.DELAYED) and rows:
             title, kind, bar = _("Queued") if status == Status.ENQUEUED else _("Delayed"), "wait", "waiting"
             begin, note = max(begin, to_utc(self.run.updated_at)), ""
@@ -384,7 +393,7 @@ class Steps:
             note=note,
             begin=begin,
             end=history.end,
-            is_in_progress=status != PARKED,
+            is_in_progress=self.run.completed_at is None,
             bars=[TimelineBar(begin, history.end, bar)],
         )
 

@@ -9,7 +9,7 @@ import pytest
 from django.db import connections
 from django.db.models.functions import Now
 
-from django_durable import Status
+from django_durable import Status, control
 from django_durable.admin.runs import detail
 from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.testing import drain
@@ -39,9 +39,8 @@ def test_1_an_operator_sees_the_newest_failures(hands):
 
 def test_2_and_4_the_overview_shows_how_long_runs_wait_and_which_queue_has_no_worker(hands):
     hands.open().sees("No worker serves queue 'videos'.")
-    assert (
-        "4" in hands.page.locator("tr:has(th:has-text('reports')) [data-label='Oldest queued']").inner_text()
-    )
+    oldest = hands.page.locator("tr:has(th:has-text('reports')) [data-label='Oldest queued']").inner_text()
+    assert int(oldest.partition(" min")[0]) >= 41
 
 
 def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
@@ -62,12 +61,11 @@ def test_5_and_6_an_operator_finds_a_run_by_an_attribute_or_the_start_of_its_id(
 
 
 def test_7_an_operator_retries_all_runs_that_failed_in_an_outage(hands):
-    failed = count(Status.ERROR)
     hands.open().click("link", "Retry all…")
-    hands.click("button", f"Retry {failed} runs")
-    hands.sees("runs retried.")
+    hands.click("button", "Retry 34 runs")
+    hands.sees("34 runs retried.")
     assert hands.clicks <= 2
-    assert count(Status.ERROR) == 0
+    assert count(Status.ERROR) == count(Status.ERROR, queue="billing") == 18  # These failed earlier.
 
 
 def test_8_an_operator_retries_only_the_runs_with_one_error(hands):
@@ -139,6 +137,19 @@ def test_14_an_operator_retries_runs_one_by_one_without_leaving_the_list(hands):
         hands.sees(f"{left} runs")
     assert hands.clicks <= 3
     assert count(Status.ENQUEUED, name="mail.send") == 2
+
+
+def test_a_list_reloads_by_itself_and_keeps_its_position_after_a_retry(hands):
+    hands.page.clock.install()
+    hands.open("/admin/durable/workflowstatus/?status=ERROR&refresh=60").sees("52 runs")
+    control.retry("import-spring")
+    hands.page.clock.run_for(60_000)
+    hands.sees("51 runs")
+    button = hands.page.locator("#result_list").get_by_role("button", name="Retry").last
+    button.scroll_into_view_if_needed()
+    button.click()
+    hands.sees("50 runs")
+    hands.page.wait_for_function("() => scrollY > 300")
 
 
 def test_an_operator_rejects_the_tool_call_of_an_agent_with_a_reason(hands):

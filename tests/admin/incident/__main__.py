@@ -17,8 +17,9 @@ from django.core.management import call_command
 
 DATABASE = "durable_incident"
 IMAGES = Path(__file__).resolve().parents[3] / "docs" / "images"
-SCREENSHOTS = {  # each file's page, and the element above whose end the picture is cut off
-    "admin-front": ("", "#content"),
+SCREENSHOTS = {  # each file's page, and the last element that it shows
+    "admin-front": ("", "#durable-failures"),
+    "admin-list": ("workflowstatus/?status=ERROR", "#result_list tbody tr:nth-child(7)"),
     "admin-run": ("workflowstatus/order-4711/change/", "#durable-steps"),
     "admin-retry": ("workflowstatus/booking-4713/change/", "#durable-steps"),
     "admin-reason": ("workflowstatus/contact-13/change/", "#durable-state"),
@@ -34,7 +35,7 @@ def main():
     parser.add_argument("--serve", action="store_true", help="serve the admin instead (log in as ann, ann)")
     parser.add_argument("--output", type=Path, default=IMAGES, help="the folder for the pictures")
     parser.add_argument("--dark", action="store_true")
-    parser.add_argument("--width", type=int, default=1360)
+    parser.add_argument("--width", type=int, default=1200)
     options = parser.parse_args()
     if options.pages and options.output == IMAGES:
         parser.error("other pages need an --output folder")
@@ -84,6 +85,7 @@ def take_screenshots(url, options):
             viewport={"width": options.width, "height": 600}, color_scheme="dark" if options.dark else "light"
         )
         context.add_cookies([cookie])
+        context.add_init_script("localStorage.setItem('django.admin.navSidebarIsOpen', 'false')")
         page = context.new_page()
         for name, (address, last) in (chosen or SCREENSHOTS).items():
             page.goto(f"{url}/admin/durable/{address}")

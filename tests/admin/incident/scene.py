@@ -116,10 +116,10 @@ def work_for_an_hour():
     """Execute runs and spread them over the last hour. The mail server went down 20 minutes ago."""
     ages = random.Random(0)
     moves = {}
-    for customers, oldest in ((range(1000, 1150), 58), (range(8000, 8024), 20), (range(9000, 9006), 58)):
+    for customers, oldest in ((range(1000, 1200), 59), (range(8000, 8024), 20), (range(9000, 9006), 58)):
         runs = workflows.send_mail.enqueue_many([((customer,), {}) for customer in customers])
         moves |= {run.id: ages.uniform(0, oldest * MINUTE) for run in runs}
-    moves[workflows.bill_customers.using(id="billing-december").enqueue(120).id] = 35 * MINUTE
+    moves[workflows.bill_customers.using(id="billing-december").enqueue(120).id] = 95 * MINUTE
     moves[workflows.import_catalogue.using(id="import-spring").enqueue("spring.csv").id] = 12 * MINUTE
     schedules.set("nightly-report", workflows.send_nightly_report, cron="0 3 * * *")
     schedules.backfill("nightly-report", timezone.now() - timedelta(days=3), timezone.now())
@@ -131,10 +131,8 @@ def leave_runs_waiting():
     control.pause("reports")
     reports = workflows.build_report.enqueue_many([((customer,), {}) for customer in range(150)])
     workflows.sync_contact.enqueue_many([((contact,), {}) for contact in range(13)])
-    held_back = workflows.sync_contact.using(id="contact-13").enqueue(13)
-    workflows.make_thumbnails.using(id="thumbnails-89", queue="videos").enqueue(
-        89
-    )  # No worker serves this queue.
+    workflows.sync_contact.using(id="contact-13").enqueue(13)
+    unserved = workflows.make_thumbnails.using(id="thumbnails-89", queue="videos").enqueue(89)
     workflows.send_mail.using(id="reminder-1", delay=timedelta(hours=2)).enqueue(1001, template="reminder")
     enqueue_by_name("legacy.cleanup", options=Options(id="cleanup-1"))
     exports = workflows.export_invoice.using(limit_key="archive")
@@ -156,8 +154,7 @@ def leave_runs_waiting():
     wait_for(Status.WAITING, *bookings)
     moves = {**dict.fromkeys(bookings, 4 * MINUTE), running.id: 22 * MINUTE, blocked.id: 21 * MINUTE}
     moves |= {run.id: 41 * MINUTE for run in reports} | {waiting.id: 8 * MINUTE, question.id: 6 * MINUTE}
-    move_back(moves)
-    assert held_back.status == Status.ENQUEUED
+    move_back(moves | {unserved.id: 17 * MINUTE})
 
 
 @contextmanager
