@@ -276,8 +276,12 @@ def _describe_unknown(span: Span) -> LogLine:
 
 
 def _describe_recovery(span: Span) -> LogLine:
-    lost, returned, parked = len(span.facts["executors"]), span.facts["returned"], span.facts["parked"]
-    message = f"workers lost: {lost}; their runs: {returned} queued again, {parked} parked"
+    workers, ids, returned, parked = (span.facts[key] for key in ("workers", "run_ids", "returned", "parked"))
+    message = (
+        f"Lost worker {', '.join(workers) or '(not registered)'}: {returned} queued again, {parked} parked"
+    )
+    if ids:
+        message += f" ({', '.join(ids)}{', …' if len(ids) < returned + parked else ''})"
     return LogLine(logging.WARNING, message, _rename_reserved(span.facts))
 
 

@@ -147,6 +147,7 @@ def _is_past(seconds: float | None) -> bool:
 
 PRUNE_INTERVAL = 60.0
 SYNC_INTERVAL = 60.0
+RUNS_NAMED = 20  # how many recovered runs a log record names
 SPREAD = 0.1  # jitter, as a fraction of an interval
 
 
@@ -163,8 +164,14 @@ class RecoverCrashedWorkers(Job):
     def tick(self) -> float:
         done = self.recovery.run_once()
         if done.executors or done.runs:
-            names = [str(executor) for executor in done.executors]
-            report(Span("recovery", {"executors": names, "returned": done.returned, "parked": done.parked}))
+            facts = {
+                "executors": [str(executor) for executor in done.executors],
+                "workers": sorted(done.names),
+                "run_ids": done.run_ids[:RUNS_NAMED],
+                "returned": done.returned,
+                "parked": done.parked,
+            }
+            report(Span("recovery", facts))
         if done.returned:
             self.on_work()
         return 0.0 if done.is_cut_short else self.interval * random.uniform(1 - SPREAD, 1 + SPREAD)
