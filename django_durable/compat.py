@@ -1,8 +1,8 @@
 """The private and undocumented APIs of Python, asyncio, asgiref, Django and psycopg that the package uses.
 
-`tests/test_compat.py` tests each of them, so it shows what a new release of a dependency has changed. The
-only other uses are hooks that a subclass overrides, and the private classes of optional packages, which
-`payloads/third_party` and `agents/` name.
+`tests/test_compat.py` tests each of them, so it shows what a new release of a dependency has changed. Two
+kinds of use stay with the code that needs them: the internals of a Django class that the package extends or
+builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of optional packages.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from types import FrameType
 from typing import Any
 
 from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
-from django.db import connections
+from django.db import connections, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.autoreload import StatReloader
 
@@ -113,6 +113,11 @@ def create_connection(alias: str) -> BaseDatabaseWrapper:
     return connections.create_connection(alias)
 
 
+def get_engine(alias: str) -> str | None:
+    """Return the ENGINE of a database without getting its connection, or None if there is no such alias."""
+    return connections.settings.get(alias, {}).get("ENGINE")  # type: ignore[no-any-return]
+
+
 def get_connection_params(connection: BaseDatabaseWrapper) -> dict[str, Any]:
     return connection.get_connection_params()
 
@@ -124,6 +129,23 @@ def wrap_database_errors(connection: BaseDatabaseWrapper) -> AbstractContextMana
 
 def get_atomic_depth(connection: BaseDatabaseWrapper) -> int:
     return len(connection.atomic_blocks)
+
+
+def needs_rollback(connection: BaseDatabaseWrapper) -> bool:
+    """Like `get_rollback()`, but also works outside an atomic block."""
+    return connection.needs_rollback
+
+
+def atomic_as_test_case(using: str) -> transaction.Atomic:
+    """Return an atomic block that allows `atomic(durable=True)` inside it, as those of a TestCase do."""
+    block = transaction.atomic(using)
+    block._from_testcase = True  # type: ignore[attr-defined]
+    return block
+
+
+def get_commit_hooks(connection: BaseDatabaseWrapper) -> list[Any]:
+    """Return the live list of the transaction's `on_commit()` callbacks: (savepoints, callback, robust)."""
+    return connection.run_on_commit
 
 
 def has_commit_hook(connection: BaseDatabaseWrapper, kind: type) -> bool:

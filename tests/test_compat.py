@@ -159,6 +159,25 @@ def test_a_test_case_runs_no_commit_hooks(db):
         assert not compat.runs_commit_hooks(connection)
 
 
+def test_a_block_like_that_of_a_test_case_allows_a_durable_block_inside_it(db):
+    with transaction.atomic(), compat.atomic_as_test_case("default"), transaction.atomic(durable=True):
+        assert not compat.needs_rollback(connection)
+        transaction.set_rollback(True)
+        assert compat.needs_rollback(connection)
+
+
+def test_a_commit_hook_is_listed_with_whether_it_is_robust(db):
+    transaction.on_commit(print, robust=True)
+    assert compat.get_commit_hooks(connection).pop()[1:] == (print, True)
+
+
+def test_only_a_configured_database_has_an_engine():
+    assert (compat.get_engine("default"), compat.get_engine("none")) == (
+        connection.settings_dict["ENGINE"],
+        None,
+    )
+
+
 def test_atomic_blocks_and_their_commit_hooks_are_seen_until_the_connection_is_forgotten(db):
     def check():
         own = connections["default"]

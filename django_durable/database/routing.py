@@ -12,6 +12,7 @@ from django.apps import apps
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections, models, router
 
+from django_durable import compat
 from django_durable.conf import settings
 from django_durable.database.statements import require_postgresql
 from django_durable.exceptions import WrongDatabase
@@ -64,7 +65,7 @@ def current() -> str:
     """Return the database of the surrounding scope, or else the main one, which has to be PostgreSQL."""
     alias = current_unchecked()
     # Look at the setting first, because getting a connection is slow on an event loop.
-    if "postgresql" not in connections.settings.get(alias, {}).get("ENGINE", "postgresql"):
+    if "postgresql" not in (compat.get_engine(alias) or "postgresql"):
         require_postgresql(connections[alias])
     return alias
 

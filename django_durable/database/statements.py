@@ -251,7 +251,7 @@ def refuse_undone(what: str, using: str) -> None:
     """Raise if a receiver of `transition` broke the transaction, as COMMIT would silently roll back."""
     connection = connections[using]
     is_broken = connection.connection.info.transaction_status.name == "INERROR"
-    if connection.needs_rollback or is_broken:
+    if compat.needs_rollback(connection) or is_broken:
         raise TransactionManagementError(
             "A receiver of the signal 'transition' swallowed a database error, which rolls back the "
             f"{what}. Wrap its queries in their own atomic() block, or let the error propagate."

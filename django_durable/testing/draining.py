@@ -16,6 +16,7 @@ from uuid import UUID, uuid4
 from asgiref.sync import sync_to_async
 from django.db import connections, transaction
 
+from django_durable import compat
 from django_durable.claims.claimer import Claimer
 from django_durable.core.run import Deferred, Failed, Run
 from django_durable.database import routing, statements
@@ -140,7 +141,7 @@ class CommitCallbacks:
         self._thread = threading.get_ident()
         # Each connection in a transaction, with the number of the test's own atomic blocks and callbacks.
         self._open: list[tuple[Any, int, int]] = [
-            (each, len(each.atomic_blocks), len(each.run_on_commit))
+            (each, compat.get_atomic_depth(each), len(compat.get_commit_hooks(each)))
             for each in connections.all(initialized_only=True)
             if each.in_atomic_block
         ]
@@ -150,7 +151,7 @@ class CommitCallbacks:
             self._run()
 
     def run_after(self, run: Run) -> None:
-        if any(len(each.run_on_commit) > own for each, _, own in self._open):
+        if any(len(compat.get_commit_hooks(each)) > own for each, _, own in self._open):
             with restored(run.headers, run.id):
                 self._run()
 
@@ -167,8 +168,9 @@ class CommitCallbacks:
     def _take_next(self) -> Any:
         """Remove and return the first callback that is not inside one of the run's own atomic blocks."""
         for connection, depth, own in self._open:
-            if len(connection.atomic_blocks) == depth and len(connection.run_on_commit) > own:
-                return connection.run_on_commit.pop(own)
+            hooks = compat.get_commit_hooks(connection)
+            if compat.get_atomic_depth(connection) == depth and len(hooks) > own:
+                return hooks.pop(own)
         return None
 
 

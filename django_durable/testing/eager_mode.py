@@ -7,9 +7,10 @@ from contextlib import ExitStack, contextmanager
 from typing import Any
 
 from django.core.signals import setting_changed
-from django.db import connections, transaction
+from django.db import connections
 from django.test.utils import TestContextDecorator
 
+from django_durable import compat
 from django_durable.conf import is_eager_configured, settings
 from django_durable.core.options import Options
 from django_durable.core.states import Status
@@ -116,9 +117,7 @@ def _as_test_transaction() -> Iterator[None]:
     with ExitStack() as stack:
         for connection in connections.all(initialized_only=True):
             if connection.in_atomic_block:
-                block: Any = transaction.atomic(connection.alias)
-                block._from_testcase = True
-                stack.enter_context(block)
+                stack.enter_context(compat.atomic_as_test_case(connection.alias))
         yield
 
 
