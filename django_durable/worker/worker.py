@@ -34,7 +34,7 @@ from django_durable.worker.pool.admission import Suspects
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import Job, JobThread, OutageLog
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
-from django_durable.worker.services.listener import CapacityNotices, Listener
+from django_durable.worker.services.listener import CapacityNotifier, Listener
 from django_durable.worker.services.maintenance import (
     MaintenanceTimer,
     Prune,
@@ -84,12 +84,12 @@ class WorkerThreads:
         self.settings = settings
         self.using = options.using
         self.wakeup = wakeup
-        self.listener = Listener(routing.for_listening(self.using), on_notice=self._noticed)
+        self.listener = Listener(routing.for_listening(self.using), on_notification=self._notified)
         self.writer = ResultWriter(
             self.using, self._wake_poller, lambda queue, ready: self.poller.expect_work(queue, ready)
         )
-        self.capacity_notices: CapacityNotices = CapacityNotices(
-            self.using, wake=lambda: self._wake("poller", self.capacity_notices)
+        self.notifier: CapacityNotifier = CapacityNotifier(
+            self.using, wake=lambda: self._wake("poller", self.notifier)
         )
         self.slots = self._slots()
         self.ownership = CheckOwnership(self.slots, self.using)
@@ -104,7 +104,7 @@ class WorkerThreads:
             admit=self.suspects.admit,
             on_claimed=self._claimed,
             on_lost_answer=lambda: self.stray_runs.search_soon(),
-            on_ready=self.capacity_notices.queue_freed,
+            on_ready=self.notifier.queue_freed,
             may_begin=self._may_begin,
         )
         self.stray_runs: AdoptStrayRuns = AdoptStrayRuns(
@@ -117,7 +117,7 @@ class WorkerThreads:
             self.using,
             schedules=options.schedules,
             wake=lambda: self._wake("maintenance", self.maintenance_timer),
-            on_work=self.poller.notice,
+            on_work=self.poller.notify,
             is_listening=lambda: self.listener.is_listening,
         )
         self.failover: LeaveFrozenServer = LeaveFrozenServer(
@@ -227,7 +227,7 @@ class WorkerThreads:
                 "poller",
                 self.write_and_claim,
                 self.served_queues,
-                self.capacity_notices,
+                self.notifier,
                 self.stray_runs,
                 longest_pause=1.0,
             ),
@@ -243,7 +243,7 @@ class WorkerThreads:
         return [
             *([SyncSchedules(self.using)] if self.options.schedules else []),
             self.maintenance_timer,
-            RecoverCrashedWorkers(self.using, self.settings.lease, on_work=self.poller.notice),
+            RecoverCrashedWorkers(self.using, self.settings.lease, on_work=self.poller.notify),
             Prune(Pruner(self.using, self.settings.retention)),
             ReportUnservedQueues(self.using, is_registered=lambda: self.heartbeat.executor is not None),
             ReportOldWorkers(self.using),
@@ -270,7 +270,7 @@ class WorkerThreads:
         record_disruption(self.using)
 
     def _claimed(self, runs: list[Run]) -> None:
-        self.capacity_notices.note_claimed(runs)
+        self.notifier.record_claimed(runs)
         self._keep_deadlines(runs)
 
     def _keep_deadlines(self, runs: list[Run]) -> None:
@@ -281,23 +281,23 @@ class WorkerThreads:
         elif lengths:
             notify_workers(self.using)
 
-    def _noticed(self) -> None:
-        self.poller.notice()
-        self.maintenance_timer.notice()
-        self.served_queues.notice()
+    def _notified(self) -> None:
+        self.poller.notify()
+        self.maintenance_timer.notify()
+        self.served_queues.notify()
 
     def _set_worker_count(self, workers: int) -> None:
-        self.poller.timer.set_worker_count(workers)
+        self.poller.backoff.workers = workers
         self.maintenance_timer.set_worker_count(workers)
 
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
         self.poller.run_ended(run.queue, run.limit_key)
-        if self.poller.shares_places(run.queue):
-            self.capacity_notices.queue_freed(run.queue)
+        if self.poller.has_shared_limit(run.queue):
+            self.notifier.queue_freed(run.queue)
         if run.limit_key is not None:
-            self.capacity_notices.limit_freed(run.limit_key)
+            self.notifier.limit_freed(run.limit_key)
         if outcome is None or isinstance(outcome, Waiting):
-            self.poller.run_waits()
+            self.poller.run_suspended(run.queue)
         if isinstance(outcome, (Deferred, Waiting)):
             self.maintenance_timer.wake()
         if self.slots.is_idle and (self._is_closing or self.slots.is_spent):

@@ -45,7 +45,7 @@ def test_each_locking_statement_of_a_claim_sets_an_idle_timeout_for_its_transact
     echo.using(id=IDS[0]).enqueue(1)
     WorkflowFactory(status=Status.WAITING, queue=QUEUE, wake_at=Now() - timedelta(seconds=1))
     with transaction.atomic():
-        assert statements.fetch(name, {**ASKED[name], "alone": True}, "default")
+        assert statements.fetch(name, ASKED[name], "default")
         assert rests() == "30s"
     assert rests() == "0"
 

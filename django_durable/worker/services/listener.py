@@ -49,9 +49,9 @@ class Listener(Job):
 
     name = "listener"
 
-    def __init__(self, using: str, on_notice: Callable[[], None] = lambda: None) -> None:
+    def __init__(self, using: str, on_notification: Callable[[], None] = lambda: None) -> None:
         self.using = using
-        self.on_notification = on_notice
+        self.on_notification = on_notification
         self.is_listening = False
         self._received: list[str] = []
         self._interrupt_reader: socket.socket | None = None
@@ -236,8 +236,6 @@ class CapacityNotifier(Job):
         if self._unfilled:
             self._unfilled.subtract(run.queue for run in runs)
 
-    note_claimed = record_claimed
-
     def tick(self) -> float:
         if (pause := self._paused_until - time.monotonic()) > 0:
             return pause
@@ -251,6 +249,3 @@ class CapacityNotifier(Job):
     def finish(self) -> None:
         self._paused_until = 0.0
         self.tick()
-
-
-CapacityNotices = CapacityNotifier

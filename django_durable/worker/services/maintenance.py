@@ -73,8 +73,6 @@ class MaintenanceTimer(Job):
         self._is_notified = True
         self.wake()
 
-    notice = notify
-
     def expect(self, seconds: float) -> None:
         """Wake the job if work that is due in `seconds` comes before its next poll."""
         if time.monotonic() + seconds < self._next_check_at:

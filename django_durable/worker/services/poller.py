@@ -103,7 +103,7 @@ class Poller:
         self.on_lost_answer = on_lost_answer
         self.on_ready = on_ready
         self.may_begin = may_begin
-        self.backoff = self.timer = FleetBackoff()
+        self.backoff = FleetBackoff()
         self.last_full_poll = FullPoll(0, True)
         self._wanted_full_poll = 0
         self._queues: dict[str, QueueState] = {}  # in round-robin order
@@ -158,12 +158,6 @@ class Poller:
         """Return whether the last claim found that this queue has a concurrency limit across all workers."""
         limits = None if self._claimer is None else self._claimer.hints[queue].limits
         return limits is not None and limits.has_fleet_concurrency
-
-    notice, shares_places = notify, has_shared_limit
-
-    def run_waits(self) -> None:
-        for queue in self._queues:
-            self.run_suspended(queue)
 
     def poll_all(self) -> int:
         """Request a poll of every queue, and return the number that `last_full_poll` will then have."""

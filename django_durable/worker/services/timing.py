@@ -58,9 +58,6 @@ class FleetBackoff:
         longest = min(max(LONGEST_BACKOFF, self.workers * self.per_worker), self.limit)
         return Backoff(SOON, longest).delay(self.misses)
 
-    def set_worker_count(self, workers: int) -> None:
-        self.workers = workers
-
     def schedule(self, instant: float) -> float:
         """Return when to react to an event at `instant`.
 
@@ -127,8 +124,6 @@ class ServedQueues(Job):
         if not self._is_notified:
             self._is_notified = True
             self.wake()
-
-    notice = notify
 
     def tick(self) -> float:
         if self._is_notified and (left := self._read_at + REREAD_INTERVAL - time.monotonic()) > 0:
