@@ -150,7 +150,7 @@ CLAIM = {
     "select_new_arrivals": Wanted({"xmax": "xmax", "running": ["0"], "most": 1000}, sorts=True),
     "select_waiting_groups_and_priorities": Wanted({"queue": QUEUE, "most": 100}, 700, walks_graves=True),
     "select_waiting_priorities": Wanted({"queue": QUEUE}, walks_graves=True),
-    "select_queue_work": Wanted({"queues": [QUEUE, "other"], "from_front": [], **READY}),
+    "select_queue_work": Wanted({"queues": [QUEUE, "other"], "from_front": ["other"], **READY}),
     "insert_starts_of_claim": Wanted({"ids": IDS, "buckets": ["b"] * 20, **MINE}, 300),
 }
 LINE = {

@@ -240,6 +240,8 @@ class Claimer:
         claim = WorkflowStatus.objects.db_manager(self.using).claim(queue, self.identity.new_claim(), batch)
         reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
         needs_plan = hints.needs_plan or (isinstance(reader, CursorReader) and reader.cursors.by_group)
+        if hints.has_woken is not False and hints.limits and hints.limits.any_keys and not batch:
+            needs_plan = True  # Once woken runs are committed, it would be too late to fall back to a plan.
         stopwatch = Stopwatch()
         result = ClaimResult([], has_more=True)
         if commits_by_itself and not needs_plan:

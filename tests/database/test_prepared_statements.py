@@ -126,6 +126,7 @@ class TestPlansAreKept:
         Queue.objects.set("default", concurrency=5)
         echo.enqueue(1)
         claimer, before = Claimer(uuid4(), "default"), planning()
+        claimer.queues_with_work(["default"])
         with CaptureQueriesContext(connection) as sent:
             assert claimer.claim("default", 1).runs
             limits_of("mail")
