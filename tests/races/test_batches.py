@@ -1,0 +1,310 @@
+"""Children, messages, events and waits share the batches of a worker's writer, and keep their guarantees."""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Any
+
+import pytest
+from django.db import OperationalError, connections
+
+from django_durable import (
+    Status,
+    control,
+    gather,
+    get_event,
+    recv,
+    send,
+    set_event,
+    workflow,
+    write_stream,
+)
+from django_durable.core.run import Completed, Outcome, Run
+from django_durable.database import statements
+from django_durable.models import Event, Message, StepOutput, StreamEntry, WorkflowStatus
+from django_durable.signals import transition
+from django_durable.worker.services.poller import WriteAndClaim
+from django_durable.worker.services.writer import ResultWriter
+from django_durable.workflows.runner import Execution, Runner
+from tests.race import GLANCE, LONGEST
+from tests.races.executions import claim, running, status
+from tests.races.test_recorder import lock
+from tests.testapp.models import Ledger
+from tests.testapp.workflows import echo
+from tests.worker.test_poller import Watch
+from tests.worker_jobs import execute_claimed
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+class Bench:
+    """Executes each run on a thread. The writer sends a batch only when the test says so."""
+
+    def __init__(self) -> None:
+        self.writer = ResultWriter("default")
+        self.written: dict[str, bool] = {}  # whether each execution still owned its run at the end
+        self.executions: list[Execution] = []
+        self.threads = ThreadPoolExecutor(8)
+
+    def claim(self, body: Callable[..., Any], run_id: str = "w") -> Run:
+        workflow(name=f"test.batches.{run_id}")(body).using(id=run_id).enqueue()
+        (run,) = claim()
+        return run
+
+    def start(self, body: Callable[..., Any], run_id: str = "w", *, writes: int = 1) -> Future[Outcome]:
+        """Start a run, and return once it has submitted this number of writes."""
+        return self.execute(self.claim(body, run_id), writes=writes)
+
+    def execute(self, run: Run, *, writes: int = 1) -> Future[Outcome]:
+        backlog = self.writer.backlog + writes
+        self.executions.append(Execution(run, lambda _, was_owned: self.written.update({run.id: was_owned})))
+        future = self.threads.submit(self._execute, self.executions[-1])
+        wait_until(lambda: self.writer.backlog >= backlog)
+        return future
+
+    def _execute(self, execution: Execution) -> Outcome:
+        try:
+            return Runner(self.writer, "default").execute(execution)
+        finally:
+            connections.close_all()
+
+    def write_until_ended(self, *run_ids: str) -> None:
+        wait_until(lambda: self.written.keys() >= set(run_ids), self.writer.tick)
+
+    def write_and_lose_response(self) -> None:
+        def send_batch(batch: Any) -> Any:
+            statements.fetch_all(batch, "default")
+            raise OperationalError("server closed the connection unexpectedly")
+
+        with pytest.raises(OperationalError):
+            self.writer.write(send_batch)
+
+
+def wait_until(is_done: Callable[[], object], act: Callable[[], object] = lambda: None) -> None:
+    deadline = time.monotonic() + LONGEST
+    while not is_done():
+        assert time.monotonic() < deadline
+        act()
+        time.sleep(GLANCE)
+
+
+@pytest.fixture
+def bench(race, settings) -> Iterator[Bench]:
+    settings.DURABLE = {"NOTIFY": False}
+    bench = Bench()
+    yield bench
+    race.close()
+    race.sides.clear()
+    for execution in bench.executions:
+        execution.stop()
+    bench.writer.finish()
+    bench.threads.shutdown()
+
+
+@pytest.fixture
+def listen() -> Iterator[Callable[[Any], None]]:
+    yield lambda receiver: transition.connect(receiver, WorkflowStatus, weak=False, dispatch_uid=__name__)
+    transition.disconnect(sender=WorkflowStatus, dispatch_uid=__name__)
+
+
+def list_children() -> list[str]:
+    return list(WorkflowStatus.objects.filter(parent="w").order_by("seq").values_list("id", flat=True))
+
+
+def list_steps(run_id: str = "w") -> list[int]:
+    return list(StepOutput.objects.filter(workflow_id=run_id).order_by("step").values_list("step", flat=True))
+
+
+def take_ids(*ids: str) -> None:
+    for run_id in ids:
+        echo.using(id=run_id, delay=3600).enqueue()
+
+
+def continue_run(run_id: str = "w") -> Outcome:
+    """Execute a run that must be ready to be claimed."""
+    (run,) = (run for run in claim() if run.id == run_id)
+    return execute_claimed(run)
+
+
+def test_a_loop_of_enqueues_fills_one_batch(bench, django_assert_num_queries):
+    bench.start(lambda: [echo.enqueue(number).id for number in range(20)], writes=20)
+    with django_assert_num_queries(1):
+        bench.writer.tick()
+    assert list_children() == [f"w-{number}" for number in range(1, 21)]
+    bench.write_until_ended("w")
+    assert control.handle("w").result() == list_children()
+
+
+@pytest.mark.parametrize("taken", [["w-1"], ["w-2"], ["w-3"], ["w-1", "w-3"]], ids=" ".join)
+def test_a_taken_child_id_restarts_the_body_and_no_child_is_started_twice(bench, taken):
+    def body() -> list[str]:
+        ids = ["first"]
+        for _ in range(3):
+            ids.append(echo.enqueue(ids[-1]).id)
+        return ids[1:]
+
+    take_ids(*taken)
+    bench.start(body, writes=3)
+    bench.write_until_ended("w")
+    expected = [f"{run_id}.2" if run_id in taken else run_id for run_id in ("w-1", "w-2", "w-3")]
+    assert control.handle("w").result() == list_children() == expected
+    for run in claim():
+        execute_claimed(run)
+    assert [control.handle(child).result() for child in expected] == ["first", *expected[:2]]
+
+
+def test_a_query_in_a_body_sees_the_child_that_it_has_just_started(bench):
+    is_querying = threading.Event()
+
+    def body() -> str:
+        child = echo.enqueue()
+        is_querying.set()
+        return child.record.parent_id
+
+    bench.start(body)
+    assert is_querying.wait(LONGEST)
+    time.sleep(0.05)  # If the query didn't wait for the child, it would now have failed.
+    bench.write_until_ended("w")
+    assert control.handle("w").result() == "w"
+
+
+def test_receiving_or_suspending_is_one_round_trip(bench, django_assert_num_queries):
+    future = bench.start(lambda: recv(), writes=2)
+    with django_assert_num_queries(1):
+        bench.writer.tick()
+    future.result(LONGEST)
+    assert (status(), bench.written, bench.writer.backlog) == (Status.WAITING, {"w": True}, 0)
+    send("w", "hello")
+    assert continue_run() == Completed('"hello"')
+
+
+def test_starting_a_child_and_suspending_for_its_result_is_one_round_trip(bench, django_assert_num_queries):
+    future = bench.start(lambda: echo("hello"), writes=3)
+    with django_assert_num_queries(1):
+        bench.writer.tick()
+    future.result(LONGEST)
+    assert (status(), bench.written, bench.writer.backlog) == (Status.WAITING, {"w": True}, 0)
+    continue_run("w-1")
+    assert continue_run() == Completed('"hello"')
+
+
+@pytest.mark.parametrize("order", [("w", "sender"), ("sender", "w")], ids=" ".join)
+def test_a_message_reaches_a_run_that_would_suspend_in_the_same_batch(bench, order):
+    runs = {"w": bench.claim(lambda: recv()), "sender": bench.claim(lambda: send("w", "hello"), "sender")}
+    for run_id in order:
+        bench.execute(runs[run_id], writes=2 if run_id == "w" else 1)
+    bench.write_until_ended("w", "sender")
+    assert control.handle("w").result(timeout=0) == "hello"
+
+
+def test_a_locked_receiver_delays_only_its_sender_and_is_woken_afterwards(race, bench):
+    execute_claimed(bench.claim(lambda: recv()))
+    with race.holding(lock, "w"):
+        bench.start(lambda: send("w", "hello"), "sender")
+        bench.start(lambda: set_event("stage", 1), "other")
+        bench.write_until_ended("other")
+        assert (list_steps("sender"), Message.objects.count()) == ([], 0)
+    bench.write_until_ended("sender")
+    assert continue_run() == Completed('"hello"')
+
+
+@pytest.mark.parametrize(
+    "wait", [lambda run: run.result(), lambda run: get_event(run, "stage")], ids=["result", "event"]
+)
+def test_a_locked_run_delays_only_the_run_that_waits_for_it_and_still_wakes_it(race, bench, wait):
+    awaited = bench.claim(lambda: set_event("stage", 1) or 1, "awaited")
+    handle = control.handle("awaited")
+    with race.holding(lock, "awaited"):
+        bench.start(lambda: wait(handle), writes=2)
+        bench.start(lambda: set_event("stage", 1), "other")
+        bench.write_until_ended("other")
+        assert status() == Status.PENDING
+    bench.write_until_ended("w")
+    assert status() == Status.WAITING
+    bench.execute(awaited)
+    bench.write_until_ended("awaited")
+    assert continue_run() == Completed("1")
+
+
+def test_a_run_is_not_suspended_while_a_message_to_it_is_uncommitted(race, bench):
+    run = bench.claim(lambda: recv())
+    with race.holding(send, "w", "hello"):
+        bench.execute(run, writes=2)
+        bench.start(lambda: set_event("stage", 1), "other")
+        bench.write_until_ended("other")
+        assert status() == Status.PENDING
+    bench.write_until_ended("w")
+    assert control.handle("w").result(timeout=0) == "hello"
+
+
+@pytest.mark.parametrize("commits", [True, False])
+def test_an_open_sender_with_the_same_idempotency_key_does_not_block_the_writer(race, bench, commits):
+    running("receiver")
+    with race.holding(send, "receiver", "view", idempotency_key="once", commits=commits):
+        bench.start(lambda: send("receiver", "body", idempotency_key="once"))
+        bench.start(lambda: set_event("stage", 1), "other")
+        race.side().do(bench.write_until_ended, "other")
+        assert list_steps() == []
+    bench.write_until_ended("w")
+    assert Message.objects.get().payload == ('"view"' if commits else '"body"')
+
+
+@pytest.mark.parametrize(
+    ("call", "effects"),
+    [
+        (lambda: echo.enqueue().id, lambda: WorkflowStatus.objects.filter(parent="w")),
+        (lambda: send("w", "hello"), Message.objects.all),
+        (lambda: set_event("stage", 1), Event.objects.all),
+        (lambda: write_stream("lines", 1), StreamEntry.objects.all),
+    ],
+    ids=["enqueue", "send", "set_event", "write_stream"],
+)
+def test_a_batch_that_is_repeated_after_a_lost_response_takes_effect_once(bench, call, effects):
+    bench.start(lambda: call())
+    bench.write_and_lose_response()
+    bench.write_until_ended("w")
+    assert (status(), list_steps(), effects().count()) == (Status.SUCCESS, [1], 1)
+
+
+def test_a_run_whose_suspension_is_repeated_after_a_lost_response_is_still_woken(bench):
+    bench.start(lambda: recv(), writes=2)
+    bench.write_and_lose_response()
+    bench.write_until_ended("w")
+    send("w", "hello")
+    assert continue_run() == Completed('"hello"')
+
+
+def test_many_outcomes_and_the_writes_of_their_receiver_share_one_transaction(bench, listen):
+    for run_id in "abc":
+        bench.start(lambda: None, run_id)
+    listen(lambda run, **_: Ledger.objects.create(run_id=run.id, step="settled"))
+    bench.writer.tick()
+    assert bench.written == dict.fromkeys("abc", True)
+    writers = [
+        xid
+        for model in (WorkflowStatus, Ledger)
+        for xid in model.objects.extra(select={"xid": "xmin::text"}).values_list("xid", flat=True)
+    ]
+    assert (len(writers), len(set(writers))) == (6, 1)
+
+
+@pytest.mark.parametrize("waker", ["message", "result", "child"])
+def test_a_worker_claims_the_run_that_its_batch_made_ready_without_a_notification(bench, waker):
+    wake, wait = {
+        "message": (lambda: send("waiter", "hello"), lambda: recv()),
+        "result": (lambda: None, lambda: gather("w")),
+        "child": (lambda: echo.enqueue().id, lambda: recv()),
+    }[waker]
+    run = bench.claim(wake)
+    execute_claimed(bench.claim(wait, "waiter"))
+    worker = Watch(slots=2, interval=1000.0)
+    bench.writer = worker.pool.writer
+    bench.writer.expect_work = worker.poller.expect_work
+    job = WriteAndClaim(bench.writer, worker.poller, worker.pool, lambda: None)
+    assert job.tick() > 900
+    bench.execute(run)
+    job.tick()
+    assert [run.id for run in worker.pool.owned] == ["w-1" if waker == "child" else "waiter"]
