@@ -10,8 +10,8 @@ for an outcome is "settle". Creating or deleting a run is not a status change an
 
 If a receiver of `transition` raises an exception, the change is rolled back. An explicit call such as
 `cancel()` then raises `exceptions.Refused`. A claim, an outcome, a wait or a change made by maintenance is
-retried later, without blocking other runs. While a receiver is connected, each outcome is written in its own
-transaction.
+retried later, without blocking other runs. Outcomes share a transaction, so after a rejection, receivers are
+called again for the other runs in it.
 
 `process_started` and `process_stopping` are sent with `send_robust()` in a worker, and in each process of
 isolated code. Their argument `isolated` says which of the two it is.

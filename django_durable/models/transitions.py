@@ -5,10 +5,12 @@ from __future__ import annotations
 import logging
 from collections.abc import Callable, Collection, Sequence
 from contextlib import AbstractContextManager, nullcontext
+from functools import partial
 from typing import Any, TypeVar
 
-from django.db import transaction
+from django.db import connections, transaction
 
+from django_durable import compat
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.errors import is_connection_lost
@@ -74,6 +76,24 @@ def announce(verb: str, ids: Collection[str], using: str) -> None:
             if is_connection_lost(error):
                 raise
             raise Refused(run.id, verb) from error
+
+
+def isolate_commit_hooks(using: str) -> None:
+    """Log the errors of the open transaction's `on_commit()` callbacks, which belong to different runs.
+
+    Django would skip the callbacks after one that raises, and the commit would appear to have failed.
+    """
+    hooks = compat.get_commit_hooks(connections[using])
+    hooks[:] = [(savepoints, partial(_call_commit_hook, hook), False) for savepoints, hook, _ in hooks]
+
+
+def _call_commit_hook(hook: Callable[[], object]) -> None:
+    try:
+        hook()
+    except Exception:
+        logger.exception(
+            "An on_commit() callback of a receiver of the signal 'transition' raised an exception"
+        )
 
 
 def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:

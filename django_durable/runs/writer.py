@@ -20,7 +20,7 @@ from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.database.statements import Rows, Statement, batch_slices
-from django_durable.models.transitions import announce, has_receivers
+from django_durable.models.transitions import announce, has_receivers, isolate_commit_hooks
 from django_durable.runs.batch import Batch
 from django_durable.runs.ownership import Witnesses
 from django_durable.runs.writes import CommittedBefore, Ending, Receipt, Write
@@ -118,6 +118,8 @@ class Writer:
                 batch.read(statements.fetch_all(batch.statements, self.using))
                 for verb, ids in batch.transitions.items():
                     announce(verb, ids, self.using)
+                if not self.blocks:
+                    isolate_commit_hooks(self.using)
         else:
             batch.read(send(batch.statements) if send else statements.fetch_all(batch.statements, self.using))
         batch.confirm()

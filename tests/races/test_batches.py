@@ -6,10 +6,11 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
+from functools import partial
 from typing import Any
 
 import pytest
-from django.db import OperationalError, connections
+from django.db import OperationalError, connections, transaction
 
 from django_durable import (
     Status,
@@ -289,6 +290,22 @@ def test_many_outcomes_and_the_writes_of_their_receiver_share_one_transaction(be
         for xid in model.objects.extra(select={"xid": "xmin::text"}).values_list("xid", flat=True)
     ]
     assert (len(writers), len(set(writers))) == (6, 1)
+
+
+def test_a_commit_hook_of_a_receiver_that_raises_affects_no_other_run(bench, listen, caplog):
+    mailed = []
+
+    def mail(run_id: str) -> None:
+        if run_id == "a":
+            raise ConnectionError("the mail server is down")
+        mailed.append(run_id)
+
+    for run_id in "abc":
+        bench.start(lambda: None, run_id)
+    listen(lambda run, **_: transaction.on_commit(partial(mail, run.id)))
+    bench.write_until_ended(*"abc")
+    assert (mailed, bench.written) == (["b", "c"], dict.fromkeys("abc", True))
+    assert "the mail server is down" in caplog.text
 
 
 @pytest.mark.parametrize("waker", ["message", "result", "child"])
