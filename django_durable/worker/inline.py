@@ -100,6 +100,7 @@ class LocalExecutor(Job):
         self._lock = threading.Lock()
         self._running: list[str] = []
         self._deadlines: dict[Execution, float] = {}  # on the monotonic clock
+        self._renew_at = 0.0
 
     def submit(self, workflow_id: str) -> None:
         self._threads.submit(self._run, workflow_id)

@@ -262,13 +262,7 @@ def watch_parent(requests: StopRequests, pipe: int) -> None:
 
 def build_command(command: str, options: Sequence[str]) -> list[str]:
     """Build the command line of a child: manage.py if this process used it, else `python -m`."""
-    return [
-        sys.executable,
-        *compat.get_interpreter_flags(),
-        *_find_entry_point(),
-        command,
-        *options,
-    ]  # type: ignore[attr-defined]
+    return [sys.executable, *compat.get_interpreter_flags(), *_find_entry_point(), command, *options]
 
 
 def _find_entry_point() -> list[str]:

@@ -12,9 +12,11 @@
 from __future__ import annotations
 
 import logging
+import math
 import os
 import sys
 import time
+from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
@@ -32,7 +34,7 @@ from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.admission import Suspects
 from django_durable.worker.pool.slots import Slots
-from django_durable.worker.services.base import Job, JobThread, OutageLog
+from django_durable.worker.services.base import JobThread, OutageLog
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.listener import CapacityNotifier, Listener
 from django_durable.worker.services.maintenance import (
@@ -60,6 +62,7 @@ WAIT_FOR_MAINTENANCE = 5.0  # seconds that claims wait for the first maintenance
 PAUSES_PER_LEASE = 6
 
 MEGABYTE = 1024 * 1024
+RECYCLED = {"event": "recycled"}
 DRAINING = "Stopping: %d runs have %g s to finish. Send another signal (Ctrl-C) to release them now."
 STUCK = "Exiting, so that a new worker can replace this one and its stuck slots."
 STUCK_EXIT_CODE = 75  # EX_TEMPFAIL. Unlike 1, it tells a parent that starting another worker will help.
@@ -82,21 +85,41 @@ class WorkerThreads:
     def __init__(self, options: WorkerOptions, settings: Settings, wakeup: Wakeup) -> None:
         self.options = options
         self.settings = settings
-        self.using = options.using
+        self.using = using = options.using
         self.wakeup = wakeup
-        self.listener = Listener(routing.for_listening(self.using), on_notification=self._notified)
-        self.writer = ResultWriter(
-            self.using, self._wake_poller, lambda queue, ready: self.poller.expect_work(queue, ready)
+        self.listener = Listener(routing.for_listening(using), on_notification=self._notified)
+        self.notifier = CapacityNotifier(using)
+        self.failover = LeaveFrozenServer(using, settings.lease)
+        self.writer = ResultWriter(using, self._wake_poller, lambda *work: self.poller.expect_work(*work))
+        self.slots = Slots(
+            options.slots,
+            self.writer,
+            using,
+            async_slots=options.async_slots,
+            max_runs=options.max_tasks,
+            on_slot_free=lambda: self.poller.slot_freed(),
+            on_end=self._run_ended,
+            on_superseded=lambda: self.stray_runs.search_soon(),
         )
-        self.notifier: CapacityNotifier = CapacityNotifier(
-            self.using, wake=lambda: self._wake("poller", self.notifier)
+        self.ownership = CheckOwnership(self.slots, using)
+        self.heartbeat = Heartbeat(
+            _build_registration(options, settings),
+            options.heartbeat_file,
+            on_change=self._wake_poller,
+            on_worker_count=self._set_worker_count,
+            is_stuck=lambda: self.ownership.stuck_since is not None,
         )
-        self.slots = self._slots()
-        self.ownership = CheckOwnership(self.slots, self.using)
-        self.heartbeat = self._heartbeat()
-        self.served_queues = self._served_queues()
+        self.served_queues = ServedQueues(
+            using,
+            options.poll_interval,
+            options.queues,
+            options.exclude,
+            lease=settings.lease,
+            on_change=self._wake_poller,
+            is_listening=lambda: self.listener.is_listening,
+        )
         self.suspects = Suspects(self.writer, lambda: self.slots.owned, lambda: self.maintenance_timer.wake())
-        self.poller = Poller(
+        self.poller: Poller = Poller(
             self.served_queues,
             self.slots,
             self.heartbeat,
@@ -107,23 +130,15 @@ class WorkerThreads:
             on_ready=self.notifier.queue_freed,
             may_begin=self._may_begin,
         )
-        self.stray_runs: AdoptStrayRuns = AdoptStrayRuns(
-            self.poller, self.using, settings.lease, wake=lambda: self._wake("poller", self.stray_runs)
-        )
-        self.write_and_claim: WriteAndClaim = WriteAndClaim(
-            self.writer, self.poller, self.slots, wake=lambda: self._wake("poller", self.write_and_claim)
-        )
+        self.stray_runs: AdoptStrayRuns = AdoptStrayRuns(self.poller, using, settings.lease)
+        self.write_and_claim = WriteAndClaim(self.writer, self.poller, self.slots)
         self.maintenance_timer: MaintenanceTimer = MaintenanceTimer(
-            self.using,
+            using,
             schedules=options.schedules,
-            wake=lambda: self._wake("maintenance", self.maintenance_timer),
             on_work=self.poller.notify,
-            is_listening=lambda: self.listener.is_listening,
+            is_listening=self.served_queues.is_listening,
         )
-        self.failover: LeaveFrozenServer = LeaveFrozenServer(
-            self.using, settings.lease, wake=lambda: self._wake("heartbeat", self.failover)
-        )
-        self.job_threads = {thread.name: thread for thread in self._job_threads()}
+        self.job_threads = {thread.name: thread for thread in self._build_threads()}
         self.watchdog = Watchdog(
             self.job_threads,
             settings.lease,
@@ -157,10 +172,9 @@ class WorkerThreads:
 
         Return False if a thread is still running.
         """
-        left = self.slots.owned
-        if left:
+        if left := self.slots.owned:
             self.writer.release(left, is_unstarted=False)
-            self.slots.disown(left)
+            self.slots.disown()
         self.writer.give_up_at(deadline)
         ended = [
             thread.stop(max(0.0, deadline - time.monotonic()))
@@ -168,96 +182,32 @@ class WorkerThreads:
         ]
         return self.slots.join(deadline if not left else time.monotonic()) and all(ended)
 
-    def _slots(self) -> Slots:
-        return Slots(
-            self.options.slots,
-            self.writer,
-            self.using,
-            async_slots=self.options.async_slots,
-            max_runs=self.options.max_tasks,
-            on_slot_free=lambda: self.poller.slot_freed(),
-            on_end=self._run_ended,
-            on_superseded=lambda: self.stray_runs.search_soon(),
-        )
-
-    def _heartbeat(self) -> Heartbeat:
-        registration = Registration(
-            using=self.using,
-            lease=self.settings.lease,
-            name=self.options.worker_id,
-            app_version=self.settings.app_version,
-            queues=self.options.queues,
-            excluded_queues=self.options.exclude,
-            slots=self.options.slots,
-            async_slots=self.options.async_slots,
-        )
-        return Heartbeat(
-            registration,
-            self.options.heartbeat_file,
-            on_change=self._wake_poller,
-            on_worker_count=self._set_worker_count,
-            is_stuck=lambda: self.ownership.stuck_since is not None,
-        )
-
-    def _served_queues(self) -> ServedQueues:
-        return ServedQueues(
-            self.using,
-            self.options.poll_interval,
-            self.options.queues,
-            self.options.exclude,
-            lease=self.settings.lease,
-            wake=lambda: self._wake("poller", self.served_queues),
-            on_change=self._wake_poller,
-            is_listening=lambda: self.listener.is_listening,
-        )
-
-    def _job_threads(self) -> list[JobThread]:
-        thread = partial(JobThread, using=self.using, outages=OutageLog())
-        threads = [
-            thread(
-                "heartbeat",
-                self.heartbeat,
-                self.ownership,
-                self.failover,
-                ReportBlockedLoop(self.slots.event_loop),
-                longest_pause=self.settings.lease / PAUSES_PER_LEASE,
-                on_outage=self._heartbeat_interrupted,
-            ),
-            thread(
-                "poller",
-                self.write_and_claim,
-                self.served_queues,
-                self.notifier,
-                self.stray_runs,
-                longest_pause=1.0,
-            ),
-        ]
+    def _build_threads(self) -> Iterator[JobThread]:
+        using, lease, listener = self.using, self.settings.lease, self.listener
+        thread = partial(JobThread, using=using, outages=OutageLog())
+        jobs = [self.heartbeat, self.ownership, self.failover, ReportBlockedLoop(self.slots.event_loop)]
+        pause = lease / PAUSES_PER_LEASE
+        yield thread("heartbeat", *jobs, longest_pause=pause, on_outage=self._heartbeat_interrupted)
+        jobs = [self.write_and_claim, self.served_queues, self.notifier, self.stray_runs]
+        yield thread("poller", *jobs, longest_pause=1.0)
         if self.options.maintains:
-            threads.append(thread("maintenance", *self._maintenance_jobs(), shares_connection=True))
+            jobs = [
+                *([SyncSchedules(using)] if self.options.schedules else []),
+                self.maintenance_timer,
+                RecoverCrashedWorkers(using, lease, on_work=self.poller.notify),
+                Prune(Pruner(using, self.settings.retention)),
+                ReportUnservedQueues(using, is_registered=lambda: self.heartbeat.executor is not None),
+                ReportOldWorkers(using),
+            ]
+            yield thread("maintenance", *jobs, shares_connection=True)
         if self.options.listens:
-            listener = self.listener
-            threads.append(thread("listener", listener, using=listener.using, interrupt=listener.interrupt))
-        return threads
-
-    def _maintenance_jobs(self) -> list[Job]:
-        return [
-            *([SyncSchedules(self.using)] if self.options.schedules else []),
-            self.maintenance_timer,
-            RecoverCrashedWorkers(self.using, self.settings.lease, on_work=self.poller.notify),
-            Prune(Pruner(self.using, self.settings.retention)),
-            ReportUnservedQueues(self.using, is_registered=lambda: self.heartbeat.executor is not None),
-            ReportOldWorkers(self.using),
-        ]
-
-    def _wake(self, thread: str, job: Job) -> None:
-        if thread in self.job_threads:
-            self.job_threads[thread].wake(job)
+            yield thread("listener", listener, using=listener.using, interrupt=listener.interrupt)
 
     def _wake_poller(self) -> None:
         self.write_and_claim.request_tick()
 
     def _may_begin(self) -> bool:
-        if not self.suspects.allow_claims:
+        if not self.suspects.allows_claims:
             return False
         maintenance = self.job_threads.get("maintenance")
         return maintenance is None or maintenance.rounds > 0 or time.monotonic() > self._opens_at
@@ -271,14 +221,11 @@ class WorkerThreads:
 
     def _claimed(self, runs: list[Run]) -> None:
         self.notifier.record_claimed(runs)
-        self._keep_deadlines(runs)
-
-    def _keep_deadlines(self, runs: list[Run]) -> None:
-        """Tell maintenance, in this worker or in others, about the deadlines that a claim has set."""
-        lengths = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
-        if lengths and self.options.maintains:
-            self.maintenance_timer.expect(min(lengths) / 1_000_000)
-        elif lengths:
+        # Tell maintenance, in this worker or in others, about the deadlines that the claim has set.
+        timeouts = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
+        if timeouts and self.options.maintains:
+            self.maintenance_timer.expect(min(timeouts) / 1_000_000)
+        elif timeouts:
             notify_workers(self.using)
 
     def _notified(self) -> None:
@@ -296,55 +243,29 @@ class WorkerThreads:
             self.notifier.queue_freed(run.queue)
         if run.limit_key is not None:
             self.notifier.limit_freed(run.limit_key)
-        if outcome is None or isinstance(outcome, Waiting):
+        has_timer = isinstance(outcome, Waiting) and outcome.wait.until is not None
+        if outcome is None or has_timer:
             self.poller.run_suspended(run.queue)
-        if isinstance(outcome, (Deferred, Waiting)):
+        if has_timer or isinstance(outcome, Deferred):
             self.maintenance_timer.wake()
         if self.slots.is_idle and (self._is_closing or self.slots.is_spent):
             self.wakeup.set()
 
 
-class ExitCondition:
-    """Decides when the worker should exit. The main loop consults it between checks of the threads."""
-
-    def __init__(self, options: WorkerOptions, threads: WorkerThreads) -> None:
-        self.options = options
-        self.threads = threads
-        self._awaited_poll: int | None = None
-        self._taken = 0  # the number of claimed runs when that poll was requested
-
-    def is_met(self) -> bool:
-        """Return whether the worker has reached its run or memory limit, or finished its burst."""
-        options, slots, extra = self.options, self.threads.slots, {"event": "recycled"}
-        if slots.is_spent and slots.is_idle:
-            logger.info("Exiting after %d runs, as set by --max-tasks", options.max_tasks, extra=extra)
-            return True
-        if options.max_memory is not None and (used := resident_megabytes()) > options.max_memory:
-            logger.info(
-                "Exiting at %d MB of memory, as the limit is %d", used, options.max_memory, extra=extra
-            )
-            return True
-        return self.options.burst and self._burst_is_over()
-
-    def _burst_is_over(self) -> bool:
-        """Return whether the worker is idle, and a full poll that began after it became idle found no work.
-
-        A run may start, enqueue others and end between two checks, so the number of claims must not have
-        changed either. The order of the reads matters: first the poll, then the count, then the owned runs.
-        Each read catches what the previous one missed.
-        """
-        last, taken = self.threads.poller.last_full_poll, self.threads.slots.active.totals.get("claimed", 0)
-        if not self.threads.is_drained or taken != self._taken:
-            self._awaited_poll, self._taken = None, taken
-        elif self._awaited_poll is None:
-            self._awaited_poll = self.threads.poller.poll_all()
-        elif last.number >= self._awaited_poll:
-            self._awaited_poll = None
-            return not last.found
-        return False
+def _build_registration(options: WorkerOptions, settings: Settings) -> Registration:
+    return Registration(
+        using=options.using,
+        lease=settings.lease,
+        name=options.worker_id,
+        app_version=settings.app_version,
+        queues=options.queues,
+        excluded_queues=options.exclude,
+        slots=options.slots,
+        async_slots=options.async_slots,
+    )
 
 
-def resident_megabytes() -> int:
+def get_resident_megabytes() -> int:
     """Return the resident memory of this process, or its peak if the OS reports only that."""
     try:
         pages = int(Path("/proc/self/statm").read_text().split()[1])
@@ -386,7 +307,8 @@ class Worker:
         self.options = options
         self.requests = requests
         self.threads = WorkerThreads(options, settings(), requests.wakeup)
-        self.exit_condition = ExitCondition(options, self.threads)
+        self._awaited_poll: int | None = None
+        self._taken = 0  # the number of claimed runs when that poll was requested
 
     @fork_signals.enabled()
     def run(self) -> ExitStatus:
@@ -396,7 +318,7 @@ class Worker:
         _send_signal(process_started)
         self.threads.start()
         self._log_start()
-        while not (self.requests.wants_stop or self.exit_condition.is_met() or self._check_stuck()):
+        while not self.requests.wants_stop and not self.should_exit():
             self.requests.wakeup.wait(QUICK_CHECK_INTERVAL if self.options.burst else CHECK_INTERVAL)
             self._watch()
         is_hung = not self._stop()
@@ -404,14 +326,37 @@ class Worker:
         self._log_end(time.monotonic() - began)
         return ExitStatus(STUCK_EXIT_CODE if self.is_stuck else self.requests.exit_code, is_hung)
 
-    def _check_stuck(self) -> bool:
-        since = self.threads.ownership.stuck_since
-        if self.has_own_process and since is not None:
-            self.is_stuck = time.monotonic() - since >= self.options.shutdown_timeout
-        if self.is_stuck:
+    def should_exit(self) -> bool:
+        """Return whether the worker is stuck, has reached its run or memory limit, or finished its burst."""
+        options, slots, stuck_since = self.options, self.threads.slots, self.threads.ownership.stuck_since
+        if self.has_own_process and time.monotonic() - (stuck_since or math.inf) >= options.shutdown_timeout:
+            self.is_stuck = True
             logger.critical(STUCK, extra={"event": "stuck_exit"})
             log_stacks()
-        return self.is_stuck
+        elif slots.is_spent and slots.is_idle:
+            logger.info("Exiting after %d runs, as set by --max-tasks", options.max_tasks, extra=RECYCLED)
+        elif options.max_memory is not None and (used := get_resident_megabytes()) > options.max_memory:
+            logger.info("Exiting at %d MB, as --max-memory is %d", used, options.max_memory, extra=RECYCLED)
+        else:
+            return options.burst and self._burst_is_over()
+        return True
+
+    def _burst_is_over(self) -> bool:
+        """Return whether the worker is idle, and a full poll that began after it became idle found no work.
+
+        A run may start, enqueue others and end between two checks, so the number of claims must not have
+        changed either. The order of the reads matters: first the poll, then the count, then the owned runs.
+        Each read catches what the previous one missed.
+        """
+        last, taken = self.threads.poller.last_full_poll, self.threads.slots.active.totals.get("claimed", 0)
+        if not self.threads.is_drained or taken != self._taken:
+            self._awaited_poll, self._taken = None, taken
+        elif self._awaited_poll is None:
+            self._awaited_poll = self.threads.poller.poll_all()
+        elif last.number >= self._awaited_poll:
+            self._awaited_poll = None
+            return not last.found
+        return False
 
     def _count_unfinished(self) -> int:
         """Count the runs to wait for. A worker that exits because of stuck runs doesn't wait for those."""

@@ -43,7 +43,8 @@ class Worker(Watch):
     def __init__(self) -> None:
         ready(3, partition_key="p", limit_key="k")
         super().__init__(slots=5)
-        self.job = WriteAndClaim(self.pool.runner.writer, self.poller, self.pool, self._wake)
+        self.job = WriteAndClaim(self.pool.runner.writer, self.poller, self.pool)
+        self.job.wake = self._wake
         self.job.tick()
         self.job.tick()
 

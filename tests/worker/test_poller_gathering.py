@@ -32,7 +32,8 @@ class Full(Watch):
         ready(3 * SLOTS)
         super().__init__(slots=SLOTS)
         self.writer = self.pool.runner.writer
-        self.write_and_claim = WriteAndClaim(self.writer, self.poller, self.pool, self._wake)
+        self.write_and_claim = WriteAndClaim(self.writer, self.poller, self.pool)
+        self.write_and_claim.wake = self._wake
         self.writer.wake = self.poller.wake = self.write_and_claim.request_tick
         assert self.tick() == math.inf
 
@@ -146,7 +147,7 @@ def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_ba
 
 def test_the_worker_does_not_wait_for_more_outcomes_when_the_queue_is_empty():
     watch = Watch(slots=SLOTS)
-    write_and_claim = WriteAndClaim(watch.pool.runner.writer, watch.poller, watch.pool, lambda: None)
+    write_and_claim = WriteAndClaim(watch.pool.runner.writer, watch.poller, watch.pool)
     ready(SLOTS - 1)
     assert write_and_claim.tick() != GATHER
     ready(1)

@@ -22,7 +22,7 @@ from django_durable.worker.options import WorkerOptions
 from django_durable.worker.services.poller import FullPoll
 from django_durable.worker.services.timing import LISTENING_INTERVAL
 from django_durable.worker.signals import StopRequests
-from django_durable.worker.worker import Worker, resident_megabytes
+from django_durable.worker.worker import Worker, get_resident_megabytes
 from django_durable.workflows.runner import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.lifecycle.workers import until
@@ -72,16 +72,16 @@ def test_a_burst_polls_again_after_a_run_started_and_ended_between_two_checks():
     poller, active = supervisor.threads.poller, supervisor.threads.slots.active
     echo.enqueue(1)
     execution = Execution(*claim_ready(1))
-    assert not supervisor.exit_condition.is_met()
+    assert not supervisor.should_exit()
     active.add([execution], "sync")
     poller.last_full_poll = FullPoll(
         1, found=False
     )  # it looked while the run was about to put another in line
     active.remove(execution, "succeeded")
-    assert not supervisor.exit_condition.is_met()
-    assert not supervisor.exit_condition.is_met()
+    assert not supervisor.should_exit()
+    assert not supervisor.should_exit()
     poller.last_full_poll = FullPoll(2, found=False)
-    assert supervisor.exit_condition.is_met()
+    assert supervisor.should_exit()
 
 
 def test_a_burst_waits_for_no_limit_that_others_fill():
@@ -202,7 +202,7 @@ def test_a_job_thread_that_died_is_started_again(caplog):
     try:
         job_thread = threads.job_threads["poller"]
         job_thread.stop(LONGEST)
-        job_thread._stopping = False  # as if it had ended by itself
+        job_thread.is_stopping = False  # as if it had ended by itself
         supervisor._watch()
         assert job_thread.is_alive
         assert "dead_part" in events(caplog)
@@ -370,4 +370,4 @@ def test_the_last_run_under_max_tasks_may_outlast_the_shutdown_timeout():
 
 
 def test_memory_is_reported_in_megabytes():
-    assert 10 < resident_megabytes() < 10_000
+    assert 10 < get_resident_megabytes() < 10_000

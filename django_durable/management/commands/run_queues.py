@@ -27,6 +27,7 @@ from django_durable.database import routing
 from django_durable.database.errors import get_sqlstate
 from django_durable.database.sessions import close_idle_connections
 from django_durable.exceptions.messages import first_line
+from django_durable.instrumentation import flush_telemetry
 from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
 from django_durable.worker import supervisor
 from django_durable.worker.options import WorkerOptions, add_arguments, build_child_arguments, build_options
@@ -216,6 +217,7 @@ def _require_driver() -> None:
 def _exit(exit_status: ExitStatus) -> None:
     """Exit with the status code. Use os._exit() if hung threads would block a normal exit."""
     if exit_status.is_hung:
+        flush_telemetry()
         logging.shutdown()
         sys.stdout.flush()
         sys.stderr.flush()

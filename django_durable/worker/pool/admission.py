@@ -52,7 +52,7 @@ class Throughput:
         self._last_rate = 0.0
         self._ended = self._sampled = 0
 
-    def note(self, ended: int, now: float) -> None:
+    def record(self, ended: int, now: float) -> None:
         """Record that `ended` runs have finished in total."""
         if ended > self._ended:
             self._ended = ended
@@ -85,7 +85,7 @@ class LoopLoad:
 
     def watch(self) -> None:
         """Sample the load for as long as capacity is low. Call this on the loop after starting runs."""
-        self._throughput.note(self.ended, time.monotonic())
+        self._throughput.record(self.ended, time.monotonic())
         if not self._is_sampling and self.capacity < RUNS_PER_IDLE_SAMPLE // 3:
             self._is_sampling = True
             asyncio.get_running_loop().call_later(
@@ -123,7 +123,7 @@ class Suspects:
         self._patient_until = -math.inf
 
     @property
-    def allow_claims(self) -> bool:
+    def allows_claims(self) -> bool:
         if not self._full_at or time.monotonic() >= self._patient_until:
             return True
         return sum(map(_is_suspect, self.running())) < self._full_at
@@ -147,10 +147,10 @@ class Suspects:
                 surplus.append(run)
         self._full_at = count if surplus or count >= limit else 0
         if surplus:
-            self._turn_away(surplus)
+            self._return_to_queues(surplus)
         return admitted
 
-    def _turn_away(self, runs: list[Run]) -> None:
+    def _return_to_queues(self, runs: list[Run]) -> None:
         """Return runs to their queues. If the group is slow, delay them so that other runs can pass."""
         if time.monotonic() < self._patient_until:
             return self.writer.release(runs)

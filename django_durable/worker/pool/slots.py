@@ -123,7 +123,7 @@ class Slots:
         self.sync_slots = sync_slots
         self.async_slots = async_slots
         self.max_runs = max_runs
-        self.active = self.counts = ActiveRuns()
+        self.active = ActiveRuns()
         self.ended = 0  # approximate number of sync bodies that have ended
         self.writer = writer
         self.on_slot_free = on_slot_free
@@ -238,10 +238,9 @@ class Slots:
     def release_unstarted(self) -> None:
         self.writer.release(self._forget(self._threads.take_back()))
 
-    def disown(self, runs: list[Run]) -> None:
-        """Forget runs that were released while their bodies were still running, and stop those bodies."""
-        fences = {run.fence for run in runs}
-        self._forget([execution for execution in self.active.copy() if execution.fence in fences])
+    def disown(self) -> None:
+        """Stop and forget all executions, because their runs have been released."""
+        self._forget(list(self.active.copy()))
 
     def join(self, deadline: float) -> bool:
         """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""

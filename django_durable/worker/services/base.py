@@ -8,6 +8,7 @@ import threading
 import time
 from collections.abc import Callable, Hashable
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 import psycopg
@@ -115,16 +116,11 @@ class Job:
     """Work that a `JobThread` does periodically."""
 
     name = "job"
-    thread: JobThread | None = None
+    wake: Callable[[], None] = staticmethod(lambda: None)  # asks for a tick now; set by the job's thread
 
     def tick(self) -> float:
         """Do one unit of work. Return the seconds until the next tick, or infinity to wait for a wake-up."""
         raise NotImplementedError
-
-    def wake(self) -> None:
-        """Ask for a tick now. This is thread-safe, and does nothing until a thread has taken the job."""
-        if self.thread is not None:
-            self.thread.wake(self)
 
     def finish(self) -> None:
         """Clean up when the thread stops. An error is logged and does not block the shutdown."""
@@ -169,7 +165,7 @@ class JobThread:
         self._backoff = BACKOFF._replace(longest=min(longest_pause, BACKOFF.longest))
         self._timers = [JobTimer(job) for job in jobs]
         for job in jobs:
-            job.thread = self
+            job.wake = partial(self.wake, job)
         self._outages = outages or OutageLog()
         self._interrupt = interrupt
         self._shares_connection = shares_connection

@@ -212,9 +212,8 @@ class CapacityNotifier(Job):
 
     name = "Notifying other workers"
 
-    def __init__(self, using: str, wake: Callable[[], None] = lambda: None) -> None:
+    def __init__(self, using: str) -> None:
         self.using = using
-        self.wake = wake
         self._keys: set[str] = set()
         self._unfilled: Counter[str] = Counter()  # capacity freed since the last tick, by queue
         self._paused_until = 0.0

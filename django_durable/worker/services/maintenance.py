@@ -46,13 +46,11 @@ class MaintenanceTimer(Job):
         using: str,
         *,
         schedules: bool = True,
-        wake: Callable[[], None] = lambda: None,
         on_work: Callable[[], None] = lambda: None,
         is_listening: Callable[[], bool] = lambda: False,
     ) -> None:
         self.using = using
         self.scheduler = Scheduler(using) if schedules else None
-        self.wake = wake
         self.on_work = on_work
         self.is_listening = is_listening
         # Any worker can do this work, so a whole fleet need not react to notifications more often than one.

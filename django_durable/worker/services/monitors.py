@@ -251,10 +251,9 @@ class LeaveFrozenServer(Job):
 
     name = "failover"
 
-    def __init__(self, using: str, lease: float, wake: Callable[[], None]) -> None:
+    def __init__(self, using: str, lease: float) -> None:
         self.using = using
         self.lease = lease
-        self.wake = wake
         self._server: object = None
         self._cut_at: float | None = None
         self._opened_at: WeakKeyDictionary[Connection[Any], float] = WeakKeyDictionary()

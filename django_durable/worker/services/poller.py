@@ -395,11 +395,10 @@ class WriteAndClaim(Job):
 
     name = "claims and results"
 
-    def __init__(self, writer: ResultWriter, poller: Poller, slots: Slots, wake: Callable[[], None]) -> None:
+    def __init__(self, writer: ResultWriter, poller: Poller, slots: Slots) -> None:
         self.writer = writer
         self.poller = poller
         self.slots = slots
-        self.wake = wake
         self._ahead = ClaimAhead(slots)
         self._is_gathering = False
         self._is_called = False  # whether a tick was requested since the last one began
@@ -434,7 +433,7 @@ class WriteAndClaim(Job):
 
     def _write(self) -> bool:
         """Write the results, with a claim if possible. Return whether that claim filled its slots."""
-        self._ahead.throughput.note(self.slots.ended, time.monotonic())
+        self._ahead.throughput.record(self.slots.ended, time.monotonic())
         # After an error, write without a claim, so that a failing claim can't hold the results back.
         send, self._has_failed = None if self._has_failed else self._send, False
         try:
@@ -482,11 +481,10 @@ class AdoptStrayRuns(Job):
 
     name = "stray runs"
 
-    def __init__(self, poller: Poller, using: str, lease: float, wake: Callable[[], None]) -> None:
+    def __init__(self, poller: Poller, using: str, lease: float) -> None:
         self.poller = poller
         self.using = using
         self.lease = lease
-        self.wake = wake
         self._pause = lease
         self._searched_at = time.monotonic()
 

@@ -100,7 +100,6 @@ class ServedQueues(Job):
         exclude: Collection[str] = (),
         *,
         lease: float = math.inf,
-        wake: Callable[[], None] = lambda: None,
         on_change: Callable[[], None] = lambda: None,
         is_listening: Callable[[], bool] = lambda: False,
     ) -> None:
@@ -109,7 +108,6 @@ class ServedQueues(Job):
         self.only = tuple(only)
         self.exclude = frozenset(exclude)
         self.lease = lease
-        self.wake = wake
         self.on_change = on_change
         self.is_listening = is_listening
         self.queues: dict[str, ServedQueue] = {}
