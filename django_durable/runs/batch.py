@@ -101,9 +101,9 @@ class Batch:
     def confirm(self) -> None:
         """Keep the evidence of the committed writes, for the next batch to check."""
         witnesses, checked = self._witnesses, self._checked
-        for receipt, checkpoint in self._checkpoints:
-            if receipt in self.answers:
-                witnesses.add_step(receipt.fence, checkpoint.step, checked.get(receipt.fence, ()))
+        last_steps = {each.fence: write.step for each, write in self._checkpoints if each in self.answers}
+        for fence, step in last_steps.items():
+            witnesses.add_step(fence, step, checked.get(fence, ()))
         for receipt, change in self._changes:
             if receipt not in self.answers or change.evidence is Evidence.NONE:
                 continue
