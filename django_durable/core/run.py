@@ -53,7 +53,7 @@ class Run(NamedTuple):
     @property
     def restarts(self) -> int:
         """How many times the run has called continue_as_new()."""
-        return int(json.loads(self.headers).get("restarts", 0))
+        return int(json.loads(self.headers).get("restarts", 0)) if "restarts" in self.headers else 0
 
     @property
     def created_at(self) -> datetime:

@@ -116,6 +116,8 @@ def check_identifier(
         return None
     if type(value) is not str:
         raise InvalidIdentifier(kind, _explain_wrong_type(value))
+    if 0 < len(value) <= max_bytes and value.isascii() and value.isprintable() and value == value.strip():
+        return value
     if problem := _find_bad_character(value):
         raise InvalidIdentifier(
             kind, f"{problem}: {value[:40]!a}{'…' * (len(value) > 40)}" if value else problem

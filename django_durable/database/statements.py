@@ -46,8 +46,6 @@ UNSORTED = frozenset(
         "lock_writers",
         "lock_free_receivers",
         "select_taken_ids",
-        "insert_children",
-        "insert_steps",
         "lock_waits",
         "update_woken",
         "update_woken_by_batch",

@@ -51,8 +51,8 @@ Pending = list[tuple[Receipt, Any]]  # receipts, each with its write or, for an 
 class Batch:
     """The statements for some writes. Pass their rows to `read`, and call `confirm` after the commit.
 
-    With `waits`, the batch is part of a longer transaction and does wait for its locks, so that PostgreSQL
-    can detect a deadlock.
+    With `waits`, the batch is one checkpoint or change inside a longer transaction. It then does wait for its
+    locks, so that PostgreSQL can detect a deadlock.
     """
 
     def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool = False) -> None:
@@ -78,10 +78,10 @@ class Batch:
         self._changes = changes
         self._checkpoints = [*((each, write.checkpoint) for each, write in children), *kinds[Checkpoint]]
 
-        self._lock_writers(outcomes, changes, waits)
+        self._lock_writers(outcomes, waits)
         self._lock_receivers(changes)
         self._check_ids(children)
-        self._wake(outcomes, changes)
+        self._wake(outcomes, changes, waits)
         self._insert_children(children)
         self._insert_checkpoints(self._checkpoints)
         self._change([(receipt, change) for receipt, change in changes if not change.is_poll])
@@ -128,9 +128,8 @@ class Batch:
         if verb is not None:
             self.transitions.setdefault(verb, []).extend([each.fence.workflow_id for each in written])
 
-    def _lock_writers(self, outcomes: Pending, changes: Pending, waits: bool) -> None:
+    def _lock_writers(self, outcomes: Pending, waits: bool) -> None:
         fences = list(self._fences.values())
-        ending = {receipt.fence.workflow_id for receipt, _ in outcomes}
         self._checked = self._witnesses.find(fences)
 
         def report_revoked(rows: Rows) -> None:
@@ -147,15 +146,13 @@ class Batch:
         if self._checked:
             params = build_check_params(self._checked, with_ages=waits)
             self._add("update_revoked_claims", params, report_revoked)
-        for fence in fences if waits else ():
-            self._add("lock_own_run", {"id": fence.workflow_id, "token": fence.token})
-        if waits and (topics := [topic for _, topic in _list_topics(changes)]):
-            self._add("update_woken", build_wake_params((), topics), self._count_woken)
-        ends = plain_array(["t" if run in ending else "f" for run in self._fences])
-        self._add("lock_writers", _name_runs(fences) | {"ends": ends}, read)
-
-    def _count_woken(self, rows: Rows) -> None:
-        self.ready[None] += len(rows)
+        if waits:
+            (fence,) = fences
+            self._add("lock_own_run", {"id": fence.workflow_id, "token": fence.token}, read)
+        else:
+            ending = {receipt.fence.workflow_id for receipt, _ in outcomes}
+            ends = plain_array(["t" if run in ending else "f" for run in self._fences])
+            self._add("lock_writers", _name_runs(fences) | {"ends": ends}, read)
 
     def _lock_receivers(self, changes: Pending) -> None:
         messages = [(receipt, change, run) for receipt, change in changes for run in change.receivers]
@@ -189,16 +186,20 @@ class Batch:
             }
             self._add("select_taken_ids", params, read)
 
-    def _wake(self, outcomes: Pending, changes: Pending) -> None:
+    def _wake(self, outcomes: Pending, changes: Pending, waits: bool) -> None:
         def read(rows: Rows) -> None:
             self._skipped = set(rows[0][0])
             self.ready.update(rows[0][1])
 
         topics = _list_topics(changes)
-        if outcomes or topics:
-            params = build_wake_params((), [topic for _, topic in topics])
-            writers = text_array(writer for writer, _ in topics)
-            self._add("update_woken_by_batch", params | {"writers": writers}, read)
+        if not (outcomes or topics):
+            return
+        params = build_wake_params((), [topic for _, topic in topics])
+        if waits:
+            self._add("update_woken", params, lambda rows: self.ready.update([None] * len(rows)))
+        else:
+            params["writers"] = text_array(writer for writer, _ in topics)
+            self._add("update_woken_by_batch", params, read)
 
     def _insert_children(self, children: Pending) -> None:
         def read(rows: Rows) -> None:

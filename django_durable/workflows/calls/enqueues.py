@@ -33,7 +33,7 @@ from django_durable.database.statements import CHARACTERS_A_STATEMENT, ROWS_A_ST
 from django_durable.exceptions import NotSerializable
 from django_durable.models import Message, WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.payloads.values import MARK
+from django_durable.payloads.values import MARK, flat_call_to_json
 from django_durable.registry import Call, workflows
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import build_children
@@ -102,7 +102,9 @@ class Fingerprints:
 def fingerprint_call(name: str, workflow_id: str | None, call: Call) -> str:
     """Hash a call of a workflow, with the id that the caller chose. This may raise NotSerializable."""
     args, kwargs = call
-    text = serializer.json_serializer.dumps({"args": list(args), "kwargs": kwargs})
+    text = flat_call_to_json(args, kwargs) or serializer.json_serializer.dumps(
+        {"args": [*args], "kwargs": kwargs}
+    )
     return fingerprint_input(name, workflow_id, text)
 
 
@@ -110,8 +112,7 @@ def fingerprint_input(name: str, workflow_id: str | None, text: str) -> str:
     """Hash encoded arguments. The order of dicts and sets is ignored, as it can differ between processes."""
     if name in workflows:  # A renamed workflow keeps its fingerprints.
         name = next(iter(workflows.get(name).aliases), name)
-    arguments = json.loads(text, object_hook=_sort_set)
-    data = json.dumps([name, workflow_id, arguments], sort_keys=True)
+    data = _ENCODER.encode([name, workflow_id, _DECODER.decode(text)])
     if serializer.own() is serializer.json_serializer:
         return sha256(data.encode()).hexdigest()[:LENGTH]
     # The project's serializer may encrypt the arguments, and a plain hash would let readers guess them.
@@ -143,6 +144,10 @@ def _sort_set(value: dict[str, Any]) -> dict[str, Any]:
     if value.get(MARK) in ("set", "frozenset"):
         value["v"].sort(key=lambda member: json.dumps(member, sort_keys=True))
     return value
+
+
+_DECODER = json.JSONDecoder(object_hook=_sort_set)
+_ENCODER = json.JSONEncoder(sort_keys=True)
 
 
 class Enqueue(NamedTuple):
@@ -178,9 +183,10 @@ def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
 
 
 def replays_without_blocking(context: WorkflowContext, call: Call) -> bool:
-    """Return whether this call can be compared with its checkpoint without a query or project code."""
-    arguments = [*call[0], call[1]]
-    return find_task(context.run.name) is None and serializer.is_plain(arguments, serializer.NATIVE)
+    """Return whether an async body can replay this call without a query or project code."""
+    if not context.is_async or find_task(context.run.name) is not None:
+        return False
+    return serializer.is_plain([*call[0], call[1]], serializer.NATIVE)
 
 
 def unrecorded_in_task_transaction() -> AbstractContextManager[None]:

@@ -306,6 +306,8 @@ class WorkflowContext:
 
         `numbers` defaults to the last number that was taken.
         """
+        if not self.is_async:
+            return operation
         rows = [self.history.get(number) for number in numbers or [self.numbering.last]]
         is_replay = all(row is not None and row.error is None and is_light(row) for row in rows)
         return NonBlocking(operation) if is_replay else operation
