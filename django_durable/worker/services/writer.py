@@ -11,7 +11,7 @@ import math
 import os
 import time
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -146,9 +146,10 @@ class ResultWriter(Writer, Job):
 
     def _flush(self, send: Send | None = None) -> None:
         """Send the writes that are due now. If the database fails, keep the unsent ones and raise."""
-        now = time.monotonic()
-        for postponed in self._postponed.values():
-            if postponed.due <= now:
+        now, receivers = time.monotonic(), _list_receivers(self._queue.copy()) if self._postponed else ()
+        for fence, postponed in self._postponed.items():
+            # A run that is waiting for a message takes it in the batch that sends it.
+            if postponed.due <= now or fence.workflow_id in receivers:
                 self._queue.extendleft(reversed(postponed.receipts))
                 postponed.receipts = []
         left = len(self._queue)
@@ -253,6 +254,8 @@ class ResultWriter(Writer, Job):
         return True
 
     def _finish(self, receipt: Receipt, answer: Any = None, error: BaseException | None = None) -> None:
+        if answer == [] and type(receipt.write) is Change and time.monotonic() < receipt.write.repeat_until:
+            return
         is_unnoticed = not receipt.is_awaited and type(receipt.write) is not Ending
         if error is not None and is_unnoticed and not isinstance(error, Superseded):
             self._failed[receipt.fence] = error
@@ -269,6 +272,10 @@ class ResultWriter(Writer, Job):
                 self.expect_work(queue, count)
             elif count:
                 notify_workers(self.using)
+
+
+def _list_receivers(receipts: Iterable[Receipt]) -> set[str]:
+    return {run for receipt in receipts if type(receipt.write) is Change for run in receipt.write.receivers}
 
 
 def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:

@@ -197,6 +197,7 @@ class WorkflowContext:
     calls: int = 0  # how many step numbers were taken
     broken_by: BaseException | None = None
     in_flight: Receipt | None = None
+    sent_at_call: int | None = None  # the value of `calls` after the last send() of a sync body in a worker
     refusals: int = 0
     was_told_to_stop: bool = False  # whether cancelled() has returned True
     given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
