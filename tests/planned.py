@@ -93,6 +93,7 @@ CHILD = {
 }
 CALL = {**GIVEN_UP, "step": 99, "call_key": None, "output": "null", "record_serialization": "json"}
 MESSAGE = {"receivers": IDS, "topic": "t", "payload": "1", "serialization": "json", "idempotency_key": None}
+WITNESSES = {"witnesses": IDS, "steps": [99] * 20, "servers": [], "xids": [], "ages": [1.0] * 20}
 TOPICS = {"ids": [IDS[0], None], "topics": ["message t", "event other7 key"]}
 SUSPENDED = {
     "ids": IDS,
@@ -170,18 +171,6 @@ LINE = {
         },
         50,
     ),
-    "update_revoked_claims": Wanted(
-        {
-            "ids": IDS,
-            "tokens": TOKENS,
-            "steps": [99] * 20,
-            "servers": [None] * 20,
-            "xids": [None] * 20,
-            "ages": [1.0] * 20,
-        },
-        900,
-        sorts=True,
-    ),
     "update_start_time": Wanted(
         {"ids": IDS, "delay": timedelta(1), "run_at": None, "sources": sources("postpone")}, 900, sorts=True
     ),
@@ -189,7 +178,7 @@ LINE = {
 EXECUTION = {
     "update_outcomes": Wanted(ENDED, 900, sorts=True),
     "insert_steps": Wanted(CHECKPOINTS, 900, inserts=True),
-    "lock_writers": Wanted({"ids": IDS, "tokens": TOKENS, "ends": [True] * len(IDS)}, 400),
+    "lock_writers": Wanted({"ids": IDS, "tokens": TOKENS, "ends": [True] * len(IDS), **WITNESSES}, 900),
     "select_taken_ids": Wanted({"ids": IDS, "parents": IDS, "steps": [1] * len(IDS)}, 400),
     "insert_children": Wanted({"runs": json.dumps([{**CHILD, "id": id} for id in COPIES])}, 900),
     "update_replaced_step": Wanted(
@@ -213,7 +202,7 @@ EXECUTION = {
     ),
     "delete_cancelled_call": Wanted(GIVEN_UP),
     "update_used_by_agents": Wanted({"id": IDS[0], "token": TOKEN, "usage": "{}"}),
-    "lock_own_run": Wanted({"id": IDS[0], "token": TOKEN}, 20),
+    "lock_own_run": Wanted({"id": IDS[0], "token": TOKEN, **WITNESSES}, 200),
     "select_claim_tokens": Wanted({"ids": IDS}),
     "select_step": Wanted({"id": "ended7", "step": 1}, 20),
     "select_topics_of_messages": Wanted({"id": IDS[0]}, 20, sorts=True),

@@ -55,6 +55,10 @@ UNSORTED = frozenset(
         "select_next_due_times",
     }
 )
+# These statements of a batch get the same plans either way, so sorts are not enabled again for them.
+IGNORES_SORTS = frozenset(
+    {"insert_children", "insert_steps", "insert_sent_messages", "update_message_received", "select_results"}
+)
 # An enqueue has only one possible plan, and is subject to the same timeouts as the code that calls it.
 NEEDS_NO_SETTINGS = frozenset({"insert_run"})
 ROWS_A_STATEMENT = 1000
@@ -164,7 +168,7 @@ def _add_settings(statements: Sequence[Statement], plans: PreparedStatements, *,
     plans.has_settings = plans.keeps_settings
     may_sort = True
     for statement in statements:
-        if may_sort == (statement[0] in UNSORTED):
+        if may_sort == (statement[0] in UNSORTED) and statement[0] not in IGNORES_SORTS:
             may_sort = not may_sort
             script.append(("set_sorts_allowed" if may_sort else "set_sorts_forbidden", None))
         script.append(statement)

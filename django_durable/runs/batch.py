@@ -132,27 +132,23 @@ class Batch:
         fences = list(self._fences.values())
         self._checked = self._witnesses.find(fences)
 
-        def report_revoked(rows: Rows) -> None:
-            for (run,) in rows:
-                logger.warning(REVOKED, run, extra={"event": "commits_lost", "workflow_id": run})
-
         def read(rows: Rows) -> None:
-            skipped, superseded, self._server, xid, *_ = rows[0]
-            self._skipped, self._xid, lost = set(skipped), int(xid), set(superseded)
+            skipped, superseded, revoked, self._server, xid, *_ = rows[0]
+            self._skipped, self._xid, lost = set(skipped), int(xid), {*superseded, *revoked}
+            for run in revoked:
+                logger.warning(REVOKED, run, extra={"event": "commits_lost", "workflow_id": run})
             for receipt in self._receipts if lost else ():
                 if receipt.fence.workflow_id in lost:
                     self.errors[receipt] = Superseded(receipt.fence)
 
-        if self._checked:
-            params = build_check_params(self._checked, with_ages=waits)
-            self._add("update_revoked_claims", params, report_revoked)
+        params = build_check_params(self._checked, with_ages=waits)
         if waits:
-            (fence,) = fences
-            self._add("lock_own_run", {"id": fence.workflow_id, "token": fence.token}, read)
+            ((run, token),) = fences
+            self._add("lock_own_run", {**params, "id": run, "token": token}, read)
         else:
             ending = {receipt.fence.workflow_id for receipt, _ in outcomes}
             ends = plain_array(["t" if run in ending else "f" for run in self._fences])
-            self._add("lock_writers", _name_runs(fences) | {"ends": ends}, read)
+            self._add("lock_writers", {**params, **_name_runs(fences), "ends": ends}, read)
 
     def _lock_receivers(self, changes: Pending) -> None:
         messages = [(receipt, change, run) for receipt, change in changes for run in change.receivers]
@@ -231,7 +227,8 @@ class Batch:
 
     def _settle(self, outcomes: Pending) -> None:
         if outcomes:
-            params = _name_runs([receipt.fence for receipt, _ in outcomes]) | {
+            params = {
+                "ids": text_array([receipt.fence.workflow_id for receipt, _ in outcomes]),
                 "statuses": text_array([STATUSES[type(outcome)] for _, outcome in outcomes]),
                 "outputs": text_array([getattr(outcome, "output", None) for _, outcome in outcomes]),
                 "errors": text_array([getattr(outcome, "error", None) for _, outcome in outcomes]),

@@ -25,7 +25,7 @@ from typing import NamedTuple
 
 from django_durable.core.run import Fence
 from django_durable.database import statements
-from django_durable.database.statements import plain_array, text_array, uuid_array
+from django_durable.database.statements import plain_array, text_array
 
 
 class Witness(NamedTuple):
@@ -67,13 +67,12 @@ class Witnesses:
 
 
 def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages: bool) -> dict[str, str]:
-    """Build the parameters of update_revoked_claims. The ages matter only in the project's transactions."""
-    rows = [(*fence, *witness) for fence, witnesses in expected.items() for witness in witnesses]
-    ids, tokens, times, steps, servers, xids = zip(*rows, strict=True)
+    """Build the parameters of the fragment lost_commits. Ages matter only in a longer transaction."""
+    rows = [(fence.workflow_id, *witness) for fence, witnesses in expected.items() for witness in witnesses]
+    ids, times, steps, servers, xids = zip(*rows, strict=True) if rows else [()] * 5
     now = time.monotonic()
     return {
-        "ids": text_array(ids),
-        "tokens": uuid_array(tokens),
+        "witnesses": text_array(ids),
         "steps": plain_array(steps),
         "servers": plain_array(servers if any(servers) else ()),
         "xids": plain_array(xids if any(servers) else ()),

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from django_durable.core.run import Fence, Wait
 from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
-from django_durable.database.statements import text_array, uuid_array
+from django_durable.database.statements import text_array
 
 Topic = tuple[str | None, str]  # the only run that the topic concerns, if any, and the topic
 
@@ -44,7 +44,6 @@ def build_suspend_params(waits: Sequence[tuple[Fence, Wait]]) -> dict[str, str]:
     ]
     return {
         "ids": text_array(fence.workflow_id for fence, _ in waits),
-        "tokens": uuid_array(fence.token for fence, _ in waits),
         "wakes": text_array(None if wait.until is None else wait.until.isoformat() for _, wait in waits),
         "topics": text_array(wait.topic for _, wait in waits),
         "several": text_array(json.dumps(wait.topics) if wait.topics else None for _, wait in waits),

@@ -1,13 +1,16 @@
 -- Begin a batch of one run inside a longer transaction. This does what lock_writers does, but waits for the lock.
---   rides on   durable_workflow_status_pkey
+--   rides on   durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      FOR NO KEY UPDATE; a shared advisory lock, which nobody waits for
 --   returns    the same as lock_writers
-WITH owned AS MATERIALIZED (
-    SELECT w.executor_id
-    FROM durable_workflow_status AS w
-    WHERE w.id = %(id)s::text AND w.claim_token = %(token)s
-    FOR NO KEY UPDATE
-)
-SELECT set_config('durable.skipped', lost.ids::text, true)::text[], lost.ids, {{server_start}}, pg_current_xact_id()::text,
-    (SELECT count(pg_advisory_xact_lock_shared({{executor_mark}}, hashtext(executor_id::text))) FROM owned)
-FROM (SELECT ARRAY(SELECT %(id)s::text WHERE NOT EXISTS (SELECT FROM owned))) AS lost (ids)
+WITH checked AS MATERIALIZED (SELECT {{lost_commits}} AS lost),
+writers AS MATERIALIZED (
+    SELECT %(id)s::text AS id, owned.*, checked.lost <> '{}' AS is_lost, owned.is_held IS NULL AS is_superseded
+    FROM checked
+    LEFT JOIN LATERAL (
+        -- The reference to `checked` makes the check come before the lock.
+        SELECT checked.lost IS NOT NULL AS is_held, w.executor_id
+        FROM durable_workflow_status AS w
+        WHERE w.id = %(id)s::text AND w.claim_token = %(token)s
+        FOR NO KEY UPDATE
+    ) AS owned ON true
+), {{begin_batch}}

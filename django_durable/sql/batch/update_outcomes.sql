@@ -5,9 +5,9 @@
 WITH ended AS MATERIALIZED (
     SELECT given.*, owned.address
     FROM unnest(
-        %(ids)s::text[], %(tokens)s::uuid[], %(statuses)s::text[], %(outputs)s::text[], %(errors)s::text[]
-    ) AS given (id, token, status, output, error)
-    CROSS JOIN LATERAL (SELECT w.ctid AS address {{run_of_given}} LIMIT 1) AS owned
+        %(ids)s::text[], %(statuses)s::text[], %(outputs)s::text[], %(errors)s::text[]
+    ) AS given (id, status, output, error)
+    CROSS JOIN LATERAL (SELECT w.ctid AS address {{run_by_id given.id}} LIMIT 1) AS owned
     WHERE given.id <> ALL({{skipped}})
 )
 UPDATE durable_workflow_status AS w

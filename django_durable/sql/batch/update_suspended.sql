@@ -18,9 +18,9 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
 ), asleep AS MATERIALIZED (
     SELECT given.*, owned.address
     FROM unnest(
-        %(ids)s::text[], %(tokens)s::uuid[], %(wakes)s::timestamptz[], %(topics)s::text[], %(several)s::text[]
-    ) AS given (id, token, wake_at, topic, several)
-    CROSS JOIN LATERAL (SELECT w.ctid AS address {{run_of_given}} LIMIT 1) AS owned
+        %(ids)s::text[], %(wakes)s::timestamptz[], %(topics)s::text[], %(several)s::text[]
+    ) AS given (id, wake_at, topic, several)
+    CROSS JOIN LATERAL (SELECT w.ctid AS address {{run_by_id given.id}} LIMIT 1) AS owned
     WHERE given.id <> ALL({{skipped}}) AND given.id <> ALL(ARRAY(SELECT waiter FROM ended_waits))
         AND (given.topic IS NULL OR given.id <> ALL(nullif(current_setting('durable.blocked', true), '')::text[]))
 ), suspended AS (

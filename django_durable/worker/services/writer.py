@@ -280,11 +280,15 @@ def _list_receivers(receipts: Iterable[Receipt]) -> set[str]:
 
 def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
     """Return the queues in which these writes will probably make runs ready."""
-    queues = set()
+    queues, active = set(), {receipt.fence.workflow_id for receipt in receipts}
     for receipt in receipts:
         if type(receipt.write) is Children:
             queues.add(receipt.write.runs[0]["queue"])
-        elif type(receipt.write) is Change and receipt.write.queue is not None:
+        elif (
+            type(receipt.write) is Change
+            and receipt.write.queue
+            and not active.issuperset(receipt.write.receivers)
+        ):
             queues.add(receipt.write.queue)
     return queues
 
