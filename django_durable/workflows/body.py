@@ -22,7 +22,7 @@ from django_durable.payloads.model_references import looked_up_at_once
 from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.headers import restored
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
-from django_durable.workflows.runtime.guards import refuse_to_end, sync_bodies, watch_connections
+from django_durable.workflows.runtime.guards import check_skipped_calls, sync_bodies, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
 from django_durable.workflows.runtime.threads import in_thread
 
@@ -90,7 +90,7 @@ class Body:
         context = self.context
         if error is None:
             context.await_children()
-            refuse_to_end(context)
+            check_skipped_calls(context)
             if context.broken_by is not None:
                 raise context.broken_by
             return

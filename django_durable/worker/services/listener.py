@@ -16,7 +16,7 @@ from uuid import uuid4
 import psycopg
 from django.db import OperationalError, connections
 
-from django_durable import sql
+from django_durable import compat, sql
 from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import statements
@@ -119,7 +119,7 @@ class Listener(Job):
         own = connections[self.using]
         if not is_behind_pooler(own):
             return False
-        with closing(connections.create_connection(self.using)) as other:
+        with closing(compat.create_connection(self.using)) as other:
             first, second, others = server_process(own), server_process(own), server_process(other)
         return first != second or others == first
 
@@ -163,9 +163,9 @@ class Listener(Job):
 
         A session receives its own notifications even through a pooler, so those would prove nothing.
         """
-        with closing(connections.create_connection(self.using)) as other:
+        with closing(compat.create_connection(self.using)) as other:
             other.ensure_connection()
-            with other.wrap_database_errors:
+            with compat.wrap_database_errors(other):
                 other.connection.execute(sql.load("notify_test"), {"probe": probe})
 
     def _pass_on(self) -> None:
@@ -181,13 +181,13 @@ class Listener(Job):
     def _wait(self, seconds: float) -> bool:
         """Collect notifications. Return False if none arrived before the timeout or an interrupt."""
         raw, interrupt = self._raw, self._open_interrupt_pair()
-        with connections[self.using].wrap_database_errors, selectors.DefaultSelector() as selector:
+        with compat.wrap_database_errors(connections[self.using]), selectors.DefaultSelector() as selector:
             for end in (raw, interrupt):
                 selector.register(end.fileno(), selectors.EVENT_READ)
             selector.select(seconds)
         with suppress(BlockingIOError):
             interrupt.recv(64)
-        with connections[self.using].wrap_database_errors:
+        with compat.wrap_database_errors(connections[self.using]):
             arrived = list(_read_payloads(raw.pgconn))
         self._received += arrived
         return bool(arrived)

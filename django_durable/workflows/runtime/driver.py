@@ -36,13 +36,13 @@ from django_durable.workflows.runtime.context import WorkflowContext, current, e
 from django_durable.workflows.runtime.guards import warn_if_thread_of_body
 from django_durable.workflows.runtime.tasks import (
     AsyncCall,
+    discard_result,
     give_up,
     give_up_again,
-    refuse_to_record,
     suspend_or_linger,
     suspend_soon,
 )
-from django_durable.workflows.runtime.threads import committed, on_thread
+from django_durable.workflows.runtime.threads import on_thread, wait_for_commit
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -234,7 +234,7 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
             with context.deliveries.until_given_up(index):
                 await give_up_again(context, call)
             index = UNRECORDED
-        result = await adrive(context, begun, partial(refuse_to_record, context, call))
+        result = await adrive(context, begun, partial(discard_result, context, call))
         # Ordering matters only during a replay or with concurrent tasks.
         if context.history or context.numbering.has_tasks:
             await context.deliveries.turn(index)
@@ -279,7 +279,7 @@ async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable
     if isinstance(turn, AwaitAttempt):
         return await turn.body
     if isinstance(turn, Commit):
-        await committed(turn.receipt, on_cancel)
+        await wait_for_commit(turn.receipt, on_cancel)
         if context is not None:
             context.await_commit(turn.receipt)  # This raises if the write was rejected.
     elif isinstance(turn, Pause):

@@ -124,7 +124,7 @@ def _find_source_line() -> str:
     return "by an async call"
 
 
-def refuse_left_behind(context: WorkflowContext) -> None:
+def check_skipped_branches(context: WorkflowContext) -> None:
     """Mark the run as diverged if the body skipped a recorded call of an asyncio task or a `keyed()` block.
 
     Nothing is checked once a task has been cancelled, because that task may have got further the first time.
@@ -136,11 +136,11 @@ def refuse_left_behind(context: WorkflowContext) -> None:
         context.broken_by = CallLeftBehind(context.run.id, row.step, row.name, row.key or "")
 
 
-def refuse_to_end(context: WorkflowContext) -> None:
+def check_skipped_calls(context: WorkflowContext) -> None:
     """Check whether the finished body skipped any recorded calls, which means that its code has changed."""
     if not context.history:
         return
-    refuse_left_behind(context)
+    check_skipped_branches(context)
     if context.broken_by is not None or context.branches.has_cancelled_task:
         return
     left = [

@@ -19,29 +19,26 @@ import json
 import time
 from collections.abc import Coroutine, Generator
 from contextlib import suppress
-from contextvars import Context, copy_context
+from contextvars import copy_context
 from typing import Any, NamedTuple
 
 from django_durable import compat
 from django_durable.core.run import Wait
 from django_durable.database import tenants
-from django_durable.exceptions import (
-    DeadlinePassed,
-    GivenUp,
-    Superseded,
-    Suspended,
-    UnexpectedStep,
-)
+from django_durable.exceptions import DeadlinePassed, GivenUp, Superseded, Suspended, UnexpectedStep
+from django_durable.payloads import serializer
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.branches import LEAVING, Branches
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
 from django_durable.workflows.runtime.context import GIVEN_UP, WorkflowContext, current
-from django_durable.workflows.runtime.guards import refuse_left_behind
+from django_durable.workflows.runtime.guards import check_skipped_branches
 from django_durable.workflows.runtime.threads import on_thread_uncancellable
 
 Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
 
-POLL_TAKES = 0.002  # seconds that one poll of a waiting branch takes
+ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended)
+MARGIN = 5.0  # extra seconds that a replay waits for a cancellation, beyond the recorded time
+POLL_DURATION = 0.002  # seconds that one poll of a waiting branch takes
 LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
 TURNS = 3  # loop iterations before suspending, in which a branch may make another call
 TURNS_AFTER = 24  # loop iterations before suspending, in which branches may react to a result
@@ -78,32 +75,21 @@ class CountingTaskFactory:
         scope, run = scope_here.get(), current()
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
-            return self._make(loop, work, **options)
-        in_order = not compat.is_called_by_as_completed()
-        own = TaskScope(
-            scope.numbering,
-            scope.numbering.started(scope.branch, compat.get_coroutine_name(work), in_order=in_order),
-        )
-        given = options.get("context")
-        options["context"] = _context_of(own, scope, copy_context() if given is None else given)
-        task = self._make(loop, work, **options)
+            return self._create_task(loop, work, **options)
+        name, in_order = compat.get_coroutine_name(work), not compat.is_called_by_as_completed()
+        own = TaskScope(scope.numbering, scope.numbering.started(scope.branch, name, in_order=in_order))
+        context = copy_context() if options.get("context") is None else options["context"]
+        # If tasks share a context, all but the first get a copy.
+        options["context"] = context if context.get(scope_here) is scope else context.copy()
+        options["context"].run(scope_here.set, own)
+        task = self._create_task(loop, work, **options)
         run.branches.started(task, own)
         return task
 
-    def _make(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
+    def _create_task(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
         if self.before is None:
             return asyncio.Task(work, loop=loop, **options)
         return self.before(loop, work, **options)
-
-
-def _context_of(own: TaskScope, scope: TaskScope, context: Context) -> Context:
-    """Return the context for a new task. If tasks share one, all but the first get a copy."""
-    context = context if context.get(scope_here) is scope else context.copy()
-    context.run(scope_here.set, own)
-    return context
-
-
-MARGIN = 5.0  # extra seconds that a replay waits for a cancellation, beyond the recorded time
 
 
 class AsyncCall(NamedTuple):
@@ -120,20 +106,17 @@ async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseExcepti
     If the cancellation ends the body, this call counts as the one that failed.
     """
     context.note_failure(cancel, (call.number,))
-    refuse_to_record(context, call)
+    discard_result(context, call)
     if not context.is_ending and call.number not in context.history:
         await on_thread_uncancellable(lambda: _record(context, call))
 
 
-def refuse_to_record(context: WorkflowContext, call: AsyncCall) -> None:
+def discard_result(context: WorkflowContext, call: AsyncCall) -> None:
     """Prevent the result of a cancelled step that is still running from being recorded."""
     context.given_up.setdefault(call.number, context.calls)
 
 
 def _record(context: WorkflowContext, call: AsyncCall) -> None:
-    # This import needs the models, which may not be loaded when this module is imported.
-    from django_durable.payloads import serializer
-
     seconds = time.monotonic() - context.began
     output = json.dumps({"call": call.title, "seconds": round(seconds, 3)})
     error = serializer.encode_error(asyncio.CancelledError(f"the body gave up {call.title} before it ended"))
@@ -143,11 +126,11 @@ def _record(context: WorkflowContext, call: AsyncCall) -> None:
 
 async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
     """Wait for the recorded cancellation to repeat. If it does not, delete its record and return."""
-    kept = json.loads(context.history[call.number].output or "{}")
-    if kept["call"] != call.title:
-        context.broken_by = UnexpectedStep(context.run.id, call.number, kept["call"], call.title)
+    recorded = json.loads(context.history[call.number].output or "{}")
+    if recorded["call"] != call.title:
+        context.broken_by = UnexpectedStep(context.run.id, call.number, recorded["call"], call.title)
         raise context.broken_by
-    await asyncio.sleep(max(kept["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
+    await asyncio.sleep(max(recorded["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
     await on_thread_uncancellable(lambda: _forget(context, call.number))
 
 
@@ -161,9 +144,6 @@ def _write(statement: str, context: WorkflowContext, number: int, **values: obje
     context.commit(Change(context.fence, statement, {"step": number, "name": GIVEN_UP, **values}))
 
 
-ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended)
-
-
 class IgnoreControlFlow:
     """A loop exception handler that ignores control flow and passes the rest to the previous handler."""
 
@@ -171,7 +151,9 @@ class IgnoreControlFlow:
         self.before = before
 
     def __call__(self, loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
-        if _is_an_end(context.get("exception")):
+        error = context.get("exception")
+        is_group = isinstance(error, BaseExceptionGroup) and error.split(ENDS_THE_EXECUTION)[1] is None
+        if is_group or isinstance(error, ENDS_THE_EXECUTION):
             return
         if self.before is None:
             loop.default_exception_handler(context)
@@ -183,13 +165,6 @@ def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
     before = loop.get_exception_handler()
     if not isinstance(before, IgnoreControlFlow):
         loop.set_exception_handler(IgnoreControlFlow(before))
-
-
-def _is_an_end(error: BaseException | None) -> bool:
-    """Return whether the error is one of ENDS_THE_EXECUTION, or a group that holds only those."""
-    if isinstance(error, BaseExceptionGroup):
-        return error.split(ENDS_THE_EXECUTION)[1] is None
-    return isinstance(error, ENDS_THE_EXECUTION)
 
 
 async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
@@ -210,7 +185,7 @@ def suspend_soon(context: WorkflowContext, turns: int = TURNS_AFTER) -> None:
     if turns:
         asyncio.get_running_loop().call_soon(suspend_soon, context, turns - 1)
     elif branches.waits and len(branches.waits) == branches.running and branches.left_for is None:
-        refuse_left_behind(context)
+        check_skipped_branches(context)
         branches.left_for = branches.joined()
         branches.leaves.set()
 
@@ -219,7 +194,7 @@ async def _linger(branches: Branches) -> None:
     """Sleep until the next poll. Raise Suspended as soon as the run is suspended."""
     # Sleep long enough for every waiting branch to poll once. Otherwise the branches would never all be
     # waiting at the same time.
-    seconds = LINGER + POLL_TAKES * len(branches.waits)
+    seconds = LINGER + POLL_DURATION * len(branches.waits)
     with suppress(TimeoutError):
         # Unlike wait_for() in Python 3.11, timeout() creates no task, which would count as a branch.
         async with asyncio.timeout(seconds):

@@ -55,18 +55,16 @@ async def on_thread_uncancellable(work: Callable[[], None]) -> None:
     """Run `work` to completion on a thread, ignoring cancellations."""
     done: list[bool] = []
 
-    def noting() -> None:
+    def run_and_mark() -> None:
         work()
         done.append(True)
 
     while not done:
-        try:
-            await on_thread(noting, lambda: None)
-        except asyncio.CancelledError:
-            continue
+        with suppress(asyncio.CancelledError):
+            await on_thread(run_and_mark, lambda: None)
 
 
-async def committed(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
+async def wait_for_commit(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
     """Wait for the receipt's write. If cancelled, call `on_cancel` at once and raise after the write."""
     loop = asyncio.get_running_loop()
     resolver = _resolvers.get(loop) or _resolvers.setdefault(loop, FutureResolver(loop))
@@ -99,9 +97,9 @@ class FutureResolver:
         if loop is not None:
             self._is_called = True
             with suppress(RuntimeError):  # The loop is closed, so nothing is waiting.
-                loop.call_soon_threadsafe(self._pass_on)
+                loop.call_soon_threadsafe(self._resolve_all)
 
-    def _pass_on(self) -> None:
+    def _resolve_all(self) -> None:
         self._is_called = False
         while self._answered:
             answered = self._answered.popleft()
@@ -121,16 +119,11 @@ def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
             # work that is only half done when the body is cancelled.
             result = copy_context().run(work)
     except BaseException as error:
-        _remember_outage(error)
+        if (context := enclosing_workflow()) is not None:
+            remember_outage(error, context.using)
         future.set_exception(error)
     else:
         future.set_result(result)
-
-
-def _remember_outage(error: BaseException) -> None:
-    context = enclosing_workflow()
-    if context is not None:
-        remember_outage(error, context.using)
 
 
 _run = sync_to_async(_run_here, thread_sensitive=True)
@@ -139,8 +132,6 @@ _run = sync_to_async(_run_here, thread_sensitive=True)
 async def _wait_for_future(future: Future[Any]) -> None:
     waiter = asyncio.wrap_future(future)
     while not waiter.done():
-        try:
+        with suppress(asyncio.CancelledError):
             await asyncio.wait([waiter])
-        except asyncio.CancelledError:
-            continue
     waiter.exception()  # Retrieve the exception, so that the loop doesn't log it.

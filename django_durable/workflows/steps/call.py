@@ -49,7 +49,7 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import LOST, adrive, drive, perform, record_loss, wants_coroutine
-from django_durable.workflows.runtime.threads import committed
+from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
 
 
@@ -139,7 +139,7 @@ class RecordedStepCall(StepCall):
             return await adrive(context, self.execute((value, error)), on_cancel)
         result = self.finish(value, None)
         if self.receipt is not None:
-            await committed(self.receipt, on_cancel)
+            await wait_for_commit(self.receipt, on_cancel)
             context.await_commit(self.receipt)
         return result
 
