@@ -80,7 +80,7 @@ class RunResult(NamedTuple):
 
 def read_results(ids: Sequence[str], using: str) -> dict[str, RunResult]:
     """Return the runs that exist, in order of completion. Payloads are read only if all have ended."""
-    params = {"ids": text_array(filter(statements.is_storable, ids))}
+    params = _build_params(ids)
     return {row[0]: RunResult(*row) for row in statements.fetch("select_results", params, using)}
 
 
@@ -88,8 +88,12 @@ def poll_results(
     context: WorkflowContext, ids: Sequence[str], suspension: Wait | None = None
 ) -> dict[str, RunResult]:
     """Read runs as `read_results` does, but for a body."""
-    params = {"ids": text_array(filter(statements.is_storable, ids))}
+    params = _build_params(ids)
     return {row[0]: RunResult(*row) for row in read_in_batch(context, "select_results", params, suspension)}
+
+
+def _build_params(ids: Sequence[str]) -> dict[str, str]:
+    return {"ids": text_array(run for run in ids if statements.is_storable(run))}
 
 
 def check_found(ids: Sequence[str], found: Collection[str], hint: str = "") -> None:
