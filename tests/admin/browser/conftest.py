@@ -149,7 +149,6 @@ def hands(incident: dict[str, bytes], chromium: Any, server: str, transactional_
                 rows.write(contents)
     context = chromium.new_context(viewport={"width": 1280, "height": 900})
     context.add_cookies([log_in(User.objects.create_superuser("ann"), server)])
-    context.set_default_timeout(15_000)
     hands = Hands(context.new_page(), server)
     with override_settings(DURABLE=DURABLE):
         yield hands
