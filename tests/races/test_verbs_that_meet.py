@@ -64,22 +64,9 @@ def test_a_copy_has_its_history_though_its_original_is_deleted_meanwhile(stage):
     assert StepOutput.objects.filter(workflow_id=copy).count() == 2
 
 
-def test_result_reports_the_new_outcome_of_a_run_that_is_retried_and_ends_meanwhile(stage):
-    run = WorkflowFactory.create(status=Status.ERROR).id
-    stage.enter("reader", control.handle(run).result)
-    stage.step("reader")
-    control.retry(run)
-    control.cancel(run, reason="enough")
-    with pytest.raises(WorkflowCancelled, match="enough"):
-        stage.finish("reader")
-
-
-def test_result_keeps_waiting_if_the_failure_that_it_saw_is_undone_by_a_retry(stage):
-    run = WorkflowFactory.create(status=Status.ERROR).id
-    stage.enter("reader", control.handle(run).result)
-    stage.step("reader")
-    control.retry(run)
-    stage.step("reader")
-    control.cancel(run, reason="enough")
-    with pytest.raises(WorkflowCancelled, match="enough"):
-        stage.finish("reader")
+def test_result_reads_the_status_and_the_outcome_in_one_query(db, django_assert_num_queries):
+    """With two, a retry in between would leave it with a status that doesn't fit the outcome."""
+    run = control.handle(WorkflowFactory.create().id)
+    run.cancel(reason="enough")
+    with django_assert_num_queries(1), pytest.raises(WorkflowCancelled, match="enough"):
+        run.result()

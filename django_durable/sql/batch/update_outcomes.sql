@@ -16,4 +16,4 @@ SET status = ended.status, output = ended.output, error = ended.error,
     attempt = w.attempt + (ended.status = 'ERROR')::int, claim_seq = NULL, deduplication_id = NULL,
     {{unclaimed_columns}}
 FROM ended
-WHERE w.ctid = ended.address
+WHERE w.ctid = ended.address AND w.claim_token IS NOT NULL

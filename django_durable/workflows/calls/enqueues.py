@@ -162,10 +162,9 @@ class Enqueue(NamedTuple):
 
     def fingerprint(self) -> list[str] | None:
         """Return the fingerprint of each call, or None if only the project's serializer can encode them."""
+        chosen_id = None if self.options is None else self.options.id
         try:
-            return [
-                fingerprint_call(self.name, self.options and self.options.id, call) for call in self.calls
-            ]
+            return [fingerprint_call(self.name, chosen_id, call) for call in self.calls]
         except NotSerializable:
             return None
 
