@@ -39,9 +39,9 @@ def test_a_claim_takes_what_ranking_the_whole_queue_would_take(first, monkeypatc
         world.load_limits()
         claimer = claimer_of(world)
         if seed % 2:
-            claimer.claim(
-                HERE, 1
-            )  # an empty line: only to know the queue, so that a plain one takes the fast path
+            # Get to know the queue while it is empty, so that a claim from a plain one needs no plan.
+            claimer.queues_with_work([HERE])
+            claimer.claim(HERE, 1)
         world.load_line()
         claims = claimer.claim(HERE, world.slots)
         assert [run.id for run in claims.runs] == world.expected(), f"seed {seed}"

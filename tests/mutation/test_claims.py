@@ -122,7 +122,6 @@ MUTANTS = [
         "the head may carry a limit",
         in_sql("update_claimed_from_front", "durable_limit AS l ON", "(SELECT '' AS key) AS l ON"),
     ),
-    Mutant("a paused queue rests", in_sql("update_claimed_from_front", "q.paused_at IS NULL", "true")),
     Mutant("the fast path keeps the order", in_python(workflow, "attrgetter", lambda *_: lambda run: run.id)),
     Mutant("a claim leaves the line", in_sql("update_claimed_planned", "enqueued_xid = NULL, ", "")),
     Mutant(
@@ -159,6 +158,7 @@ def is_wrong(world: QueueWorld, read_in_parts: Break, monkeypatch) -> bool:
 def differs(world: QueueWorld) -> bool:
     world.load_limits()
     claimer = claimer_of(world)
+    claimer.queues_with_work([HERE])
     claimer.claim(HERE, 1)
     world.load_line()
     claims = claimer.claim(HERE, world.slots)

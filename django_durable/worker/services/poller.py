@@ -275,6 +275,11 @@ class Poller:
         return any(self.slots.capacity(state.queue.name) > 0 for state in self._backlogged)
 
     @property
+    def is_limited(self) -> bool:
+        """Whether a limit holds back the runs of any queue."""
+        return any(state.is_limited for state in self._queues.values())
+
+    @property
     def has_several_backlogs(self) -> bool:
         return len(self._backlogged) > 1
 
@@ -421,8 +426,12 @@ class WriteAndClaim(Job):
     @property
     def _may_gather(self) -> bool:
         """Whether results can wait for a larger batch: no body is waiting for them, and more work exists."""
-        if self.writer.is_waited_for or (self.slots.unstarted and self._ahead.count):
+        if self.writer.is_waited_for:
             return False
+        if self.slots.unstarted and self._ahead.count:
+            # Under a limit, these quick runs were only just claimed. If their results were written apart from
+            # the earlier ones, each claim from now on would get only a part of the limit's capacity.
+            return self._ahead.claimed_at == math.inf and self.poller.is_limited
         return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
     def request_tick(self) -> None:
@@ -448,7 +457,7 @@ class WriteAndClaim(Job):
         claim, result, _ = sent
         if claim.ahead and result.runs:
             self._ahead.claimed_at = time.monotonic()
-        return result.has_more and len(result.runs) >= claim.slots + claim.ahead
+        return result.has_more and len(result.runs) >= max(claim.slots + claim.ahead, 1)
 
     def _send(self, batch: Sequence[Statement]) -> list[Rows]:
         """Send a batch and the next claim in one transaction. Return the batch's rows after the commit."""
