@@ -139,7 +139,7 @@ class Enqueuer(Generic[P, R]):
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
         """Enqueue a run as part of the caller's transaction. If that rolls back, the run is discarded."""
         self.declaration.check_call(args, kwargs)
-        options = self.declaration.options_of(self.options, args, kwargs)
+        options = self.declaration.fill_options(self.options, args, kwargs)
         handle: Handle = _import_children().enqueue(self.declaration.name, options, (args, kwargs))
         return handle
 
@@ -155,7 +155,7 @@ class Enqueuer(Generic[P, R]):
         from django_durable.worker import inline
 
         self.declaration.check_call(args, kwargs)
-        options = self.declaration.options_of(self.options, args, kwargs)
+        options = self.declaration.fill_options(self.options, args, kwargs)
         return call_hooks("start()", inline.start(self.declaration.name, options, (args, kwargs)))
 
     @overload
@@ -171,7 +171,7 @@ class Enqueuer(Generic[P, R]):
         declaration = self.declaration
         result: R = _import_children().call(
             declaration.name,
-            declaration.options_of(self.options, args, kwargs),
+            declaration.fill_options(self.options, args, kwargs),
             (args, kwargs),
             is_async=declaration.is_async,
             function=getattr(declaration.function, "__name__", declaration.name),
@@ -255,7 +255,7 @@ class Debounced(Generic[P, R]):
 
         declaration, options = self.enqueuer.declaration, self.enqueuer.options
         declaration.check_call(args, kwargs)
-        options = declaration.options_of(options, args, kwargs)
+        options = declaration.fill_options(options, args, kwargs)
         with unrecorded_in_task_transaction():
             handle: Handle = perform(
                 "enqueue()",

@@ -231,7 +231,7 @@ class WorkflowDeclaration:
         object.__setattr__(self, "is_async", inspect.iscoroutinefunction(self.function))
         object.__setattr__(self, "fills_keys", bool(templates))
 
-    def options_of(self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Options:
+    def fill_options(self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Options:
         """Return the options of one call, with the decorator's key templates filled from its arguments."""
         if not self.fills_keys:
             return options

@@ -182,7 +182,7 @@ def test_other_arguments_for_an_id_that_is_taken_are_warned_of(caplog):
     pack.using(id="messages-2").enqueue(1)
     pack.using(id="messages-2").enqueue(2)
     (warning,) = caplog.messages
-    assert "'messages-2' exists with other arguments" in warning
+    assert "'messages-2' already exists with other arguments" in warning
 
 
 @pytest.mark.django_db

@@ -44,7 +44,7 @@ from django_durable.admin.display import (
 )
 from django_durable.database import routing, statements
 from django_durable.models import WorkflowStatus
-from django_durable.workflows.calls.base import database_of
+from django_durable.workflows.calls.base import find_database
 
 LAST_SHOWN = "durable_database"  # the session key for the database that was last shown
 
@@ -105,7 +105,7 @@ def _redirect_or_refuse(request: HttpRequest, run_id: str | None) -> Any:
     alias = requested_database(request)
     if run_id is not None:
         with routing.DatabaseScope(alias):
-            alias = database_of(unquote(run_id))
+            alias = find_database(unquote(run_id))
     return HttpResponseRedirect(with_query(request.get_full_path(), urlencode({DATABASE: alias})))
 
 

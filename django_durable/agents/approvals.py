@@ -20,13 +20,13 @@ from pydantic_ai.tools import DeferredToolRequests, DeferredToolResults, RunCont
 from django_durable import arecv, aset_event
 from django_durable.agents.operations import key_calls, run_as_step
 from django_durable.models import WorkflowStatus
+from django_durable.models.history import APPROVAL_EVENT
 from django_durable.workflows.replay.numbering import Numbering
 from django_durable.workflows.replay.records import replayed
 from django_durable.workflows.runtime.context import WorkflowContext, current
 from django_durable.workflows.runtime.fencing import guarded
 from django_durable.workflows.runtime.threads import in_thread
 
-EVENT = "approval"
 SUFFIX_FORMAT = 3  # Workers with an earlier format listen on the provider's id, without the suffix.
 
 Request = dict[str, Any]  # one entry in the approval event
@@ -85,11 +85,11 @@ class Approvals(HandleDeferredToolCalls[Any]):
         return requests.build_results(approvals=dict(zip(call_ids, decisions, strict=True)))
 
     async def _decide(self, request_id: str, state: Requests) -> bool | ToolDenied:
-        topic = f"{EVENT} {request_id}"
+        topic = f"{APPROVAL_EVENT} {request_id}"
         with key_calls(topic):
             answer = await arecv(topic, timeout=self._answer_timeout)
         state.waiting.pop(request_id, None)
-        await run_as_step(EVENT, lambda: _publish(state))
+        await run_as_step(APPROVAL_EVENT, lambda: _publish(state))
         if answer is None:
             return ToolDenied("Nobody has approved this call.")
         return ToolDenied(answer) if isinstance(answer, str) else answer is True
@@ -112,7 +112,7 @@ async def _publish_new(workflow: WorkflowContext, state: Requests, calls: list[T
         await _publish(state)
         return result
 
-    recorded = (await run_as_step(EVENT, publish))[-len(calls) :]
+    recorded = (await run_as_step(APPROVAL_EVENT, publish))[-len(calls) :]
     ids = []
     for call, request in zip(calls, recorded, strict=True):
         has_suffix = request["id"].startswith(f"{call.tool_call_id}#")
@@ -124,12 +124,12 @@ async def _publish_new(workflow: WorkflowContext, state: Requests, calls: list[T
 async def _publish(state: Requests) -> list[Request]:
     """Publish the waiting requests, and return them so that the admin shows them as the step's result."""
     requests = list(state.waiting.values())
-    await aset_event(EVENT, requests)
+    await aset_event(APPROVAL_EVENT, requests)
     return requests
 
 
 def _read_recorded_ids(workflow: WorkflowContext) -> set[str]:
-    results = [replayed(row) for row in list(workflow.history.values()) if row.name == EVENT]
+    results = [replayed(row) for row in list(workflow.history.values()) if row.name == APPROVAL_EVENT]
     requests = chain.from_iterable(result for result in results if isinstance(result, list))
     return {str(request.get("id")) for request in requests if isinstance(request, dict)}
 

@@ -249,7 +249,7 @@ def _is_in_pipeline(connection: BaseDatabaseWrapper) -> bool:
     return raw is not None and bool(raw.pgconn.pipeline_status)
 
 
-def refuse_undone(what: str, using: str) -> None:
+def check_transaction_intact(what: str, using: str) -> None:
     """Raise if a receiver of `transition` broke the transaction, as COMMIT would silently roll back."""
     connection = connections[using]
     is_broken = connection.connection.info.transaction_status.name == "INERROR"

@@ -95,7 +95,7 @@ class Reason:
             return _("Its lease expires at %(time)s.") % time
         return _("No action needed.")
 
-    def because_of(self, run: str, because: tuple[Reason, ...]) -> Reason:
+    def with_cause(self, run: str, because: tuple[Reason, ...]) -> Reason:
         """Return a copy that lists the awaited `run` first, with the reasons why that run waits."""
         return replace(self, runs=(run, *(other for other in self.runs if other != run)), because=because)
 

@@ -15,7 +15,7 @@ logger = logging.getLogger("django_durable.enqueue")
 _logged: set[tuple[str, str]] = set()  # the (database, limit) pairs that were already reported
 
 
-def warn_of_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
+def warn_about_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
     """Warn, once per limit, if a run holds a slot of a limit while it waits for runs that need one."""
     if awaited:
         _warn_about_queue(run.queue, awaited, using)

@@ -321,7 +321,7 @@ class WhyWaiting:
         for other in others.order_by("created_at", "pk"):
             because = WhyWaiting([other], self.using, depth=self.depth + 1).explain(other)
             if because:
-                return wait.because_of(other.pk, because)
+                return wait.with_cause(other.pk, because)
         return wait
 
 

@@ -166,7 +166,7 @@ class Recovery:
 
     def _requeue(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
         """Requeue or park one batch of the executor's runs; return whether more may be left."""
-        rows = requeue_runs_of(executor, self.batch, self.using, refused=refused)
+        rows = requeue_runs(executor, self.batch, self.using, refused=refused)
         parked = sum(status == PARKED for _, status in rows)
         done.run_ids += [workflow_id for workflow_id, _ in rows]
         done.parked += parked
@@ -180,7 +180,7 @@ class Recovery:
         return [orphan for orphan, since in self._orphans.items() if now - since >= self.lease]
 
 
-def requeue_runs_of(
+def requeue_runs(
     executor: UUID, batch: int, using: str, *, refused: Sequence[str] = ()
 ) -> list[tuple[str, str]]:
     """Requeue or park an executor's runs in the open transaction; return their ids and new statuses."""

@@ -8,6 +8,8 @@ from django.db.models import Q
 from django_durable.models.base import OnPostgreSQL
 from django_durable.models.workflow import WorkflowStatus
 
+APPROVAL_EVENT = "approval"  # the key of the event in which an agent lists its pending approvals
+
 
 class StepOutput(models.Model):
     """One checkpoint: the result or error of the durable call that has the number `step` in its run."""

@@ -71,7 +71,7 @@ def announce(verb: str, ids: Collection[str], using: str) -> None:
     for run in WorkflowStatus.objects.using(using).filter(pk__in=ids).order_by("pk"):
         try:
             transition.send(WorkflowStatus, run=run, verb=verb)
-            statements.refuse_undone("outcome" if verb == SETTLE else verb, using)
+            statements.check_transaction_intact("outcome" if verb == SETTLE else verb, using)
         except Exception as error:
             if is_connection_lost(error):
                 raise
@@ -113,7 +113,7 @@ def _announce_claim(run: Run, using: str) -> None:
         # With a savepoint, a rejection rolls back only the writes for this run.
         with transaction.atomic(using=using):
             transition.send(Run, run=run, verb=CLAIM)
-            statements.refuse_undone(CLAIM, using)
+            statements.check_transaction_intact(CLAIM, using)
     except Exception as error:
         if is_connection_lost(error):
             raise

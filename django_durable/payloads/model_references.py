@@ -36,7 +36,7 @@ def may_hold(text: str | None) -> bool:
 
 
 @contextmanager
-def looked_up_at_once() -> Iterator[None]:
+def fetch_eagerly() -> Iterator[None]:
     """Fetch, at the end of the block, the rows of all references that were decoded in it."""
     waiting: list[LookUp] = []
     token = _pending.set(waiting)

@@ -45,8 +45,8 @@ DROPPED_ARGUMENTS = "durable.dropped_arguments"
 MOST_KEPT = 3
 KEPT_CHARACTERS = 20_000
 OTHER_ARGUMENTS = (
-    "workflow %r exists with other arguments, and keeps them; those of this call are dropped. Choose another "
-    "id, or pass on_conflict='reject' to using() to get an error"
+    "Workflow %r already exists with other arguments, so the new arguments are ignored. Choose another id, "
+    "or pass on_conflict='reject' to using() to get an error."
 )
 
 NO_COLUMNS = dict.fromkeys(
@@ -60,16 +60,16 @@ NO_PARENT: Parent = (None, None)
 NO_HEADERS: Mapping[str, Any] = {}
 
 OTHER_TRANSACTION = (
-    "a run was enqueued inside a transaction on the database %r, but its row is in %r: it stays if the "
-    "transaction rolls back; enqueue it in transaction.on_commit()"
+    "A run was enqueued inside a transaction on the database %r, but it is stored in %r, so a rollback will "
+    "not remove it. Enqueue it in transaction.on_commit()."
 )
 EXPIRES_EARLY = (
     "A run of %s is due in %g seconds but expires in %g, so it will be cancelled before it can start. "
     "expires_in counts from the enqueue: make it longer than the delay or the debounce period"
 )
 NO_QUEUE = (
-    "queue %r does not exist yet: its runs wait until it is created, "
-    "by DURABLE['QUEUES'] and migrate, in the admin, or with Queue.objects.set()"
+    "Queue %r does not exist yet, so its runs will wait. Add it to DURABLE['QUEUES'] and run migrate, or "
+    "create it in the admin or with Queue.objects.set()."
 )
 
 logger = logging.getLogger("django_durable.enqueue")
@@ -206,8 +206,8 @@ def enqueue_one(
     caller's context. `makes_queue` creates the queue if it is missing.
     """
     using = using or routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
-    _warn_of_other_transaction(using)
-    _warn_of_early_expiry(name, options)
+    _warn_about_other_transaction(using)
+    _warn_about_early_expiry(name, options)
     params = run_params(name, options, parent, headers)
     workflow_id = options.id or uuid7()
     for _ in range(INSERT_TRIES):
@@ -229,7 +229,7 @@ def enqueue_one(
             hold_until_commit(existing, using)
             return EnqueueResult(existing, None)
     raise RuntimeError(
-        f"workflow {workflow_id!r} appeared and vanished {INSERT_TRIES} times while it was enqueued"
+        f"workflow {workflow_id!r} was created and deleted {INSERT_TRIES} times during this enqueue"
     )
 
 
@@ -239,7 +239,7 @@ def enqueue_many(name: str, options: Options, calls: Sequence[Call]) -> list[str
     The runs share all options, so raise InvalidOption if an id or a deduplication id is given.
     """
     if options.id is not None or options.deduplication_id is not None:
-        refuse_shared_identity()
+        raise_shared_identity()
     return insert_many(name, options, uuid7s(len(calls)), calls, NO_PARENT)
 
 
@@ -280,7 +280,7 @@ def build_children(
 ) -> list[dict[str, Any]]:
     """Return the columns of new children with their default ids, for a batch to insert."""
     routing.for_enqueue(options.queue, from_body=True)
-    _warn_of_early_expiry(name, options)
+    _warn_about_early_expiry(name, options)
     shared = run_params(name, options, parent)
     if not is_many:
         return [{**shared, "id": build_child_id(parent, time=restarts + 1), "input": encoded(name, calls[0])}]
@@ -301,7 +301,7 @@ def _build_columns(name: str, options: Options, calls: Sequence[Call]) -> dict[s
     names = known.parameters if known else ()
     columns: dict[str, Sequence[Any]] = {"inputs": [serializer.encode_call(*call, names) for call in calls]}
     if known and known.fills_keys:
-        own = [known.options_of(options, *call) for call in calls]
+        own = [known.fill_options(options, *call) for call in calls]
         columns["limit_keys"] = [each.limit_key for each in own]
         columns["partition_keys"] = [each.partition_key for each in own]
     return columns
@@ -312,8 +312,8 @@ def insert_many(
 ) -> list[str]:
     """Insert runs with these ids, all or none; raise WorkflowIDInUse if a child's id is taken."""
     using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
-    _warn_of_other_transaction(using)
-    _warn_of_early_expiry(name, options)
+    _warn_about_other_transaction(using)
+    _warn_about_early_expiry(name, options)
     params = run_params(name, options, parent)
     columns = {"ids": ids, **_build_columns(name, options, calls)}
     batches = list(batch_slices(list(map(len, columns["inputs"]))))
@@ -337,8 +337,8 @@ def encoded(name: str, call: Call) -> str:
     return serializer.encode_call(*call, names=workflows.get(name).parameters if name in workflows else ())
 
 
-def refuse_shared_identity() -> NoReturn:
-    raise InvalidOption("enqueue_many() makes many runs, so they cannot share an id or a deduplication_id")
+def raise_shared_identity() -> NoReturn:
+    raise InvalidOption("the runs of enqueue_many() cannot share an id or a deduplication_id")
 
 
 def _insert(
@@ -415,7 +415,7 @@ def attributes_text(options: Options) -> str:
     return text
 
 
-def _warn_of_early_expiry(name: str, options: Options) -> None:
+def _warn_about_early_expiry(name: str, options: Options) -> None:
     """Warn if the run expires before it is due. It's not an error: `set_delay()` can still start it."""
     if options.expires_in is None and options.expires_at is None:
         return
@@ -426,7 +426,7 @@ def _warn_of_early_expiry(name: str, options: Options) -> None:
         logger.warning(EXPIRES_EARLY, name, (due - now).total_seconds(), (expiry - now).total_seconds())
 
 
-def _warn_of_other_transaction(using: str) -> None:
+def _warn_about_other_transaction(using: str) -> None:
     """Warn if the caller's transaction is on another database, where a rollback wouldn't remove the run."""
     if len(list(connections)) == 1 or connections[using].in_atomic_block:
         return

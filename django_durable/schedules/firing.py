@@ -225,7 +225,7 @@ def _merge_options(
     options = own.changed(**changes, on_duplicate="return_existing")
     if call is None:
         return options
-    return workflows.get(workflow).options_of(options, *serializer.decode_call(call, serialization))
+    return workflows.get(workflow).fill_options(options, *serializer.decode_call(call, serialization))
 
 
 def schedulable_names() -> list[str]:

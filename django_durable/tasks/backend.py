@@ -110,11 +110,11 @@ class DurableBackend(BaseBackend):
     def get_result(self, result_id: str) -> TaskResult[..., Any]:
         from django_durable.models import WorkflowStatus
         from django_durable.tasks.storage import build_result
-        from django_durable.workflows.calls.base import database_of
+        from django_durable.workflows.calls.base import find_database
 
         if not _is_valid_id(result_id):
             raise TaskResultDoesNotExist(result_id)
-        runs = WorkflowStatus.objects.using(database_of(result_id))
+        runs = WorkflowStatus.objects.using(find_database(result_id))
         run = runs.filter(pk=result_id, headers__has_key="task").first()
         if run is None:
             raise TaskResultDoesNotExist(result_id)

@@ -24,7 +24,7 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.instrumentation import Span, subscribe
-from django_durable.maintenance.recovery import requeue_runs_of
+from django_durable.maintenance.recovery import requeue_runs
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
 from django_durable.models import Executor, Queue, StepOutput
 from django_durable.models.sync import create_missing_queues
@@ -207,7 +207,7 @@ def _claim_ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[
 def _recover_crashed(executor: UUID, using: str) -> None:
     """Recover the runs that `crash_at` left behind, as another worker would."""
     with transaction.atomic(using=using):
-        requeue_runs_of(executor, MAX_EXECUTIONS, using)
+        requeue_runs(executor, MAX_EXECUTIONS, using)
 
 
 @contextmanager

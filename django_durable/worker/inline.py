@@ -26,7 +26,7 @@ from django_durable.core.run import Deferred, Run
 from django_durable.database import routing
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import InsideWorkflow, InvalidOption
-from django_durable.maintenance.recovery import BATCH, requeue_runs_of
+from django_durable.maintenance.recovery import BATCH, requeue_runs
 from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
@@ -176,7 +176,7 @@ class LocalExecutor(Job):
     def _requeue_strays(self, refused: list[str]) -> None:
         """Requeue the runs that this executor owns after a failover but that no thread is executing."""
         if (executor := self._heartbeat.executor) is not None:
-            requeue_runs_of(executor, BATCH, self.using, refused=[*refused, *self._running])
+            requeue_runs(executor, BATCH, self.using, refused=[*refused, *self._running])
 
 
 _executors: dict[tuple[int, str], LocalExecutor] = {}  # by process id and database alias

@@ -18,7 +18,7 @@ from asgiref.sync import async_to_sync
 from django_durable import compat
 from django_durable.exceptions import ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
-from django_durable.payloads.model_references import looked_up_at_once
+from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.headers import restored
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
@@ -113,7 +113,7 @@ class Body:
 
     def _decode_and_fetch(self) -> Call:
         """Decode the arguments and fetch their model instances, which can't load lazily on an event loop."""
-        with looked_up_at_once():
+        with fetch_eagerly():
             return self._decode()
 
     async def _await_body(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:

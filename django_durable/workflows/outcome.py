@@ -28,7 +28,7 @@ from django_durable.core.run import (
 )
 from django_durable.core.validators import check_duration
 from django_durable.database.retry import is_outage, retry_on_outage, transaction, wait_for_database
-from django_durable.diagnostics.starvation import warn_of_starvation
+from django_durable.diagnostics.starvation import warn_about_starvation
 from django_durable.exceptions import (
     Cancel,
     ContinuedAsNew,
@@ -124,7 +124,7 @@ def _suspend(context: WorkflowContext, suspended: Suspended) -> Outcome | None:
         return Waiting(wait)
     if not (suspended.is_written or context.commit(Ending(context.fence, Waiting(wait)))):
         return None
-    retry_on_outage(lambda: warn_of_starvation(context.run, wait.runs, context.using), context.using)
+    retry_on_outage(lambda: warn_about_starvation(context.run, wait.runs, context.using), context.using)
     return Waiting(wait, is_written=True)
 
 

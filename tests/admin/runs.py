@@ -10,7 +10,7 @@ from django.test import override_settings
 from django_durable import Options, Status, enqueue_by_name, recv, step, workflow, workflow_id
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.database import statements
-from django_durable.maintenance.recovery import requeue_runs_of
+from django_durable.maintenance.recovery import requeue_runs
 from django_durable.models import WorkflowStatus
 from django_durable.registry import workflows
 from tests.worker_jobs import execute_claimed
@@ -95,7 +95,7 @@ def _advance(row, status, executor):
     claimed = claim(row, executor)
     if status == PARKED:
         with override_settings(DURABLE={"MAX_RECOVERY_ATTEMPTS": 1}), transaction.atomic():
-            while requeue_runs_of(executor, 1, "default") != [(row.pk, PARKED)]:
+            while requeue_runs(executor, 1, "default") != [(row.pk, PARKED)]:
                 claim(row, executor)
     elif status != Status.PENDING:
         execute_claimed(claimed)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 
-from django_durable.claims import usage as oldest_module
+from django_durable.claims import usage
 from django_durable.claims.usage import FROM_START, OldestInFlight
 
 BUCKETS = "abc"
@@ -110,7 +110,7 @@ def test_an_open_claim_holds_the_oldest_claim_number_at_the_poll_before_it():
 
 
 def test_the_buckets_are_forgotten_when_there_are_too_many(monkeypatch):
-    monkeypatch.setattr(oldest_module, "MOST_BUCKETS", 3)
+    monkeypatch.setattr(usage, "MOST_BUCKETS", 3)
     oldest = OldestInFlight()
     oldest.record_poll(10, frozenset())
     for bucket in "abcd":

@@ -20,7 +20,7 @@ from django_durable import sql
 from django_durable.claims import cursors, readers
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.planner import cursors as cursor_positions
+from django_durable.planner import cursors as cursors_module
 from django_durable.planner import plan
 from django_durable.planner.capacity import Candidate, FreeCapacity
 from tests import oracle
@@ -318,7 +318,7 @@ def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
     """Make several windows, and a directory after some, happen in short lines too."""
     sizes.setattr(cursors, "POLL_MAX_AGE", 3600)
     sizes.setattr(plan, "FIRST_WINDOW", dice.choice([1, 2, 4]))
-    sizes.setattr(cursor_positions, "FEWEST", dice.choice([1, 2]))
+    sizes.setattr(cursors_module, "FEWEST", dice.choice([1, 2]))
     sizes.setattr(readers, "FEW_POSITIONS", dice.choice([0, 2, 500]))
     sizes.setattr(readers, "POSITIONS_PER_CURSOR", dice.choice([0, 1, 2]))
     sizes.setattr(readers, "GROWTH", dice.choice([1, 2, 4]))

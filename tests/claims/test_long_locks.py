@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable.claims import claimer as long_locks
+from django_durable.claims import claimer as claimer_module
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
 from tests.factories import ExecutorFactory
@@ -24,7 +24,7 @@ def edit_queue():
 
 @pytest.fixture
 def claimer(monkeypatch):
-    monkeypatch.setattr(long_locks, "LONG_LOCK", 0.0)
+    monkeypatch.setattr(claimer_module, "LONG_LOCK", 0.0)
     Limit.objects.set("k", max_running=5)
     Queue.objects.set("default", concurrency=5)
     claimer = Claimer(ExecutorFactory.create().id, "default")

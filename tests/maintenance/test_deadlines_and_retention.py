@@ -14,7 +14,7 @@ from django_durable import Status
 from django_durable.core.states import ACTIVE, FINAL
 from django_durable.database.retry import bounded_transaction
 from django_durable.exceptions import WorkflowCancelled
-from django_durable.maintenance import retention as pruner
+from django_durable.maintenance import retention as retention_module
 from django_durable.maintenance.retention import Pruner
 from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import (
@@ -160,12 +160,12 @@ class TestPruner:
         for age in range(20, 10, -1):
             WorkflowFactory.create(completed_at=ago(age * DAY))
             WorkflowFactory.create(status=Status.ERROR, completed_at=ago(age * DAY))
-        pruner = Pruner("default", {"SUCCESS": DAY}, batch=4)
-        passes = [pruner.run_once() for _ in range(3)]
+        retention_module = Pruner("default", {"SUCCESS": DAY}, batch=4)
+        passes = [retention_module.run_once() for _ in range(3)]
         assert [done.total for done in passes] == [4, 4, 2]
         assert [done.is_cut_short for done in passes] == [True, True, False]
         WorkflowFactory.create(completed_at=ago(30 * DAY))  # older than where the last pass ended
-        assert pruner.run_once().total == 1
+        assert retention_module.run_once().total == 1
 
     def test_a_locked_run_is_left_for_the_next_pass(self, transactional_db):
         from tests.race import Side
@@ -175,10 +175,10 @@ class TestPruner:
         try:
             other.begin()
             other.do(WorkflowStatus.objects.filter(pk=run.pk).update, error=None)
-            pruner = Pruner("default", {"SUCCESS": DAY})
-            assert pruner.run_once().total == 0
+            retention_module = Pruner("default", {"SUCCESS": DAY})
+            assert retention_module.run_once().total == 0
             other.rollback()
-            assert pruner.run_once().total == 1
+            assert retention_module.run_once().total == 1
         finally:
             other.close()
 
@@ -213,7 +213,7 @@ class TestPruner:
 
     @pytest.mark.parametrize("batch", [1, 3, 100])
     def test_repeated_passes_prune_the_starts_of_all_buckets_and_then_stop(self, db, monkeypatch, batch):
-        monkeypatch.setattr(pruner, "BUCKETS", 2)
+        monkeypatch.setattr(retention_module, "BUCKETS", 2)
         RateStart.objects.bulk_create(
             RateStart(bucket=limit_bucket(f"k{number % 5}"), started_at=ago(hours * 3600))
             for number, hours in enumerate([9, 9, 9, 9, 9, 0, 9, 9, 0, 9])

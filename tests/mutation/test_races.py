@@ -8,7 +8,7 @@ from contextlib import ExitStack
 import pytest
 from django.db import DatabaseError, connection
 
-from django_durable.claims import claimer as claimer_module
+from django_durable.claims import claimer
 from django_durable.claims.usage import UsageCounter
 from tests.mutants import Mutant, in_python, in_sql
 from tests.queue_world import HERE, QueueWorld
@@ -84,7 +84,7 @@ def test_a_race_test_fails_when_its_locking_rule_is_broken(meeting, stages, monk
 @pytest.fixture
 def stages(transactional_db, monkeypatch):
     stages: list[Stage] = []
-    monkeypatch.setattr(claimer_module, "LimitedClaim", StoredCheckpoint)
+    monkeypatch.setattr(claimer, "LimitedClaim", StoredCheckpoint)
     yield stages
     for stage in stages:
         stage.close()

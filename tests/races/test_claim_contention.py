@@ -10,7 +10,7 @@ from django.db import OperationalError, connection, transaction
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.claims import claimer as claiming
+from django_durable.claims import claimer as claimer_module
 from django_durable.claims.claimer import Claimer
 from django_durable.database import statements
 from tests.factories import LimitFactory, QueueFactory, WorkflowFactory
@@ -34,7 +34,7 @@ def keyed_line(transactional_db) -> None:
 @pytest.fixture(autouse=True)
 def _no_wait_ends_by_itself(monkeypatch) -> None:
     StillClock(monkeypatch, "claims.claimer")
-    monkeypatch.setattr(claiming, "PEER_TIMEOUT", 30.0)
+    monkeypatch.setattr(claimer_module, "PEER_TIMEOUT", 30.0)
 
 
 @pytest.fixture
@@ -81,11 +81,11 @@ def test_a_claim_that_met_nobody_does_not_wait(peer):
 
 
 def test_a_peer_that_does_not_end_is_waited_for_once_and_then_passed_by(peer, monkeypatch):
-    monkeypatch.setattr(claiming, "PEER_TIMEOUT", 0.02)
+    monkeypatch.setattr(claimer_module, "PEER_TIMEOUT", 0.02)
     claimer = after_meeting(LOCK_LIMIT, "k")
     assert ids(claimer.claim(HERE, 1)) == ["w1"]
     assert not claimer.hints[HERE].waits_for_peers
-    monkeypatch.setattr(claiming, "PEER_TIMEOUT", 3600.0)
+    monkeypatch.setattr(claimer_module, "PEER_TIMEOUT", 3600.0)
     assert ids(claimer.claim(HERE, 1)) == ["w2"]
 
 

@@ -29,7 +29,7 @@ from django_durable.claims import readers, usage
 from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.limited import LimitedClaim
 from django_durable.models import RateStart, WorkflowStatus
-from django_durable.planner import plan as claim_plan
+from django_durable.planner import plan as plan_module
 from tests import oracle
 from tests.queue_world import HERE, QueueWorld, random_world
 from tests.races.stage import PATIENCE, Stage, empty_tables
@@ -157,7 +157,7 @@ def committed(seed: int) -> QueueWorld:
 
 
 def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
-    monkeypatch.setattr(claim_plan, "FIRST_WINDOW", rng.choice([1, 2, 4]))
+    monkeypatch.setattr(plan_module, "FIRST_WINDOW", rng.choice([1, 2, 4]))
     monkeypatch.setattr(readers, "STRETCH", rng.choice([1, 10, 500]))
     monkeypatch.setattr(readers, "GROUPS_PER_STEP", rng.choice([1, 5, 128]))
     monkeypatch.setattr(usage, "MANY_FULL", rng.choice([1, 2, 20]))

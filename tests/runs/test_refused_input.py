@@ -290,4 +290,4 @@ def test_an_enqueue_on_a_deleted_queue_logs_a_warning(caplog):
     assert not caplog.records
     queue.delete()
     echo.using(queue="fleeting").enqueue()
-    assert "queue 'fleeting' does not exist yet" in caplog.text
+    assert "'fleeting' does not exist yet" in caplog.text

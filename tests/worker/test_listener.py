@@ -10,7 +10,7 @@ import pytest
 from django.db import connection
 
 from django_durable.database import notifications
-from django_durable.worker.services import listener as module
+from django_durable.worker.services import listener as listener_module
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.listener import Listener
 from tests.lifecycle.workers import until
@@ -113,13 +113,13 @@ def test_the_listener_stops_at_once_while_it_waits(ear):
 
 def test_the_listener_warns_once_and_closes_its_connection_if_no_notification_arrives(monkeypatch, caplog):
     """As behind a transaction pooler: the statement succeeds, and the server's notification goes nowhere."""
-    monkeypatch.setattr(module, "PROBE_TIMEOUT", 0.05)
-    monkeypatch.setattr(module, "_read_payloads", lambda pgconn: iter(()))
+    monkeypatch.setattr(listener_module, "PROBE_TIMEOUT", 0.05)
+    monkeypatch.setattr(listener_module, "_read_payloads", lambda pgconn: iter(()))
     monkeypatch.setattr(Listener, "_receive", lambda self, notification: None)
     listener = Listener("default")
     with caplog.at_level(logging.INFO, "django_durable"):
-        assert listener.tick() == module.RETRY_IF_UNSUPPORTED
-        assert listener.tick() == module.RETRY_IF_UNSUPPORTED
+        assert listener.tick() == listener_module.RETRY_IF_UNSUPPORTED
+        assert listener.tick() == listener_module.RETRY_IF_UNSUPPORTED
     assert not listener.is_listening
     assert connection.connection is None
     assert [(record.event, record.levelname) for record in caplog.records] == [("deaf", "WARNING")]
@@ -128,7 +128,7 @@ def test_the_listener_warns_once_and_closes_its_connection_if_no_notification_ar
 
 def test_the_probe_notification_is_sent_from_another_session(monkeypatch):
     """Through a transaction pooler a session hears what it sends itself, and nothing else."""
-    senders, arrived = [], module._read_payloads
+    senders, arrived = [], listener_module._read_payloads
 
     class Noting:
         def __init__(self, pgconn):
@@ -143,7 +143,7 @@ def test_the_probe_notification_is_sent_from_another_session(monkeypatch):
                 senders.append(notification.be_pid)
             return notification
 
-    monkeypatch.setattr(module, "_read_payloads", lambda pgconn: arrived(Noting(pgconn)))
+    monkeypatch.setattr(listener_module, "_read_payloads", lambda pgconn: arrived(Noting(pgconn)))
     listener = Listener("default")
     listener.tick()
     own = connection.connection.info.backend_pid
@@ -153,8 +153,8 @@ def test_the_probe_notification_is_sent_from_another_session(monkeypatch):
 
 
 def test_a_connection_that_went_quiet_is_probed_again(monkeypatch):
-    monkeypatch.setattr(module, "LONGEST_WAIT", 0.01)
-    monkeypatch.setattr(module, "PROBE_AFTER", 0.0)
+    monkeypatch.setattr(listener_module, "LONGEST_WAIT", 0.01)
+    monkeypatch.setattr(listener_module, "PROBE_AFTER", 0.0)
     listener = Listener("default")
     listener.tick()
     assert listener.is_listening

@@ -37,7 +37,6 @@ from django_durable.admin.display import (
 )
 from django_durable.admin.runs.actions import COMMANDS, RunCommand
 from django_durable.admin.runs.filters import (
-    EVENT,
     FILTERS,
     RANGE_FILTERS,
     SPANS,
@@ -57,6 +56,7 @@ from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_s
 from django_durable.exceptions.messages import legible
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.models.fields import ErrorCause
+from django_durable.models.history import APPROVAL_EVENT
 from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.registry import workflows
@@ -312,7 +312,7 @@ class ListRows:
 
     def _render_button(self, run: Any) -> SafeString | str:
         """Render the most likely next action. A command's view redirects back to this list."""
-        if (run.wait_topic or "").startswith(f"message {EVENT} "):
+        if (run.wait_topic or "").startswith(f"message {APPROVAL_EVENT} "):
             return _render_link(self.links.run(run.pk), gettext("Review"), run)
         is_retrying = any(reason.cause == Cause.RETRY and reason.until for reason in run.reasons)
         names = ("retry_now", *OFFERED) if is_retrying else OFFERED

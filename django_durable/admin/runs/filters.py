@@ -31,6 +31,7 @@ from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, 
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause, ErrorType
+from django_durable.models.history import APPROVAL_EVENT
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.registry import workflows
 
@@ -46,7 +47,6 @@ UPPERCASE_UUID = re.compile(r"[0-9A-F][0-9A-F-]{7,35}")
 TYPE_TAG = r'(\{"\$": ?"[a-z]+", ?"v": ?)?'  # what precedes a value that JSON lacks, such as a decimal
 JSON_SCALAR = r"""("([^"\\]|\\.)*"|[^,"[{]+)"""
 
-EVENT = "approval"  # the key of the event that django_durable.agents.Approvals publishes
 KEYS = {"id", "tool", "arguments"}
 
 IN_FLIGHT = "in_flight"
@@ -250,15 +250,15 @@ def waits_for_approval() -> Q:
 
     It uses a range because the topic index cannot serve LIKE. A wait for several topics is stored as `any`.
     """
-    topic = f"message {EVENT} "
+    topic = f"message {APPROVAL_EVENT} "
     one = Q(wait_topic__gte=topic, wait_topic__lt=topic + LAST_LETTER, wait_topic__startswith=topic)
-    asks = Exists(Event.objects.filter(workflow_id=OuterRef("pk"), key=EVENT).exclude(value="[]"))
+    asks = Exists(Event.objects.filter(workflow_id=OuterRef("pk"), key=APPROVAL_EVENT).exclude(value="[]"))
     return Q(status=Status.WAITING) & (one | Q(asks, wait_topic="any"))
 
 
 def calls_to_approve(run: Any, using: str) -> list[OpenApproval]:
     """Return the run's tool calls that have not been approved or denied yet."""
-    events = Event.objects.using(using).filter(workflow_id=run.pk, key=EVENT, serialization="json")
+    events = Event.objects.using(using).filter(workflow_id=run.pk, key=APPROVAL_EVENT, serialization="json")
     event = events.first() if run.status == Status.WAITING else None
     calls = json.loads(event.value) if event else None
     if not isinstance(calls, list) or any(
@@ -267,9 +267,11 @@ def calls_to_approve(run: Any, using: str) -> list[OpenApproval]:
         return []  # The project uses this event key for something else.
     sent = Message.objects.using(using).filter(workflow_id=run.pk, consumed_step__isnull=True)
     answered = set(sent.values_list("topic", flat=True))
-    by_topic = [(f"{EVENT} {call['id']}", call) for call in calls]
+    by_topic = [(f"{APPROVAL_EVENT} {call['id']}", call) for call in calls]
     return [
-        OpenApproval(topic, call["tool"], _text(redacted(call["arguments"], run.name, "output", EVENT)))
+        OpenApproval(
+            topic, call["tool"], _text(redacted(call["arguments"], run.name, "output", APPROVAL_EVENT))
+        )
         for topic, call in by_topic
         if topic not in answered
     ]

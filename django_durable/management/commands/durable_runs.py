@@ -31,7 +31,7 @@ from django_durable.management.export import read_document, run_document, write_
 from django_durable.management.output import ProgressBar, pluralize, printable
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause
-from django_durable.workflows.calls.base import database_of, find
+from django_durable.workflows.calls.base import find, find_database
 from django_durable.workflows.filters import HEAVY, Filters, build_queryset
 
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
@@ -177,7 +177,7 @@ class Command(DurableCommand):
 
 def _find_run(run_id: str) -> WorkflowStatus:
     """Return the run that has this id, or else the only one whose id starts with it."""
-    using = database_of(run_id)
+    using = find_database(run_id)
     found = list(build_queryset(Filters(ids=run_id), using)) or list(
         build_queryset(Filters(id_prefix=run_id), using)[:MOST_SUGGESTED]
     )

@@ -131,8 +131,8 @@ class ServedQueues(Job):
             "name", "paused_at", "polling_interval", "worker_concurrency"
         )
         found = {row.name: row for row in rows if self._is_served(row.name)}
-        self._warn_of_missing(found)
-        self._warn_of_slow_polls(found.values())
+        self._warn_about_missing(found)
+        self._warn_about_slow_polls(found.values())
         queues = {
             name: ServedQueue(name, row.polling_interval or self.interval, row.worker_concurrency)
             for name, row in found.items()
@@ -147,7 +147,7 @@ class ServedQueues(Job):
     def _is_served(self, name: str) -> bool:
         return name not in self.exclude and (not self.only or name in self.only)
 
-    def _warn_of_missing(self, found: Collection[str]) -> None:
+    def _warn_about_missing(self, found: Collection[str]) -> None:
         missing = set(self.only) - set(found) - self.exclude
         for name in sorted(missing - self._missing):
             extra = {"event": "no_such_queue", "queue": name}
@@ -156,7 +156,7 @@ class ServedQueues(Job):
             )
         self._missing = missing
 
-    def _warn_of_slow_polls(self, rows: Iterable[Queue]) -> None:
+    def _warn_about_slow_polls(self, rows: Iterable[Queue]) -> None:
         slow = {row.name: row.polling_interval for row in rows if (row.polling_interval or 0) >= self.lease}
         for name in sorted(slow.keys() - self._slow):
             message = (

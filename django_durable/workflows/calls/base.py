@@ -49,13 +49,13 @@ def find(ids: Sequence[str]) -> dict[str, str]:
     return routing.find_rows(WorkflowStatus, filter(statements.is_storable, ids), routing.visible())
 
 
-def databases_of(runs: Sequence[RunAddress]) -> list[str]:
+def find_databases(runs: Sequence[RunAddress]) -> list[str]:
     """Return the database of each run, or the current database for a run that does not exist."""
     found, here = find([run.id for run in runs if run.using is None]), routing.current()
     return [run.using or found.get(run.id, here) for run in runs]
 
 
-def database_of(workflow_id: str, known: str | None = None) -> str:
+def find_database(workflow_id: str, known: str | None = None) -> str:
     """Return the database of one run, or the current database if the run does not exist."""
     return known or find([workflow_id]).get(workflow_id) or routing.current()
 
@@ -63,7 +63,7 @@ def database_of(workflow_id: str, known: str | None = None) -> str:
 def by_database(runs: Sequence[RunAddress]) -> dict[str, list[str]]:
     """Group the ids by database. There is always at least one group."""
     groups: dict[str, list[str]] = {}
-    for run, using in zip(runs, databases_of(runs), strict=True):
+    for run, using in zip(runs, find_databases(runs), strict=True):
         groups.setdefault(using, []).append(run.id)
     return groups or {routing.current(): []}
 

@@ -98,7 +98,7 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
         using = routing.routed(options.queue)
         return at_once(lambda: [Handle(workflow_id, using) for workflow_id in guarded(ids)])
     if options.id is not None or options.deduplication_id is not None:
-        enqueue_runs.refuse_shared_identity()
+        enqueue_runs.raise_shared_identity()
     inherited = _inherited(context, options)
 
     def insert(number: int, calls: Sequence[Call]) -> list[str]:

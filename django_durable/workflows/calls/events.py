@@ -20,7 +20,7 @@ from django_durable.runs.ownership import still_owned
 from django_durable.workflows.calls.base import (
     RunAddress,
     build_change,
-    database_of,
+    find_database,
     read_in_batch,
     record_call,
     record_error,
@@ -88,7 +88,7 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> D
 
 def _get_outside(run: RunAddress, key: str, seconds: float) -> Operation:
     def poll(_: Wait | None) -> Any:
-        rows = statements.fetch("select_event", {"workflow": run.id, "key": key}, database_of(*run))
+        rows = statements.fetch("select_event", {"workflow": run.id, "key": key}, find_database(*run))
         return _decode(rows, Wait())
 
     waiting = wait_for(None, poll, time.monotonic() + seconds)

@@ -20,7 +20,7 @@ from django_durable.exceptions.messages import quoted
 from django_durable.workflows.calls.base import (
     RunAddress,
     by_database,
-    databases_of,
+    find_databases,
     record_error,
     record_value,
 )
@@ -162,7 +162,7 @@ def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
 
 
 def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Operation:
-    located = [RunAddress(run.id, using) for run, using in zip(runs, databases_of(runs), strict=True)]
+    located = [RunAddress(run.id, using) for run, using in zip(runs, find_databases(runs), strict=True)]
     groups = by_database(located)
 
     def poll(_: Wait | None) -> list[RunResult | None] | Wait:

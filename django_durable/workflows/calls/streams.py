@@ -15,7 +15,7 @@ from django_durable.payloads import serializer
 from django_durable.workflows.calls.base import (
     RunAddress,
     build_change,
-    database_of,
+    find_database,
     record_call,
     write_unrecorded,
 )
@@ -103,7 +103,7 @@ def _wait_for_page(last: StreamPage, key: str) -> Operation:
 
 def read_page(run: RunAddress, key: str, position: int) -> StreamPage:
     """Read the next values and the run's status in one query, so that no final value is missed."""
-    using = database_of(*run)
+    using = find_database(*run)
     run = RunAddress(run.id, using)
     params = {"workflow": run.id, "key": key, "position": position, "batch": BATCH}
     rows = statements.fetch("select_stream", params, using)

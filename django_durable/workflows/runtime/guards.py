@@ -100,11 +100,11 @@ def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
     if (context := current()) is not None:
         context.await_children()  # The query may look for a run that the body has just started.
     if isinstance(sql, str) and sql[:6] in WRITES and OWN_TABLES not in sql[:40]:
-        _warn_of_write()
+        _warn_about_write()
     return execute(sql, *rest)
 
 
-def _warn_of_write() -> None:
+def _warn_about_write() -> None:
     context = current()
     if context is None or context.is_dry_run:
         return

@@ -19,7 +19,7 @@ from asgiref.sync import sync_to_async
 
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp
-from django_durable.payloads.model_references import looked_up_at_once
+from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.runs.writes import Receipt
 from django_durable.workflows.runtime.context import enclosing_workflow
 
@@ -114,7 +114,7 @@ def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
     if not future.set_running_or_notify_cancel():
         return
     try:
-        with looked_up_at_once():
+        with fetch_eagerly():
             # Run in a copy of the context. asgiref propagates context changes back to the body, even those of
             # work that is only half done when the body is cancelled.
             result = copy_context().run(work)
