@@ -279,7 +279,7 @@ def test_an_argument_among_many_is_named_by_its_number_alone():
 
 @pytest.mark.parametrize("calls", [[1, 2], "ab", [((1,), {}), ((1,),)]])
 def test_calls_of_the_wrong_shape_are_reported_by_their_number(calls):
-    with pytest.raises(InvalidOption, match=r"call [01] .* pair"):
+    with pytest.raises(InvalidOption, match=r"pair .* call [01]"):
         echo.enqueue_many(calls)
     assert not WorkflowStatus.objects.exists()
 
