@@ -281,15 +281,11 @@ def _list_receivers(receipts: Iterable[Receipt]) -> set[str]:
 def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
     """Return the queues in which these writes will probably make runs ready."""
     queues, active = set(), {receipt.fence.workflow_id for receipt in receipts}
-    for receipt in receipts:
-        if type(receipt.write) is Children:
-            queues.add(receipt.write.runs[0]["queue"])
-        elif (
-            type(receipt.write) is Change
-            and receipt.write.queue
-            and not active.issuperset(receipt.write.receivers)
-        ):
-            queues.add(receipt.write.queue)
+    for write in [receipt.write for receipt in receipts]:
+        if type(write) is Children:
+            queues.add(write.runs[0]["queue"])
+        elif type(write) is Change and write.queue and not active.issuperset(write.receivers):
+            queues.add(write.queue)
     return queues
 
 

@@ -233,17 +233,12 @@ def _start_children(
     An insert waits for any open transaction that has inserted the same id, which a batch must never do.
     """
     options, calls, run = enqueue.options, enqueue.calls, context.run
-    is_named = options is None or options.id is not None or options.deduplication_id is not None
-    if (
-        options is not None
-        and not is_named
-        and context.batches_children
-        and 0 < len(calls) <= ROWS_A_STATEMENT
-    ):
-        is_many = enqueue.step_name == ENQUEUE_MANY
+    may_batch = context.batches_children and 0 < len(calls) <= ROWS_A_STATEMENT
+    if may_batch and options is not None and options.id is None and options.deduplication_id is None:
+        parent, is_many = (run.id, number), enqueue.step_name == ENQUEUE_MANY
         with outside_body(context):
             runs = build_children(
-                enqueue.name, options, calls, (run.id, number), restarts=run.restarts, is_many=is_many
+                enqueue.name, options, calls, parent, restarts=run.restarts, is_many=is_many
             )
         value, checkpoint = enqueue.record(context, number, [child["id"] for child in runs])
         children = Children(to_write(checkpoint), runs)
