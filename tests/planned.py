@@ -101,6 +101,7 @@ SUSPENDED = {
     "wakes": [NOW] * len(IDS),
     "topics": [None] * len(IDS),
     "several": [None] * len(IDS),
+    "steps": [1] * len(IDS),
     "waiters": IDS[:3],
     "kinds": ["message", "event", "result"],
     "runs": IDS[:3],

@@ -250,7 +250,8 @@ class Batch:
             params = build_suspend_params([(receipt.fence, outcome.wait) for receipt, outcome in waits])
             if not all(outcome.wait.is_sleep for _, outcome in waits):
                 self._add("lock_waits", params)
-            self._add("update_suspended", params, read)
+            steps = plain_array(getattr(receipt.write, "step", None) for receipt, _ in waits)
+            self._add("update_suspended", params | {"steps": steps}, read)
 
     def _uncount_starts(self, returned: Pending) -> None:
         """Give back what the claims of runs that never started have taken of their rate limits."""

@@ -72,11 +72,14 @@ class Ending(NamedTuple):
     """The outcome of an execution. Its answer is False if the run was to wait, but was not suspended.
 
     That happens if the wait is already over. If `is_optional`, it also happens when a row is locked.
+    `step` is the number of the call that waits. If that is recorded, an earlier attempt whose response was
+    lost has already received the message, so the wait is over too.
     """
 
     fence: Fence
     outcome: Outcome
     is_optional: bool = False
+    step: int | None = None
 
     @property
     def size(self) -> int:

@@ -62,10 +62,8 @@ class Counted(History):
         for run in self._running(2):
             columns = {
                 "ids": [run.id],
-                "tokens": [run.claim_token],
                 "wakes": [timezone.now()],
-                "topics": [None],
-                "several": [None],
+                **{name: [] for name in ("topics", "several", "steps", "waiters", "kinds", "runs", "keys")},
             }
             self._execute("update_suspended", columns)
 

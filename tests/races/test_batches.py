@@ -270,6 +270,18 @@ def test_a_batch_that_is_repeated_after_a_lost_response_takes_effect_once(bench,
     assert (status(), list_steps(), effects().count()) == (Status.SUCCESS, [1], 1)
 
 
+@pytest.mark.parametrize("messages", [["first"], ["first", "second"]], ids=len)
+def test_a_repeated_batch_returns_the_message_that_it_received_and_does_not_suspend(bench, messages):
+    run = bench.claim(lambda: recv())
+    for message in messages:
+        send("w", message)
+    bench.execute(run, writes=2)
+    bench.write_and_lose_response()
+    bench.write_until_ended("w")
+    assert (status(), control.handle("w").result_now) == (Status.SUCCESS, "first")
+    assert Message.objects.exclude(consumed_step=None).count() == 1
+
+
 def test_a_run_whose_suspension_is_repeated_after_a_lost_response_is_still_woken(bench):
     bench.start(lambda: recv(), writes=2)
     bench.write_and_lose_response()

@@ -1,6 +1,7 @@
--- Suspend the runs of a batch, so that they wait without a worker. It leaves out those whose wait is already over, and
--- those for which lock_waits could not get a lock.
---   rides on   durable_workflow_status_pkey, durable_mailbox, durable_event_pkey, durable_queue_pkey
+-- Suspend the runs of a batch, so that they wait without a worker. It leaves out those whose wait is already over,
+-- those whose waiting call an earlier attempt has recorded, and those for which lock_waits could not get a lock.
+--   rides on   durable_workflow_status_pkey, durable_mailbox, durable_event_pkey, durable_queue_pkey,
+--              durable_step_output_pkey
 --   locks      nothing new
 --   returns    the ids of the suspended runs, and those of the runs whose wait is over
 WITH {{conditions}}, ended_waits AS MATERIALIZED (
@@ -18,11 +19,12 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
 ), asleep AS MATERIALIZED (
     SELECT given.*, owned.address
     FROM unnest(
-        %(ids)s::text[], %(wakes)s::timestamptz[], %(topics)s::text[], %(several)s::text[]
-    ) AS given (id, wake_at, topic, several)
+        %(ids)s::text[], %(wakes)s::timestamptz[], %(topics)s::text[], %(several)s::text[], %(steps)s::int[]
+    ) AS given (id, wake_at, topic, several, step)
     CROSS JOIN LATERAL (SELECT w.ctid AS address {{run_by_id given.id}} LIMIT 1) AS owned
     WHERE given.id <> ALL({{skipped}}) AND given.id <> ALL(ARRAY(SELECT waiter FROM ended_waits))
         AND (given.topic IS NULL OR given.id <> ALL(nullif(current_setting('durable.blocked', true), '')::text[]))
+        AND (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = given.id AND s.step = given.step) IS NULL
 ), suspended AS (
     UPDATE durable_workflow_status AS w
     SET status = 'WAITING', wake_at = asleep.wake_at, wait_topic = asleep.topic,

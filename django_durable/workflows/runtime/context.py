@@ -41,7 +41,7 @@ from django_durable.runs.checkpoints import (
     StepNumber,
     StoredCheckpoint,
 )
-from django_durable.runs.writes import Children, Ending, Receipt, Write
+from django_durable.runs.writes import Change, Children, Ending, Receipt, Write
 from django_durable.workflows.replay.branches import Branches, ResultOrder, SyncBodyTasks
 from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light, mismatch
@@ -348,7 +348,10 @@ class WorkflowContext:
         if suspension is None or not self.suspends_early:
             self.writer.submit(receipt)
             return receipt.wait()
-        ending = Receipt(Ending(self.fence, Waiting(suspension), is_optional=True), is_awaited=True)
+        step = write.params.get("step") if isinstance(write, Change) else None
+        ending = Receipt(
+            Ending(self.fence, Waiting(suspension), is_optional=True, step=step), is_awaited=True
+        )
         self.writer.submit(ending, receipt)
         if ending.wait():
             self.broken_by = Suspended(suspension, is_written=True)
