@@ -171,8 +171,14 @@ class Batch:
 
         def read(rows: Rows) -> None:
             self._skipped = set(rows[0][0])
+            first = {each.fence: each for each in reversed(self._receipts)} if rows[0][1] else {}
             for receipt, run in (runs[index] for index in rows[0][1]):
-                self.errors[receipt] = ChildrenRejected(f"the id {run['id']!r} is taken")
+                if receipt is first[receipt.fence]:
+                    self.errors[receipt] = ChildrenRejected(f"the id {run['id']!r} is taken")
+                else:
+                    # The earlier writes of the run were skipped too, and must commit before its body starts
+                    # over. After a failure, the writer sends them one by one.
+                    receipt.failures = 1
 
         if runs:
             params = {

@@ -20,6 +20,7 @@ from django_durable import (
     recv,
     send,
     set_event,
+    step,
     workflow,
     write_stream,
 )
@@ -155,6 +156,20 @@ def test_a_taken_child_id_restarts_the_body_and_no_child_is_started_twice(bench,
     for run in claim():
         execute_claimed(run)
     assert [control.handle(child).result() for child in expected] == ["first", *expected[:2]]
+
+
+def test_a_taken_child_id_does_not_repeat_the_step_before_it(bench):
+    calls = []
+
+    @step
+    def charge() -> int:
+        calls.append(None)
+        return len(calls)
+
+    take_ids("w-2")
+    bench.start(lambda: [charge(), echo.enqueue().id], writes=2)
+    bench.write_until_ended("w")
+    assert (control.handle("w").result(), len(calls)) == ([1, "w-2.2"], 1)
 
 
 def test_a_query_in_a_body_sees_the_child_that_it_has_just_started(bench):
