@@ -14,6 +14,7 @@ from django.db import OperationalError, connections, transaction
 
 from django_durable import (
     Status,
+    continue_as_new,
     control,
     gather,
     get_event,
@@ -170,6 +171,21 @@ def test_a_taken_child_id_does_not_repeat_the_step_before_it(bench):
     bench.start(lambda: [charge(), echo.enqueue().id], writes=2)
     bench.write_until_ended("w")
     assert (control.handle("w").result(), len(calls)) == ([1, "w-2.2"], 1)
+
+
+def test_a_taken_child_id_does_not_keep_a_run_from_continuing_as_new(bench):
+    calls = []
+
+    def body() -> None:
+        calls.append(None)
+        if len(calls) < 5:
+            echo.enqueue()
+            continue_as_new()
+
+    take_ids("w-1")
+    bench.start(body)
+    bench.write_until_ended("w")
+    assert (len(calls), list_children(), status()) == (2, ["w-1.2"], Status.WAITING)
 
 
 def test_a_query_in_a_body_sees_the_child_that_it_has_just_started(bench):

@@ -41,7 +41,7 @@ from django_durable.runs.checkpoints import (
     StepNumber,
     StoredCheckpoint,
 )
-from django_durable.runs.writes import Change, Children, Ending, Receipt, Write
+from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Receipt, Write
 from django_durable.workflows.replay.branches import Branches, ResultOrder, SyncBodyTasks
 from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light, mismatch
@@ -375,7 +375,8 @@ class WorkflowContext:
         try:
             receipt.wait()
         except BaseException as error:
-            self.broken_by = self.broken_by or error
+            # Whatever the body did after it started rejected children is void, even continue_as_new().
+            self.broken_by = error if isinstance(error, ChildrenRejected) else self.broken_by or error
             raise
 
     def unwrap(self, result: Any) -> Any:
