@@ -232,6 +232,28 @@ def test_a_message_reaches_a_run_that_would_suspend_in_the_same_batch(bench, ord
     assert control.handle("w").result(timeout=0) == "hello"
 
 
+def test_a_run_that_waits_for_a_quick_reply_receives_it_without_suspending(bench, monkeypatch):
+    for name in ("REPLY_WAIT", "LONGEST_REPLY_WAIT"):
+        monkeypatch.setattr(f"django_durable.workflows.calls.messages.{name}", LONGEST)
+    server = bench.claim(lambda: send("w", recv() + 1), "server")
+    bench.start(lambda: send("server", 1) or recv())
+    bench.writer.tick()
+    wait_until(lambda: bench.writer.backlog)
+    bench.writer.tick()
+    bench.execute(server)
+    bench.write_until_ended("w", "server")
+    assert control.handle("w").result_now == 2
+
+
+def test_a_run_that_gets_no_quick_reply_is_suspended_and_woken_by_a_later_one(bench):
+    running("server")
+    bench.start(lambda: send("server", 1) or recv())
+    bench.write_until_ended("w")
+    assert status() == Status.WAITING
+    send("w", 2)
+    assert continue_run() == Completed("2")
+
+
 def test_a_locked_receiver_delays_only_its_sender_and_is_woken_afterwards(race, bench):
     execute_claimed(bench.claim(lambda: recv()))
     with race.holding(lock, "w"):
@@ -363,7 +385,7 @@ def test_a_worker_claims_the_run_that_its_batch_made_ready_without_a_notificatio
     worker = Watch(slots=2, interval=1000.0)
     bench.writer = worker.pool.writer
     bench.writer.expect_work = worker.poller.expect_work
-    job = WriteAndClaim(bench.writer, worker.poller, worker.pool, lambda: None)
+    job = WriteAndClaim(bench.writer, worker.poller, worker.pool)
     assert job.tick() > 900
     bench.execute(run)
     job.tick()
