@@ -38,7 +38,7 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
         END,
         updated_at = clock_timestamp(), {{unclaimed_columns}}
     FROM asleep
-    WHERE w.ctid = asleep.address
+    WHERE w.ctid = asleep.address AND w.claim_token IS NOT NULL
     RETURNING w.id
 )
 SELECT ARRAY(SELECT suspended.id FROM suspended), ARRAY(SELECT waiter FROM ended_waits)
