@@ -36,7 +36,7 @@ from django_durable.workflows.calls.handle import Handle, RecordedStep, get_addr
 from django_durable.workflows.dry_run import Replay
 from django_durable.workflows.filters import Counts, Filters, count, find
 from django_durable.workflows.replay.records import at_once
-from django_durable.workflows.runtime.context import refuse_inside
+from django_durable.workflows.runtime.context import check_outside_workflow
 from django_durable.workflows.runtime.driver import perform, twin
 
 __all__ = ["Cause", "Counts", "Filters", "QueueAtWork", "Reason", "RecordedStep"]
@@ -205,7 +205,7 @@ def use_database(alias: str) -> AbstractContextManager[None]:
 
     Runs that are enqueued inside the block are still routed as usual.
     """
-    refuse_inside("control.use_database()")
+    check_outside_workflow("control.use_database()")
     if alias not in (known := routing.aliases()):
         raise InvalidOption(f"The database {quoted(alias)} holds no queues. Choose from {', '.join(known)}.")
     return routing.DatabaseScope(alias, pinned=True)
@@ -221,7 +221,7 @@ def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
 
     Raise InsideWorkflow in a workflow body, because a replay could read different data.
     """
-    refuse_inside(f"control.{call}")
+    check_outside_workflow(f"control.{call}")
     using = alias or routing.current()
     found: T = perform(call, lambda: at_once(lambda: read(using)))
     return found

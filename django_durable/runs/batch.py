@@ -32,7 +32,7 @@ from django_durable.database.statements import Rows, Statement, plain_array, tex
 from django_durable.exceptions import Superseded, WorkflowNotFound
 from django_durable.models.transitions import SETTLE
 from django_durable.runs.checkpoints import Checkpoint, build_step_params
-from django_durable.runs.enqueue import warn_of_missing_queue
+from django_durable.runs.enqueue import warn_about_missing_queue
 from django_durable.runs.ownership import Witnesses, build_check_params
 from django_durable.runs.waits import Topic, build_suspend_params, build_wake_params
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Evidence, Receipt
@@ -207,7 +207,7 @@ class Batch:
         def read(rows: Rows) -> None:
             self.ready.update(queue if is_ready else None for queue, is_ready, _ in rows)
             for queue in {queue for queue, _, exists in rows if not exists}:
-                warn_of_missing_queue(queue)
+                warn_about_missing_queue(queue)
 
         runs = [run for _, write in children for run in write.runs]
         if runs:

@@ -359,11 +359,11 @@ def _insert(
 
 def _announce(ids: list[str], params: dict[str, Any], *, queue_exists: bool) -> None:
     if not queue_exists:
-        warn_of_missing_queue(params["queue"])
+        warn_about_missing_queue(params["queue"])
     workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=params["name"], queue=params["queue"])
 
 
-def warn_of_missing_queue(queue: str) -> None:
+def warn_about_missing_queue(queue: str) -> None:
     logger.warning(NO_QUEUE, queue)
 
 

@@ -152,10 +152,10 @@ class ReplayContext(WorkflowContext):
     def find(self, number: int, name: str) -> StoredCheckpoint | None:
         recorded = WorkflowContext.find(self, number, name)
         if recorded is None and not self.was_given_up(number):
-            self.refuse_live(number, name)
+            self.check_live_call(number, name)
         return recorded
 
-    def refuse_live(self, number: int, name: str) -> None:
+    def check_live_call(self, number: int, name: str) -> None:
         end = EndOfHistory(number, name)
         self.stopped_at = self.stopped_at or end
         if not self.is_async:

@@ -132,7 +132,7 @@ def _handle_error(
     error: BaseException, context: WorkflowContext, declaration: WorkflowDeclaration
 ) -> Outcome:
     """Return the outcome for an error. Before a retry, drop the failed steps from the history."""
-    origin = context.origin_of(error)
+    origin = context.get_failure_origin(error)
     try:
         outcome = _classify(error, context.run, declaration, origin)
     except BaseException as fault:  # Inspecting the user's exception raised another one.

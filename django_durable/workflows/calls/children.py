@@ -111,7 +111,7 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
 
 def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context = required(name)
-    context.refuse_open_transaction(f"{name}()")
+    context.check_no_transaction(f"{name}()")
     start = _start(context, name, options, call, is_awaited=True)
     started, ended = context.numbering.last, context.take_number(waits=False)
     wait = _wait_for(context, start, ended)

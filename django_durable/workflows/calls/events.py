@@ -81,7 +81,7 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> D
     context = current()
     if context is None:
         return _get_outside(run, key, seconds or 0)
-    context.refuse_open_transaction("get_event()")
+    context.check_no_transaction("get_event()")
     numbers = context.take_number(), context.take_number()
     return context.on_loop_if_recorded(_get(context, numbers, run.id, key, seconds), numbers[0])
 

@@ -49,7 +49,7 @@ def gather(runs: Sequence[str | Handle], *, return_exceptions: bool) -> Operatio
     context, ids = current(), _ids("gather()", runs)
     if context is None:
         return _gather_outside(get_addresses(runs), return_exceptions)
-    context.refuse_open_transaction("gather()")
+    context.check_no_transaction("gather()")
     check_not_own_run(context, ids, "gather()")
     numbers = [context.take_number() for _ in ids]
     return _gather(context, numbers, ids, return_exceptions)
@@ -103,7 +103,7 @@ def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContex
         return Raised(failed[0].error, tuple(step for value in failed for step in value.steps))
     if context is not None:
         for error, steps in failed:
-            context.note_failure(error, steps)
+            context.record_failure(error, steps)
     return [value.error if isinstance(value, Raised) else value for value in values]
 
 
@@ -114,7 +114,7 @@ def wait_first(runs: Sequence[str | Handle]) -> Operation:
         raise InvalidOption("wait_first() needs one or more runs, without duplicates")
     if context is None:
         return _wait_first_outside(get_addresses(runs))
-    context.refuse_open_transaction("wait_first()")
+    context.check_no_transaction("wait_first()")
     if len(ids) == 1:
         check_not_own_run(context, ids, "wait_first()")
     return converted(_wait_first(context, context.take_number(), ids), Handle)

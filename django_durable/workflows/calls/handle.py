@@ -35,7 +35,7 @@ from django_durable.workflows.replay.records import (
     converted,
     replayed,
 )
-from django_durable.workflows.runtime.context import current, refuse_inside
+from django_durable.workflows.runtime.context import check_outside_workflow, current
 from django_durable.workflows.runtime.driver import perform, twin
 
 if TYPE_CHECKING:
@@ -187,7 +187,7 @@ class Handle(Generic[R]):
 
         This is meant for templates, which can't wait for a result.
         """
-        refuse_inside("result_now")
+        check_outside_workflow("result_now")
         found = results.read_results([self.id], self.using)
         results.check_found([self.id], found)
         return found[self.id].outcome() if found[self.id].status == Status.SUCCESS else None
@@ -212,7 +212,7 @@ class Handle(Generic[R]):
 
     def steps(self) -> list[RecordedStep]:
         """Return the durable calls that the run has recorded, in the order in which it made them."""
-        refuse_inside("steps()")
+        check_outside_workflow("steps()")
         return perform("steps()", lambda: at_once(lambda: read_steps(self.record.id, self.using)))
 
     def rewind(self, to_step: int | None = None) -> None:

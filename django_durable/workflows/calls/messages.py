@@ -110,7 +110,7 @@ def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | No
     context = required("recv()")
     check_identifier("topic", topic, optional=True)
     seconds = check_timeout("recv()", timeout)
-    context.refuse_open_transaction("recv()")
+    context.check_no_transaction("recv()")
     numbers = context.take_number(), context.take_number()
     receiving = _recv(context, numbers, topic or "", seconds)
     recorded = context.history.get(numbers[0])

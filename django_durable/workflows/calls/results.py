@@ -114,7 +114,7 @@ def check_not_own_run(context: WorkflowContext, ids: Sequence[str], call: str) -
 def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     context = required("result()")
     seconds = check_timeout("result()", timeout)
-    context.refuse_open_transaction("result()")
+    context.check_no_transaction("result()")
     number = context.take_number()
     timer_number = 0 if seconds is None else context.take_number()
     return context.on_loop_if_recorded(

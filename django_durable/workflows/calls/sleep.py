@@ -102,7 +102,7 @@ def check_timeout(call: str, timeout: timedelta | float | None) -> float | None:
 def sleep(delay: timedelta | float) -> DurableCall:
     context = required("sleep()")
     seconds = to_seconds("the delay of sleep()", delay)
-    context.refuse_open_transaction("sleep()")
+    context.check_no_transaction("sleep()")
     number = context.take_number()
     sleeping = _sleep(context, number, seconds)
     return NonBlocking(sleeping) if _only_replays(context, number) else sleeping

@@ -44,14 +44,14 @@ def deprecate_patch(name: str) -> Operation:
 
 def _marker(name: str, call: str) -> tuple[WorkflowContext, str]:
     context = required(call)
-    context.refuse_open_transaction(call)
+    context.check_no_transaction(call)
     return context, f"{PATCH}{check_identifier('patch name', name)}"
 
 
 def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
     """Restart the run with these arguments. Raise TypeError or NotSerializable if they are invalid."""
     context = required("continue_as_new()")
-    context.refuse_open_transaction("continue_as_new()")
+    context.check_no_transaction("continue_as_new()")
     declaration = workflows.get(context.run.name)
     declaration.check_call(args, kwargs)
     if context.broken_by is None:

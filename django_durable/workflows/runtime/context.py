@@ -251,7 +251,7 @@ class WorkflowContext:
     def is_due(self) -> bool:
         return self.due is not None and time.monotonic() >= self.due
 
-    def refuse_open_transaction(self, call: str) -> None:
+    def check_no_transaction(self, call: str) -> None:
         """Raise InsideTransaction if the body has opened a transaction.
 
         The call is not allowed there, because its checkpoint would outlive a rollback.
@@ -270,7 +270,7 @@ class WorkflowContext:
         self, name: str, title: str, *, waits: bool = True
     ) -> tuple[StepNumber, StoredCheckpoint | None]:
         """Number a durable call and look up its checkpoint. `title` names the call in error messages."""
-        self.refuse_open_transaction(title)
+        self.check_no_transaction(title)
         number = self.take_number(waits=waits)
         return number, self.find(number, name)
 
@@ -382,14 +382,14 @@ class WorkflowContext:
     def unwrap(self, result: Any) -> Any:
         """Return the value of a durable call, or raise its error."""
         if isinstance(result, Raised):
-            self.note_failure(*result)
+            self.record_failure(*result)
             raise result.error
         return result
 
-    def note_failure(self, error: BaseException, steps: tuple[int, ...]) -> None:
+    def record_failure(self, error: BaseException, steps: tuple[int, ...]) -> None:
         self.failures.add(error, self.numbering.ordinals(steps), self.calls)
 
-    def origin_of(self, error: BaseException) -> FailureOrigin | None:
+    def get_failure_origin(self, error: BaseException) -> FailureOrigin | None:
         """Return the steps that a retry must drop, including calls cancelled because of the failure."""
         origin = self.failures.find_origin(error, self.calls)
         if origin is None:
@@ -401,7 +401,7 @@ class WorkflowContext:
         dropped = {*self.numbering.numbers(origin.steps), *self.numbering.taken_from(origin.then)}
         return FailureOrigin(tuple(sorted(dropped)), LAST)
 
-    def refuse_unwanted_result(self, number: int) -> None:
+    def check_result_wanted(self, number: int) -> None:
         """Raise if the body cancelled this call, or if the step may have quit early due to cancelled()."""
         if self.was_told_to_stop and self.broken_by is not None:
             raise self.broken_by
@@ -418,7 +418,7 @@ class WorkflowContext:
         """Whether the execution is ending, so that nothing the body still does can affect the run."""
         return self.is_over or self.is_due or self.broken_by is not None
 
-    def refuse_live(self, number: int, name: str) -> None:
+    def check_live_call(self, number: int, name: str) -> None:
         """Do nothing. A dry run overrides this method to reject calls that are not recorded."""
 
 
@@ -461,7 +461,7 @@ def required(call: str) -> WorkflowContext:
     return context
 
 
-def refuse_inside(call: str) -> None:
+def check_outside_workflow(call: str) -> None:
     """Raise InsideWorkflow in a body, for calls whose result could differ in a replay."""
     if current() is not None:
         raise InsideWorkflow(call)

@@ -105,7 +105,7 @@ async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseExcepti
 
     If the cancellation ends the body, this call counts as the one that failed.
     """
-    context.note_failure(cancel, (call.number,))
+    context.record_failure(cancel, (call.number,))
     discard_result(context, call)
     if not context.is_ending and call.number not in context.history:
         await on_thread_uncancellable(lambda: _record(context, call))
@@ -135,7 +135,7 @@ async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
 
 
 def _forget(context: WorkflowContext, number: int) -> None:
-    context.refuse_live(number, GIVEN_UP)
+    context.check_live_call(number, GIVEN_UP)
     _write("delete_cancelled_call", context, number)
     context.history.pop(number, None)
 

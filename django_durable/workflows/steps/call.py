@@ -215,7 +215,7 @@ class RecordedStepCall(StepCall):
     def finish(self, value: Any, error: BaseException | None) -> Any:
         """Hand the checkpoint to the writer, and return the result as a replay would."""
         context = self.context
-        context.refuse_unwanted_result(self.number)
+        context.check_result_wanted(self.number)
         attempts, seconds = self.failures + (error is None), self.seconds
         if error is None:
             try:
@@ -272,7 +272,7 @@ class AtomicStepCall(RecordedStepCall):
             with context.writer.joining() as write, _step_transaction(step, context.using):
                 with running_step(step):
                     value = self.function()
-                context.refuse_unwanted_result(self.number)
+                context.check_result_wanted(self.number)
                 seconds, output = self.seconds, self.encode(value)
                 write(self.build_checkpoint(output, None, self.failures + 1, seconds))
                 self._reached_commit = True
