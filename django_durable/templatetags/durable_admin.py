@@ -1,4 +1,8 @@
-"""Template tags for the admin pages: the data of the overview, for which Django has no hook, and the tabs."""
+"""Template tags for the admin pages: the data of the overview, for which Django has no hook, and the tabs.
+
+Django imports every tag library, even in a project that doesn't install the admin. The tags therefore import
+the admin's modules when they are called.
+"""
 
 from __future__ import annotations
 
@@ -9,9 +13,6 @@ from django import template
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.admin.base import may, requested_database, switch
-from django_durable.admin.display import DATABASE, Links, with_query
-from django_durable.admin.overview import overview
 from django_durable.database import routing
 
 REFRESH = (0, 5, 15, 60)  # seconds to choose from
@@ -29,6 +30,10 @@ register = template.Library()
 @register.simple_tag(takes_context=True)
 def durable_overview(context: dict[str, Any]) -> dict[str, Any]:
     """Return the parts of the overview page that the user has permission to view."""
+    from django_durable.admin.base import requested_database, switch
+    from django_durable.admin.display import DATABASE
+    from django_durable.admin.overview import overview
+
     request = context["request"]
     if not routing.has_several():
         return overview(request) | {"database": None, "refresh": _get_refresh(request)}
@@ -42,6 +47,9 @@ def durable_overview(context: dict[str, Any]) -> dict[str, Any]:
 @register.inclusion_tag("admin/durable/tabs.html", takes_context=True)
 def durable_tabs(context: dict[str, Any], current: str, database: str | None = None) -> dict[str, Any]:
     """Render links to the pages that the user may view, and the choice of how often to refresh."""
+    from django_durable.admin.base import may
+    from django_durable.admin.display import DATABASE, Links, with_query
+
     request = context["request"]
     site = getattr(request, "current_app", None) or "admin"
     refresh = _get_refresh(request)

@@ -1,4 +1,4 @@
-"""What must be importable before Django has settings."""
+"""What must be importable before Django has settings, or without the admin."""
 
 from __future__ import annotations
 
@@ -27,3 +27,20 @@ def test_every_test_helper_is_mapped_to_a_module_and_can_be_imported():
     assert sorted(name for names in testing.MODULES.values() for name in names) == sorted(testing.__all__)
     for name in testing.__all__:
         assert getattr(testing, name)
+
+
+def test_templates_work_in_a_project_without_the_admin():
+    program = """
+import django
+from django.conf import settings
+from django.template import engines
+
+settings.configure(
+    INSTALLED_APPS=["django_durable"],
+    TEMPLATES=[{"BACKEND": "django.template.backends.django.DjangoTemplates"}],
+)
+django.setup()
+print(engines["django"].from_string("{% load durable %}rendered").render())
+"""
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
+    assert done.stdout == "rendered\n", done.stderr
