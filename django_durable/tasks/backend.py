@@ -157,13 +157,20 @@ class DurableBackend(BaseBackend):
             run_at=None if task.run_after is None else aware(task.run_after),
             max_attempts=self.option(task, "max_attempts"),
             expires_in=self.option(task, "expires_in"),
-            # The timeout of an isolated task applies to each attempt, so it sets no deadline for the run.
-            timeout=self.option(task, "timeout") if get_limits(task) is None else None,
+            timeout=self._get_run_timeout(task),
             limit_key=keys["limit_key"],
             partition_key=keys["partition_key"],
             deduplication_id=build_deduplication_id(task, *own_call) if unique else None,
             on_duplicate="return_existing",
         )
+
+    def _get_run_timeout(self, task: AnyTask) -> Any:
+        """Return the timeout of the whole run. A timeout that goes with isolation limits only one attempt."""
+        if get_limits(task) is not None:
+            return None
+        if self.options.get("isolated"):  # The task has opted out of the project's limits.
+            return getattr(task, "timeout", None)
+        return self.option(task, "timeout")
 
     def _generate_id(self) -> str | None:
         return None if self._id_function is None else str(self._id_function())

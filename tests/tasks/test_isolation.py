@@ -56,10 +56,21 @@ def test_bad_limits_are_rejected_in_the_decorator_and_in_the_settings(jobs, conf
 
 def test_an_isolated_task_has_no_deadline_and_is_kept_from_older_workers(jobs, configure):
     configure(isolated=True, timeout=300, soft_timeout=270, max_memory=500)
-    tasks = jobs.get_pid, jobs.get_pid.using(timeout=60), jobs.get_pid.using(isolated=False)
+    tasks = jobs.get_pid, jobs.get_pid.using(timeout=60), jobs.get_pid.using(isolated=False, timeout=30)
     runs = [WorkflowStatus.objects.get(pk=each.enqueue().id) for each in tasks]
     stored = [(run.timeout, run.headers.get("min_format")) for run in runs]
-    assert stored == [(None, 3), (None, 3), (timedelta(seconds=300), None)]
+    assert stored == [(None, 3), (None, 3), (timedelta(seconds=30), None)]
+
+
+@pytest.mark.parametrize(("defaults", "status"), [({"isolated": True}, "SUCCESSFUL"), ({}, "FAILED")])
+def test_a_task_that_opts_out_of_isolation_leaves_its_timeout_behind(jobs, configure, defaults, status):
+    configure(timeout=300, **defaults)
+    result = jobs.call_steps.using(isolated=False).enqueue()
+    drain()
+    shift(timedelta(hours=2))
+    drain()
+    result.refresh()
+    assert result.status == status
 
 
 def test_a_schedule_keeps_an_isolated_task_from_older_workers_and_cannot_change_its_limits(jobs):
