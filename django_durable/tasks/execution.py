@@ -62,7 +62,7 @@ from django_durable.workflows.runtime.context import (
 )
 from django_durable.workflows.runtime.driver import drive, is_eager
 from django_durable.workflows.steps.isolated import call_in_process
-from django_durable.workflows.steps.process import Target
+from django_durable.workflows.steps.process import Target, convert_soft_timeout
 
 DELAY = "_django_durable_delay"  # the attribute of an error that holds the seconds until the next attempt
 STEP_NOT_RECORDED = (
@@ -308,7 +308,9 @@ class TaskAttempt:
         due = None if self.limits.timeout is None else time.monotonic() + self.limits.timeout
         token = step_here.set(StepContext(self.run.id, None, self.run.name, self.run.attempt + 1, due))
         try:
-            yield
+            # In a test, the task runs in this process, and a mock may raise SoftTimeout.
+            with convert_soft_timeout("task", self.run.name, self.limits.soft_timeout):
+                yield
         finally:
             step_here.reset(token)
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import os
 from datetime import date, timedelta
+from unittest import mock
 
 import pytest
 
-from django_durable import get_event, schedules, workflow
-from django_durable.exceptions import InvalidOption
+from django_durable import get_event, schedules, step, workflow
+from django_durable.exceptions import InvalidOption, SoftTimeout, StepTimeout
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, eager, shift
 from tests.workflows.test_isolated_steps import day_after
@@ -104,6 +105,31 @@ def test_eager_mode_runs_isolated_tasks_and_steps_in_the_process_of_the_test(job
     with eager():
         result, run = jobs.describe.enqueue(), body.enqueue()
     assert jobs.describe.get_result(result.id).return_value[0] == run.result()[0] == os.getpid()
+
+
+def test_a_mocked_soft_timeout_is_retried_as_it_is_in_a_worker(jobs):
+    with mock.patch.object(jobs, "time") as time, eager():
+        time.sleep.side_effect = SoftTimeout
+        result = jobs.hang_once.enqueue()
+    assert result.return_value == ["django_durable.exceptions.StepTimeout"]
+
+
+@step(isolated=True, soft_timeout=5)
+def reach_soft_timeout():
+    raise SoftTimeout
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_mocked_soft_timeout_of_a_step_reaches_the_body_as_it_does_in_a_worker():
+    @workflow
+    def body():
+        try:
+            reach_soft_timeout()
+        except StepTimeout:
+            return "timed out"
+
+    with eager():
+        assert body.enqueue().result() == "timed out"
 
 
 def test_an_isolated_task_reports_progress(jobs):

@@ -36,6 +36,7 @@ from django_durable.workflows.steps.process import (
     IsolatedResult,
     Target,
     bind_step,
+    convert_soft_timeout,
     get_levels,
     handle_logs,
 )
@@ -55,7 +56,8 @@ _turns: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKe
 async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """Call the step in a child process, and return its value or raise its error."""
     if is_eager.get():  # A process would see neither the rows nor the mocks of the test.
-        return await sync_to_async(step.function)(*args, **kwargs)
+        with convert_soft_timeout("step", step.name, step.soft_timeout):
+            return await sync_to_async(step.function)(*args, **kwargs)
     module = step.function.__module__
     bind = partial(bind_step, module, step.function.__qualname__)
     target = Target("step", step.name, module, bind, Limits(step.timeout, step.soft_timeout, step.max_memory))

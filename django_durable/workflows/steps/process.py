@@ -255,7 +255,8 @@ def _call_in_context(call: IsolatedCall, started: float) -> Any:
         # The caller's tenant and span may differ from those with which the run began.
         tenants.activate(call.tenants)
         continue_trace(call.trace)
-        return _call_with_soft_timeout(target, target.bind(call.args, call.kwargs), started)
+        with convert_soft_timeout(target.kind, target.name, target.limits.soft_timeout):
+            return _call_with_soft_timeout(target, target.bind(call.args, call.kwargs), started)
 
 
 def _call_no_step(*call: Any) -> NoReturn:
@@ -268,13 +269,19 @@ def _call_with_soft_timeout(target: Target, function: Callable[[], Any], started
     if seconds is None:
         return async_to_sync(function)() if iscoroutinefunction(function) else function()
     message = f"{target.title} reached its soft timeout of {seconds:g} s"
+    if iscoroutinefunction(function):
+        return async_to_sync(_cancel_at)(started + seconds, function, message)
+    with _interrupt_at(started + seconds, message):
+        return function()
+
+
+@contextmanager
+def convert_soft_timeout(kind: str, name: str, seconds: float | None) -> Iterator[None]:
+    """Turn a SoftTimeout that leaves the block into a StepTimeout, which can be retried."""
     try:
-        if iscoroutinefunction(function):
-            return async_to_sync(_cancel_at)(started + seconds, function, message)
-        with _interrupt_at(started + seconds, message):
-            return function()
+        yield
     except SoftTimeout as error:
-        raise StepTimeout(target.name, seconds, target.kind).with_traceback(error.__traceback__) from None
+        raise StepTimeout(name, seconds or 0, kind).with_traceback(error.__traceback__) from None
 
 
 async def _cancel_at(due: float, function: Callable[[], Awaitable[Any]], message: str) -> Any:
