@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from datetime import datetime
 from functools import cached_property
 from typing import Any, cast
 from uuid import uuid4
@@ -17,7 +18,7 @@ from django_durable.conf import settings
 from django_durable.core.options import Options
 from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
-from django_durable.exceptions.messages import closest, did_you_mean
+from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.registry import Limits, isolated_steps
 from django_durable.tasks import contract
 from django_durable.tasks.contract import (
@@ -52,6 +53,11 @@ class BaseBackend(BaseTaskBackend):
     task_class = DurableTask
 
     def validate_task(self, task: AnyTask) -> None:
+        if not isinstance(task.run_after, datetime | None):
+            raise InvalidTask(
+                "run_after must be a datetime, such as timezone.now() + timedelta(seconds=60), "
+                f"got {quoted(task.run_after)}"
+            )
         # If `queues` is empty, Django accepts every name.
         if self.queues and task.queue_name not in self.queues and task.queue_name in settings().queues:
             self.queues.add(task.queue_name)

@@ -40,6 +40,7 @@ ISOLATION = ("isolated", "timeout", "soft_timeout", "max_memory")
 OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "expires_in", *ISOLATION, *KEYS)
 DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # Django 6.0 requires these fields.
 CELERY_METHODS = {"delay": "enqueue()", "delay_on_commit": "enqueue()", "apply_async": "using(…).enqueue()"}
+CELERY_OPTIONS = {"bind": "takes_context", "countdown": "run_after", "eta": "run_after"}
 
 
 class TaskOptions(TypedDict, total=False):
@@ -181,7 +182,7 @@ def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -
     known = [field.name for field in fields(task_class)]
     for name in names:
         if name not in known:
-            hint = suggestion(name, [each for each in known if each != "func"])
+            hint = suggestion(CELERY_OPTIONS.get(name, name), [each for each in known if each != "func"])
             if name == "time_limit" and "isolated" in known:
                 hint += " To stop the task at that limit, also pass isolated=True."
             raise TypeError(f"{caller} has no option {name!r}{hint}")

@@ -55,6 +55,14 @@ def test_bad_limits_are_rejected_in_the_decorator_and_in_the_settings(jobs, conf
     assert (problem.id, message in problem.msg) == ("durable.E021", True)
 
 
+@pytest.mark.parametrize("delay", [60, timedelta(seconds=60)])
+def test_a_countdown_is_rejected_with_advice(jobs, delay):
+    with pytest.raises(TypeError, match="did you mean 'run_after'"):
+        jobs.get_pid.using(countdown=delay)
+    with pytest.raises(contract.InvalidTask, match="must be a datetime"):
+        jobs.get_pid.using(run_after=delay)
+
+
 def test_an_isolated_task_has_no_deadline_and_is_kept_from_older_workers(jobs, configure):
     configure(isolated=True, timeout=300, soft_timeout=270, max_memory=500)
     tasks = jobs.get_pid, jobs.get_pid.using(timeout=60), jobs.get_pid.using(isolated=False, timeout=30)
