@@ -10,23 +10,37 @@ from typing import Any
 from django_durable import control
 from django_durable.core.durations import in_words
 from django_durable.core.states import LABELS, Status
+from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import (
     AbleWorkers,
     Cause,
     Reason,
     describe_cancellation,
+    format_error_type,
     has_timed_out,
 )
 from django_durable.diagnostics.stats import QueueAtWork
 from django_durable.management.arguments import format_age, format_instant
 from django_durable.management.output import (
+    pluralize,
     printable,
     table,
 )
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.payloads.errors import restore, root_cause, summary
 from django_durable.payloads.redaction import redacted, redacted_failure
+from django_durable.workflows.history import (
+    GIVEN_UP,
+    LAST_STEP,
+    RETRIES,
+    WAITS,
+    Call,
+    History,
+    describe_call,
+    round_wait,
+    to_utc,
+)
 
 PAYLOAD_CHARACTERS = 300  # characters shown of the input and the output
 MOST_STEPS = 50
@@ -51,14 +65,20 @@ def summarize_run(run: WorkflowStatus) -> dict[str, Any]:
 def describe_run(run: WorkflowStatus) -> Iterator[str]:
     """Yield the lines that describe a run: a summary, why it is waiting, its steps and its error.
 
-    The error comes last, because the end of the output is what the user sees first.
+    The error comes last, because the end of the output is what the user sees first. `run` must be annotated
+    with the database's time as `clock`.
     """
     yield f"{printable(run.name)}  {printable(run.pk)}"
     reasons = control.why_waiting(run.pk)
+    history = History(run, run._state.db or routing.current(), around=LAST_STEP)
+    first_start = history.first_start
+    moments = {
+        "enqueued": run.created_at,
+        "started" if first_start else "last started": first_start or run.started_at,
+        "ended": run.completed_at,
+    }
     yield f"{format_status(run, reasons)}, queue {printable(run.queue)}, " + ", ".join(
-        f"{name} {format_instant(getattr(run, column))}"
-        for name, column in MOMENTS.items()
-        if getattr(run, column)
+        f"{name} {format_instant(moment)}" for name, moment in moments.items() if moment
     )
     if run.schedule_name is not None and (occurrence := run.headers.get("occurrence")):
         yield printable(f"schedule {run.schedule_name}, for {_format_occurrence(occurrence)}")
@@ -70,7 +90,7 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
     for what in ("input", "output"):
         if getattr(run, what) is not None:
             yield f"{what}: {_format_payload(run, what)}"
-    yield from _format_steps(run)
+    yield from _format_steps(history)
     if has_timed_out(run):
         yield describe_cancellation(run, None)
     elif run.error is not None and run.status == Status.CANCELLED:
@@ -115,20 +135,55 @@ def _format_occurrence(stored: Any) -> str | None:
         return f"{stored}"
 
 
-def _format_steps(run: WorkflowStatus) -> Iterator[str]:
-    steps = list(StepOutput.objects.using(run._state.db).filter(workflow=run, step__gt=0).order_by("step"))
-    if steps:
+def _format_steps(history: History) -> Iterator[str]:
+    """Yield a table of the latest calls, with one row for each step, sleep, wait and child."""
+    calls = history.calls[-MOST_STEPS:]
+    failed = [call.record.step for call in calls if call.record and call.failed]
+    steps = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=failed)
+    errors = dict(steps.values_list("step", "error"))
+    runs = WorkflowStatus.objects.using(history.using).filter(
+        pk__in=[call.child for call in calls if call.child]
+    )
+    children = {child.pk: child for child in runs.only("name", "status", "completed_at")}
+    rows = [
+        _format_child(call, children[call.child], history)
+        if call.child and call.child in children
+        else _format_call(call, errors.get(call.record.step) if call.record else None, history)
+        for call in calls
+    ]
+    if rows:
         yield ""
-        yield from table(("step", "name", "duration", "result"), map(_format_step, steps[-MOST_STEPS:]))
-    if len(steps) > MOST_STEPS:
-        yield f"({len(steps) - MOST_STEPS} earlier steps are not shown)"
+        yield from table(("step", "name", "duration", "result"), rows)
+    if len(history.calls) > MOST_STEPS or not history.has_start:
+        yield "(earlier steps are not shown)"
 
 
-def _format_step(step: StepOutput) -> tuple[object, ...]:
-    took = in_words(timedelta(milliseconds=round((step.completed_at - step.started_at) / MILLISECOND)))
-    ended = "done" if step.error is None else root_cause(step.error).type.rpartition(".")[2]
-    again = f", attempt {step.attempts}" if step.attempts > 1 else ""
-    return step.step, step.name, took, f"{ended}{again}" if step.child is None else f"run {step.child}"
+def _format_call(call: Call, error: str | None, history: History) -> tuple[object, ...]:
+    name = " ".join(filter(None, [*describe_call(call.name), call.topic]))
+    took = (call.end or history.end) - call.begin
+    if call.end is None:
+        result = "interrupted" if history.run.completed_at else "in progress"
+    elif error is not None:
+        result = format_error_type(root_cause(error).type)
+    else:
+        result = "cancelled" if call.name == GIVEN_UP else "done"
+    if call.name == RETRIES and call.retries:
+        name, result = "(retried step)", f"{result}, {pluralize(call.retries.attempts, 'failed attempt')}"
+    elif call.record and call.record.attempts > 1:
+        result += f", attempt {call.record.attempts}"
+    return call.number, name, _format_duration(took), f"run {call.child}" if call.child else result
+
+
+def _format_child(call: Call, child: WorkflowStatus, history: History) -> tuple[object, ...]:
+    end = to_utc(child.completed_at or history.now)
+    if call.record and call.record.name in WAITS:  # A later retry of the child is not part of this call.
+        end = min(end, call.record.completed_at)
+    status = LABELS[Status(child.status)].lower()
+    return call.number, child.name, _format_duration(end - call.begin), f"run {child.pk}, {status}"
+
+
+def _format_duration(span: timedelta) -> str:
+    return in_words(max(round(round_wait(span) / MILLISECOND), 0) * MILLISECOND)
 
 
 def _format_payload(run: WorkflowStatus, what: str) -> str:

@@ -35,10 +35,11 @@ from django_durable import (
     workflow,
     write_stream,
 )
-from django_durable.admin.runs import history, steps
+from django_durable.admin.runs import steps
 from django_durable.admin.runs.timeline import FULL_WIDTH, TimeRange, TimeScale
 from django_durable.models import Message, Queue, WorkflowStatus
 from django_durable.testing import drain, shift
+from django_durable.workflows import history
 from tests.admin.runs import altered, back_off, call_step, claim, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.testapp.workflows import echo

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import json
+import re
 from datetime import timedelta
 from io import StringIO
+from unittest.mock import patch
 
 import pytest
 from django.core.management import CommandError, call_command
+from django.db.models import Value
+from django.utils import timezone
 
-from django_durable import control, sleep, step, workflow
+from django_durable import control, recv, send, sleep, step, workflow
 from django_durable.exceptions import TransitionRefused
 from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.testing import drain, shift
@@ -60,6 +64,31 @@ def test_a_run_shows_its_steps_and_its_error(bill):
     assert '{"args": [9], "kwargs": {}}' in told
     assert "price" in told
     assert told.rstrip().endswith("ValueError: too dear")
+
+
+def test_show_has_one_row_for_each_sleep_wait_and_child(bill):
+    @workflow(name="shop.order")
+    def order():
+        bill.using(id="child").enqueue(1).result()
+        recv("packed", timeout=3600)
+        sleep(timedelta(days=3))
+
+    run = order.enqueue()
+    drain()
+    assert re.search(r"3  Wait for message .* in progress", command("show", run.id))
+    first_start = run.record.steps.get(step=1).started_at
+    send(run.id, "yes", "packed")
+    drain()
+    # shift() would shorten the sleep, so move the clock that the command reads instead.
+    later = Value(timezone.now() + timedelta(days=4))
+    WorkflowStatus.objects.filter(pk=run.id).update(started_at=later)
+    with patch("django_durable.management.commands.durable_runs.ClockTimestamp", lambda: later):
+        shown = command("show", run.id)
+    child, wait, slept = (re.split(" {2,}", line.strip()) for line in shown.splitlines()[-3:])
+    assert (child[1], child[3]) == ("shop.bill", "run child, succeeded")
+    assert wait[1] == "Wait for message packed"
+    assert slept == ["5", "Sleep", "3 d", "done"]
+    assert f", started {timezone.localtime(first_start):%Y-%m-%d}" in shown
 
 
 def test_verbs_change_the_filtered_runs_and_a_dry_run_changes_nothing(bill):

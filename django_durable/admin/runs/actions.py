@@ -23,7 +23,6 @@ from django_durable import api, control
 from django_durable.admin.base import log, require
 from django_durable.admin.display import WORDS, Links, status_chip, with_query
 from django_durable.admin.runs.filters import calls_to_approve
-from django_durable.admin.runs.history import LAST_STEP, History
 from django_durable.admin.runs.payloads import check_edited
 from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps
 from django_durable.core.options import Options
@@ -37,6 +36,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
 from django_durable.runs.commands import acting_as, end_back_off, record_activity
+from django_durable.workflows.history import LAST_STEP, History
 
 BATCH = 1000  # runs per statement, so that locks are held only briefly
 # The maximum number of tracebacks logged per batch, because one cause may make all of its runs fail.

@@ -36,7 +36,6 @@ from django_durable.admin.runs.actions import (
     report_result,
 )
 from django_durable.admin.runs.filters import ChosenRuns, instant
-from django_durable.admin.runs.history import LAST_STEP
 from django_durable.core.states import FINAL, Status
 from django_durable.core.validators import PRIORITIES
 from django_durable.database import routing, statements
@@ -45,6 +44,7 @@ from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.history import StepOutput
 from django_durable.runs import enqueue
 from django_durable.workflows.calls.handle import Handle
+from django_durable.workflows.history import LAST_STEP
 
 NAME = "django_durable.change_runs"
 # Up to this many runs are changed during the request. A larger selection is changed in the background.

@@ -23,12 +23,10 @@ from django_durable.admin.display import WORDS, Links, ReasonsOnPage, exact, len
 from django_durable.admin.runs.actions import COMMANDS, MessageForm, describe_event, explain_not_editable
 from django_durable.admin.runs.bulk import read_progress
 from django_durable.admin.runs.filters import calls_to_approve
-from django_durable.admin.runs.history import LAST_STEP, RETRIES, History, parse_time, to_utc
 from django_durable.admin.runs.payloads import Payload, format_value, parse_failure, redact_failure
 from django_durable.admin.runs.steps import (
     StepPage,
     Steps,
-    describe_call,
     find_position,
     find_start_near,
 )
@@ -45,6 +43,7 @@ from django_durable.runs.commands import read_origin
 from django_durable.workflows.calls.events import SET_EVENT
 from django_durable.workflows.calls.messages import RECV
 from django_durable.workflows.calls.streams import WRITE
+from django_durable.workflows.history import LAST_STEP, RETRIES, History, describe_call, parse_time, to_utc
 
 MOST_SHOWN = 20  # events, streams, messages and entries of the admin's log
 MOST_OF_STREAM = 5

@@ -2,32 +2,17 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from django.utils.safestring import SafeString
 from django.utils.timezone import localtime
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, ngettext
+from django.utils.translation import ngettext
 
 from django_durable.admin.display import Links, explain, length, run_chip, second, short
-from django_durable.admin.runs.history import (
-    GET_EVENT,
-    GIVEN_UP,
-    RECV,
-    RESULT,
-    RETRIES,
-    SLEEP,
-    WAIT_FIRST,
-    WAITS,
-    Call,
-    History,
-    Record,
-    to_utc,
-)
 from django_durable.admin.runs.payloads import Payload, parse_failure
 from django_durable.admin.runs.timeline import TimelineBar, TimeRange, TimeScale, draw_timeline
 from django_durable.core.states import PARKED, Status
@@ -36,7 +21,23 @@ from django_durable.diagnostics.reasons import format_time
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import StepOutput
 from django_durable.payloads.errors import Failure
-from django_durable.workflows.replay.records import ENQUEUE_MANY, PATCH
+from django_durable.workflows.history import (
+    GET_EVENT,
+    GIVEN_UP,
+    RECV,
+    RESULT,
+    RETRIES,
+    SLEEP,
+    TITLES,
+    WAITS,
+    Call,
+    History,
+    Record,
+    describe_call,
+    round_wait,
+    to_utc,
+)
+from django_durable.workflows.replay.records import ENQUEUE_MANY
 
 STEPS_PER_PAGE = 50
 STEPS_BEFORE_FAILURE = 10  # how many rows a page shows above the failure at which it opens
@@ -44,28 +45,6 @@ LONGEST_RESULT = 2_000
 LONGEST_ERROR = 100_000
 LONGEST_RETRIES = 300_000
 
-# For each magnitude of a duration, the smallest unit that is displayed.
-ROUNDING = (
-    (timedelta(days=1), timedelta(hours=1)),
-    (timedelta(minutes=59), timedelta(minutes=1)),
-    (timedelta(seconds=59), timedelta(seconds=1)),
-)
-TITLES = {
-    SLEEP: gettext_lazy("Sleep"),
-    RECV: gettext_lazy("Wait for message"),
-    GET_EVENT: gettext_lazy("Wait for event"),
-    RESULT: gettext_lazy("Wait for run"),
-    WAIT_FIRST: gettext_lazy("Wait for first run"),
-    GIVEN_UP: gettext_lazy("Cancelled call"),
-    ENQUEUE_MANY: gettext_lazy("Enqueue runs"),
-    "durable.send": gettext_lazy("Send message"),
-    "durable.set_event": gettext_lazy("Set event"),
-    "durable.write_stream": gettext_lazy("Write to stream"),
-    "durable.close_stream": gettext_lazy("Close stream"),
-}
-# pydantic-ai names its steps after the agent, the toolset and the operation.
-TOOL_CALL = re.compile(r"(?P<agent>.+?)__.+\.call_tool:(?P<tool>.+)")
-MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?")
 CHILD_COLUMNS = (
     *("id", "name", "status", "created_at", "started_at", "completed_at"),
     *("deadline", "timeout", "attempt"),
@@ -127,11 +106,7 @@ class StepRow:
         if self.end is None:
             return ""
         span = self.end - self.begin
-        if self.kind == "wait" and not self.is_in_progress:
-            # A timer is recorded just after it starts. Without rounding, three days would be "2 d 23 h".
-            unit = next((unit for least, unit in ROUNDING if span >= least), None)
-            span = span if unit is None else round(span / unit) * unit
-        return length(span)
+        return length(round_wait(span) if self.kind == "wait" and not self.is_in_progress else span)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -160,19 +135,6 @@ def find_start_near(history: History, number: int) -> int:
     """Return the index at which a page starts that shows step `number` after some of the calls before it."""
     position = find_position(history, number)
     return position - STEPS_BEFORE_FAILURE if position >= STEPS_PER_PAGE else 0
-
-
-def describe_call(name: str) -> tuple[str, str]:
-    """Return the title for a recorded name, and a detail to show beside it."""
-    if name in TITLES:
-        return str(TITLES[name]), ""
-    if name.startswith(PATCH):
-        return _("Patch"), name.removeprefix(PATCH)
-    if found := TOOL_CALL.fullmatch(name):
-        return _("Tool %(tool)s") % {"tool": found["tool"]}, found["agent"]
-    if found := MODEL_REQUEST.fullmatch(name):
-        return _("Model request"), found["agent"]
-    return name, ""
 
 
 class Steps:

@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from django_durable import control
 from django_durable.core.states import LABELS, Status
+from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.reasons import format_error_type
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import TransitionRefused
@@ -178,9 +179,11 @@ class Command(DurableCommand):
 def _find_run(run_id: str) -> WorkflowStatus:
     """Return the run that has this id, or else the only one whose id starts with it."""
     using = find_database(run_id)
-    found = list(build_queryset(Filters(ids=run_id), using)) or list(
-        build_queryset(Filters(id_prefix=run_id), using)[:MOST_SUGGESTED]
+    exact, by_prefix = (
+        build_queryset(filters, using).annotate(clock=ClockTimestamp())
+        for filters in (Filters(ids=run_id), Filters(id_prefix=run_id))
     )
+    found: list[WorkflowStatus] = list(exact) or list(by_prefix[:MOST_SUGGESTED])
     if not found:
         raise CommandError(f"there is no run {run_id!r}")
     if len(found) > 1:

@@ -20,6 +20,8 @@ from typing import Any, NamedTuple
 
 from django.db.models import Case, Q, TextField, When
 from django.db.models.functions import Left
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from django_durable.conf import settings
 from django_durable.core.states import PARKED, Status
@@ -27,6 +29,7 @@ from django_durable.database.statements import aware
 from django_durable.models import Message
 from django_durable.models.history import StepOutput
 from django_durable.workflows.replay import numbering
+from django_durable.workflows.replay.records import ENQUEUE_MANY, PATCH
 
 SLEEP, RETRIES = "durable.sleep", "durable.retries"
 RECV, GET_EVENT, RESULT = "durable.recv", "durable.get_event", "durable.result"
@@ -39,6 +42,29 @@ RECORDS_READ = 500  # in each direction from the step that a page shows
 LAST_STEP = numbering.LAST
 UNIX_TIME = re.compile(r'(?:^|"until": ?)(\d{1,11}(?:\.\d+)?)(?![\d.e])')
 TIME_CHARACTERS = 2_000  # The time is near the start of an output, at most after the name of a step.
+
+# For each magnitude of a duration, the smallest unit that is displayed.
+ROUNDING = (
+    (timedelta(days=1), timedelta(hours=1)),
+    (timedelta(minutes=59), timedelta(minutes=1)),
+    (timedelta(seconds=59), timedelta(seconds=1)),
+)
+TITLES = {
+    SLEEP: gettext_lazy("Sleep"),
+    RECV: gettext_lazy("Wait for message"),
+    GET_EVENT: gettext_lazy("Wait for event"),
+    RESULT: gettext_lazy("Wait for run"),
+    WAIT_FIRST: gettext_lazy("Wait for first run"),
+    GIVEN_UP: gettext_lazy("Cancelled call"),
+    ENQUEUE_MANY: gettext_lazy("Enqueue runs"),
+    "durable.send": gettext_lazy("Send message"),
+    "durable.set_event": gettext_lazy("Set event"),
+    "durable.write_stream": gettext_lazy("Write to stream"),
+    "durable.close_stream": gettext_lazy("Close stream"),
+}
+# pydantic-ai names its steps after the agent, the toolset and the operation.
+TOOL_CALL = re.compile(r"(?P<agent>.+?)__.+\.call_tool:(?P<tool>.+)")
+MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?")
 
 
 class State(IntEnum):
@@ -391,6 +417,25 @@ class History:
     def _find_next_start(self, instant: datetime) -> datetime:
         position = bisect_left(self._seen_running, instant)
         return self._seen_running[position] if position < len(self._seen_running) else self.end
+
+
+def describe_call(name: str) -> tuple[str, str]:
+    """Return the title for a recorded name, and a detail to show beside it."""
+    if name in TITLES:
+        return str(TITLES[name]), ""
+    if name.startswith(PATCH):
+        return _("Patch"), name.removeprefix(PATCH)
+    if found := TOOL_CALL.fullmatch(name):
+        return _("Tool %(tool)s") % {"tool": found["tool"]}, found["agent"]
+    if found := MODEL_REQUEST.fullmatch(name):
+        return _("Model request"), found["agent"]
+    return name, ""
+
+
+def round_wait(span: timedelta) -> timedelta:
+    """Round the length of a wait. Its timer is recorded a moment late, so three days would be "2 d 23 h"."""
+    unit = next((unit for least, unit in ROUNDING if span >= least), None)
+    return span if unit is None else round(span / unit) * unit
 
 
 def _add_up(periods: Sequence[Period], begin: datetime, end: datetime) -> dict[State, timedelta]:
