@@ -270,6 +270,8 @@ class RowLinks(ChangeList):
 
     def get_results(self, request: HttpRequest) -> None:
         super().get_results(request)
+        if not (self.query or self.get_filters_params()):
+            self.full_result_count = self.result_count  # Otherwise, Django offers to "Show all".
         self.result_list = self.load_page()
         model_admin: Any = self.model_admin
         model_admin.complete_rows(request, self.result_list)
