@@ -208,7 +208,7 @@ def _describe_outcome(outcome: object) -> tuple[int, str, str]:
             reason = f"{getattr(recorded_errors.restore(error), 'reason', '')}"[:200]
             return logging.WARNING if reason == "deadline" else logging.INFO, "cancelled", reason
         case Parked():
-            return logging.ERROR, "parked", "its worker crashed too many times"
+            return logging.ERROR, "parked", "quarantined because its worker crashed too many times"
         case Deferred(seconds=seconds, failures=0):
             return logging.INFO, "deferred", f"due in {seconds:.1f} s"
         case Deferred(seconds=seconds):
@@ -277,9 +277,8 @@ def _describe_unknown(span: Span) -> LogLine:
 
 def _describe_recovery(span: Span) -> LogLine:
     workers, ids, returned, parked = (span.facts[key] for key in ("workers", "run_ids", "returned", "parked"))
-    message = (
-        f"Lost worker {', '.join(workers) or '(not registered)'}: {returned} queued again, {parked} parked"
-    )
+    names = ", ".join(workers) or "(not registered)"
+    message = f"Lost worker {names}: {returned} queued again, {parked} quarantined"
     if ids:
         message += f" ({', '.join(ids)}{', …' if len(ids) < returned + parked else ''})"
     return LogLine(logging.WARNING, message, _rename_reserved(span.facts))

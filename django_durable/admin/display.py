@@ -121,7 +121,7 @@ WORDS = {
     Status.SUCCESS: gettext_lazy("Succeeded"),
     Status.ERROR: gettext_lazy("Failed"),
     Status.CANCELLED: gettext_lazy("Cancelled"),
-    PARKED: gettext_lazy("Parked"),
+    PARKED: gettext_lazy("Quarantined"),
 }
 LABELS = {
     RETRYING: gettext_lazy("Retrying"),

@@ -30,7 +30,7 @@ LABELS = {
     Status.SUCCESS: "Succeeded",
     Status.ERROR: "Failed",
     Status.CANCELLED: "Cancelled",
-    Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED: "Parked",
+    Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED: "Quarantined",
 }
 
 PARKED = Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED

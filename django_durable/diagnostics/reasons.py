@@ -145,6 +145,15 @@ def describe_cancellation(run: Any, error: str | None) -> str:
     return _("Cancelled: %(reason)s") % {"reason": reason} if reason else _("Cancelled")
 
 
+def describe_crashes(claims: int, last_event: object) -> str:
+    """Say how often a quarantined run lost its worker. `last_event` is the last one of its activity."""
+    # If a worker quarantined the run instead of recovery, its claim was counted although it did not crash.
+    count = claims - (last_event != "park")
+    return ngettext("Lost its worker %(count)s time", "Lost its worker %(count)s times", count) % {
+        "count": count
+    }
+
+
 class AbleWorkers:
     """A snapshot of the registered workers, and of which ones hold a valid lease."""
 

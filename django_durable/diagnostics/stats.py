@@ -219,8 +219,8 @@ def _find_stuck_runs(counts: dict[str, Tally]) -> Iterator[Problem]:
         yield Problem(Cause.NO_CODE, text, todo, counts[WITHOUT_CODE], WITHOUT_CODE)
     if count := counts[PARKED].number:
         text = ngettext(
-            "A run was parked because its workers kept crashing.",
-            "Runs were parked because their workers kept crashing.",
+            "A run was quarantined because its workers kept crashing.",
+            "Runs were quarantined because their workers kept crashing.",
             count,
         )
         todo = ngettext("fix the cause, then resume it.", "fix the cause, then resume them.", count)

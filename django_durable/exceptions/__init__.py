@@ -291,11 +291,11 @@ class ChildCancelled(WorkflowCancelled):
 
 
 class WorkflowParked(DurableError):
-    """A run was parked because it was claimed too often without finishing."""
+    """A run was quarantined because its worker crashed too many times."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"workflow {shown(workflow_id)} was parked because its worker crashed too many times. "
+            f"workflow {shown(workflow_id)} was quarantined because its worker crashed too many times. "
             "Find the cause, then resume it."
         )
         self.workflow_id = workflow_id

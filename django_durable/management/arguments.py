@@ -34,7 +34,8 @@ STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.it
     "timed-out": TIMED_OUT,
 }
 OTHER_STATUS_NAMES = {status.lower().replace("_", "-"): status for status in Status} | {
-    "canceled": Status.CANCELLED
+    "canceled": Status.CANCELLED,
+    "parked": Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED,
 }
 TEXT_FILTERS = {
     "name": "workflow name",

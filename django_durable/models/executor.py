@@ -91,7 +91,7 @@ class LostWorker(models.Model):
     started_at = models.DateTimeField()
     heartbeat_at = models.DateTimeField()
     recovered_at = models.DateTimeField()
-    runs = models.BigIntegerField(db_comment="How many of its runs were requeued or parked")
+    runs = models.BigIntegerField(db_comment="How many of its runs were requeued or quarantined")
 
     objects = LostWorkerQuerySet.as_manager()
 

@@ -128,16 +128,18 @@ class Limit(Settable):
         null=True,
         blank=True,
         validators=[MinValueValidator(1)],
-        help_text=_("Runs at once, over all queues."),
+        help_text=_("The maximum number of concurrent runs across all queues."),
     )
     max_starts = models.IntegerField(
         _("max starts"),
         null=True,
         blank=True,
         validators=[MinValueValidator(1)],
-        help_text=_("Starts within one window."),
+        help_text=_("The maximum number of runs that can start in one window."),
     )
-    window = models.DurationField(_("window"), null=True, blank=True, help_text=_("As 90s, 15m or 1h30m."))
+    window = models.DurationField(
+        _("window"), null=True, blank=True, help_text=_("For example, 90s, 15m or 1h30m.")
+    )
 
     objects = LimitQuerySet.as_manager()
 

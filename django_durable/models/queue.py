@@ -90,24 +90,36 @@ class Queue(Settable):
     """One queue. If a run's queue has no row, the run waits until the row is created."""
 
     name = KeyField(_("name"), primary_key=True, validators=[validate_name])
-    concurrency = _at_least_one(_("concurrency"), _("Runs at once, over all workers."))
-    worker_concurrency = _at_least_one(_("worker concurrency"), _("Runs at once in one worker."))
-    rate_limit = _at_least_one(_("rate limit"), _("Starts within one rate period."))
+    concurrency = _at_least_one(
+        _("concurrency"), _("The maximum number of concurrent runs across all workers.")
+    )
+    worker_concurrency = _at_least_one(
+        _("worker concurrency"), _("The maximum number of concurrent runs on each worker.")
+    )
+    rate_limit = _at_least_one(
+        _("rate limit"), _("The maximum number of runs that can start in one rate period.")
+    )
     rate_period = models.DurationField(
-        _("rate period"), null=True, blank=True, help_text=_("As 90s, 15m or 1h30m.")
+        _("rate period"), null=True, blank=True, help_text=_("For example, 90s, 15m or 1h30m.")
     )
     partition_concurrency = _at_least_one(
-        _("partition concurrency"), _("Runs at once, for each partition key.")
+        _("partition concurrency"), _("The maximum number of concurrent runs for each partition key.")
     )
     partition_worker_concurrency = _at_least_one(
-        _("partition worker concurrency"), _("Runs at once in one worker, for each partition key.")
+        _("partition worker concurrency"),
+        _("The maximum number of concurrent runs for each partition key on each worker."),
     )
     partition_rate_limit = _at_least_one(
-        _("partition rate limit"), _("Starts within one period, for each partition key.")
+        _("partition rate limit"),
+        _("The maximum number of runs that can start in one period for each partition key."),
     )
     partition_rate_period = models.DurationField(_("partition rate period"), null=True, blank=True)
     fair = models.BooleanField(
-        _("fair"), default=False, help_text=_("Partition keys or limit keys take turns.")
+        _("fair"),
+        default=False,
+        help_text=_(
+            "Take turns between partition keys or limit keys, so that one key cannot hold up the others."
+        ),
     )
     paused_at = models.DateTimeField(null=True, blank=True, editable=False)
     polling_interval = models.FloatField(
@@ -115,12 +127,12 @@ class Queue(Settable):
         null=True,
         blank=True,
         validators=[MinValueValidator(SHORTEST_POLL), MaxValueValidator(LONGEST_POLL)],
-        help_text=_("Seconds; empty: the default."),
+        help_text=_("In seconds. Leave it empty to use the default."),
     )
     waiting_holds_slot = models.BooleanField(
         _("waiting holds slot"),
         default=True,
-        help_text=_("A run that sleeps or waits for a message keeps its place in the limits."),
+        help_text=_("Runs that are sleeping or waiting for a message still count toward the limits."),
     )
     code_owned = models.BooleanField(default=False, editable=False)
     created_at = models.DateTimeField(auto_now_add=True)

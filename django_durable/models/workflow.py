@@ -497,9 +497,9 @@ class WorkflowStatus(models.Model):
         default_permissions = ("view", "delete")  # Only the engine adds or changes runs.
         permissions = [
             ("cancel_workflow", "Can cancel runs"),
-            ("resume_workflow", "Can resume cancelled and parked runs"),
+            ("resume_workflow", "Can resume cancelled and quarantined runs"),
             ("retry_workflow", "Can retry failed runs"),
-            ("fork_workflow", "Can fork runs, and start them again"),
+            ("fork_workflow", "Can fork runs and start them again"),
             ("send_message", "Can send messages to runs"),
             ("view_payload", "Can see arguments, results and errors of runs"),
         ]

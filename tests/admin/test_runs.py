@@ -61,6 +61,17 @@ class TestTheList:
         for label in LABELS.values():
             assert f">{label}</span>" in html
 
+    @pytest.mark.parametrize(("last_event", "crashes"), [("park", 3), ("recover", 2)])
+    def test_the_claim_of_a_worker_that_quarantines_a_run_is_no_crash(
+        self, admin_client, last_event, crashes
+    ):
+        run = run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
+        WorkflowStatus.objects.update(
+            activity=[*run.activity[:-1], {**run.activity[-1], "event": last_event}]
+        )
+        for address in (LIST, f"{LIST}{run.pk}/change/"):
+            assert f"Lost its worker {crashes} times" in admin_client.get(address).text
+
     def test_the_newest_come_first(self, admin_client):
         run_in(id="old")
         run_in(id="new")

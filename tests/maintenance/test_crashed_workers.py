@@ -123,7 +123,7 @@ def test_the_error_of_a_parked_run_says_why_and_what_to_do(recovery, settings):
     worn.refresh_from_db()
     told = summary(worn.error)
     assert told.type == "django_durable.exceptions.WorkflowParked"
-    for part in (worn.id, "4 dispatches", str(executor.id), "process 77 on kiln", "then resume it"):
+    for part in (worn.id, "4 executions", str(executor.id), "process 77 on kiln", "then resume it"):
         assert part in told.message
 
 

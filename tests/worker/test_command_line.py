@@ -283,7 +283,7 @@ def test_a_log_field_with_a_reserved_name_gets_a_trailing_underscore(lines):
     [
         (
             Span("recovery", {"workers": ["web-1:7"], "run_ids": ["a", "b"], "returned": 2, "parked": 1}),
-            "web-1:7: 2 queued again, 1 parked (a, b, ",
+            "web-1:7: 2 queued again, 1 quarantined (a, b, ",
         ),
         (Span("deadlines", {"timed_out": 1, "expired": 2}), "2 expired"),
         (Span("prune", {"runs": {"SUCCESS": 3}, "starts": 0}), "pruned 3"),

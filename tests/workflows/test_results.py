@@ -115,7 +115,7 @@ def test_a_cancelled_run_says_so_with_its_reason(db):
 
 def test_the_result_of_a_parked_run_raises_workflow_parked(db):
     parked = WorkflowFactory.create(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, raised=WorkflowParked("a"))
-    with pytest.raises(WorkflowParked, match="was parked"):
+    with pytest.raises(WorkflowParked, match="was quarantined"):
         control.handle(parked.id).result()
 
 

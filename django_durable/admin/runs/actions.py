@@ -59,7 +59,7 @@ EVENTS = {
     "approve": gettext_lazy("Approved %(tool)s"),
     "reject": gettext_lazy("Rejected %(tool)s"),
     "recover": gettext_lazy("Queued again after losing its worker %(worker)s"),
-    "park": gettext_lazy("Parked after losing its worker %(worker)s"),
+    "park": gettext_lazy("Quarantined after losing its worker %(worker)s"),
 }
 
 logger = logging.getLogger("django_durable.admin")

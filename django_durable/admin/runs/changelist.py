@@ -19,7 +19,7 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.text import Truncator
 from django.utils.timezone import localtime
-from django.utils.translation import gettext, ngettext
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin, may
@@ -51,7 +51,12 @@ from django_durable.admin.runs.filters import (
 from django_durable.admin.runs.payloads import Payload, format_value
 from django_durable.core.states import PARKED, Status
 from django_durable.database import routing
-from django_durable.diagnostics.reasons import Cause, describe_cancellation, format_error_type
+from django_durable.diagnostics.reasons import (
+    Cause,
+    describe_cancellation,
+    describe_crashes,
+    format_error_type,
+)
 from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_statuses
 from django_durable.exceptions.messages import legible
 from django_durable.models import Queue, StepOutput, WorkflowStatus
@@ -269,9 +274,14 @@ class ListRows:
         starts = dict(first_steps.values_list("workflow_id", "started_at"))
         rows = WorkflowStatus.objects.using(self.using).filter(pk__in=[run.pk for run in runs])
         columns = (Left("input", LONGEST_INPUT), Left("error", LONGEST_ERROR), ErrorCause("error"))
-        payloads = {pk: values for pk, *values in rows.values_list("pk", "attributes", *columns)}
+        payloads = {
+            pk: values
+            for pk, *values in rows.values_list("pk", "attributes", "activity__-1__event", *columns)
+        }
         for run in runs:
-            attributes, arguments, error, cause = payloads.get(run.pk, ({}, "", None, None))
+            attributes, run.last_event, arguments, error, cause = payloads.get(
+                run.pk, ({}, None, "", None, None)
+            )
             run.first_start = run.started_at and min(starts.get(run.pk, run.started_at), run.started_at)
             run.summary = self._summarize(run, error if self.shows_payloads else None, cause)
             run.arguments = self._format_arguments(run.name, arguments, attributes)
@@ -295,10 +305,7 @@ class ListRows:
                     describe_cancellation(run, error if may_search_payloads(self.request) else None)
                 )
             case Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED:
-                text = ngettext(
-                    "Its worker crashed %(count)s time.", "Its worker crashed %(count)s times.", run.claims
-                )
-                return text % {"count": run.claims}
+                return describe_crashes(run.claims, run.last_event)
         return ""
 
     def _format_arguments(self, workflow: str, stored: str, attributes: dict[str, Any]) -> str:

@@ -32,7 +32,13 @@ from django_durable.admin.runs.steps import (
 )
 from django_durable.core.durations import in_words
 from django_durable.core.states import FINAL, PARKED, Status
-from django_durable.diagnostics.reasons import Cause, describe_cancellation, format_time, has_timed_out
+from django_durable.diagnostics.reasons import (
+    Cause,
+    describe_cancellation,
+    describe_crashes,
+    format_time,
+    has_timed_out,
+)
 from django_durable.diagnostics.waiting import why_waiting
 from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput, StreamEntry
@@ -256,11 +262,7 @@ class RunPage:
             message = self.error.failure(run.name).message if self.error and self.may_see_payloads else None
             return describe_cancellation(run, message)
         if run.status == PARKED:
-            # Unless recovery parked the run, a worker did, and that worker's claim is counted too.
-            count = run.claims - (last.get("event") != "park")
-            return ngettext("Lost its worker %(count)s time", "Lost its worker %(count)s times", count) % {
-                "count": count
-            }
+            return describe_crashes(run.claims, last.get("event"))
         if run.status in FINAL:
             return _("%(ago)s ago, at %(time)s") % {**words, "ago": length(history.now - history.end)}
         if run.status != Status.PENDING or any(call.end is None for call in history.calls):

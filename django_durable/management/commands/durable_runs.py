@@ -38,7 +38,7 @@ from django_durable.workflows.filters import HEAVY, Filters, build_queryset
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
 VERBS = {
     "cancel": ("cancelled", "cancel unfinished runs"),
-    "resume": ("resumed", "resume cancelled and parked runs (for a paused queue, see durable_queues)"),
+    "resume": ("resumed", "resume cancelled and quarantined runs (for a paused queue, see durable_queues)"),
     "retry": ("retried", "retry failed runs from the step that failed"),
     "fork": ("forked", "start copies that continue from a given step"),
     "delete": ("deleted", "delete finished runs and their history"),

@@ -25,8 +25,8 @@ WITH owned AS MATERIALIZED (
         error = json_build_object(
             'type', 'django_durable.exceptions.WorkflowParked',
             'message', format(
-                'workflow %%L was parked after %%s dispatches that never ended, the last by executor %%s%%s, '
-                    'which was lost; look at what kills its workers, then resume it',
+                'workflow %%L was quarantined because its worker crashed too many times (%%s executions). '
+                    'The last worker was %%s%%s. Find the cause, then resume it.',
                 w.id, w.claims, w.executor_id, (SELECT lost.place FROM lost)
             )
         )::text
