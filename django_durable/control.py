@@ -56,7 +56,7 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 
 
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
-    """Resume cancelled, parked or queued runs, and move them to `queue` if it is given."""
+    """Resume cancelled, quarantined or queued runs, and move them to `queue` if it is given."""
     return _change("resume", ids, partial(commands.resume, queue=queue))
 
 

@@ -170,9 +170,9 @@ class Handle(Generic[R]):
         """Wait for the run to end, and return its body's value or raise its error.
 
         Raise ResultTimeout after `timeout` seconds, which doesn't stop the run. Raise WorkflowCancelled or
-        WorkflowParked if the run was cancelled or parked, and WorkflowFailed if the type of its error can't
-        be rebuilt in this process. Inside atomic(), a wait might never end, so raise InsideTransaction if the
-        run hasn't ended yet.
+        WorkflowParked if the run was cancelled or quarantined, and WorkflowFailed if the type of its error
+        can't be rebuilt in this process. Inside atomic(), a wait might never end, so raise InsideTransaction
+        if the run hasn't ended yet.
         """
         return perform("result()", lambda: self._outcome(timeout))
 
@@ -203,7 +203,7 @@ class Handle(Generic[R]):
         return calls.cancel([get_address(self)], reason=reason, cascade=cascade)
 
     def resume(self, *, queue: str | None = None) -> None:
-        """Put a cancelled or parked run back in its queue, keeping its recorded steps."""
+        """Put a cancelled or quarantined run back in its queue, keeping its recorded steps."""
         return self._do("resume", lambda ids: commands.resume(ids, queue=queue, using=self.using))
 
     def retry(self) -> None:
