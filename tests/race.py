@@ -43,7 +43,7 @@ class Side:
         """Begin a call, and return once it waits for a lock that another session holds."""
         future = self.start(call, *args, **kwargs)
         for _ in range(int(LONGEST / GLANCE)):
-            if _waits(self.pid) or _backs_off(self._ident):
+            if _waits(self.pid) or is_backing_off(self._ident):
                 return future
             if wait([future], GLANCE).done:
                 raise AssertionError(
@@ -112,7 +112,8 @@ def _own_pid() -> int:
     return pid
 
 
-def _backs_off(thread: int) -> bool:
+def is_backing_off(thread: int) -> bool:
+    """Return whether a writer on this thread has found a row locked, and is about to try again."""
     frame = sys._current_frames()[thread]
     return frame.f_code is Writer.submit.__code__ and bool(frame.f_locals.get("attempts"))
 

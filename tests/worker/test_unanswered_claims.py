@@ -13,6 +13,7 @@ from django.db import OperationalError, connection, transaction
 from django_durable import Status, control, send, step, workflow, workflow_id
 from django_durable.database.retry import is_outage
 from django_durable.models import Message
+from tests.race import is_backing_off
 from tests.testapp.models import Ledger
 from tests.worker_jobs import claim_ready, execute_claimed
 
@@ -114,6 +115,7 @@ class SlowCommit:
     """Stands by while one commit takes long: cuts its client off, lets it go once that tries again."""
 
     def __init__(self) -> None:
+        self.client = threading.get_ident()
         self.victim = connection.connection.fileno()
         self.watcher = connection.copy()
         self.thread = threading.Thread(target=self._watch, daemon=True)
@@ -144,7 +146,7 @@ class SlowCommit:
         with self.watcher.cursor() as cursor:
             while time.monotonic() < give_up:
                 cursor.execute(WAITS, [what])
-                if cursor.fetchone() != (0,):
+                if cursor.fetchone() != (0,) or is_backing_off(self.client):
                     return
         raise AssertionError(f"nobody waited for {what}")
 
