@@ -198,7 +198,7 @@ class Claimer:
         """
         hints, request = self.hints[queue], Request(slots + ahead, ahead > 0, batch, count_slots)
         with instrument("claim", queue=queue, slots=request.slots) as facts:
-            if batch:
+            if batch or ahead:
                 result = self._claim_with_batch(queue, request)
             else:
                 result = self.cursors.with_fallback([queue], partial(self._claim_alone, queue, slots))
@@ -246,7 +246,7 @@ class Claimer:
         result = ClaimResult([], has_more=True)
         if commits_by_itself and not needs_plan:
             result = self._take_first(reader, request)
-        if needs_plan or (result.has_more and not (result.runs or batch)):
+        if needs_plan or (result.has_more and not (result.runs or batch or request.is_ahead)):
             oldest = self.numbers.refresh() if hints.limits and hints.limits.counts else OldestInFlight()
             with transaction(self.using, durable=True):
                 # The planner settings must not stay in force for the queries of signal receivers.

@@ -97,6 +97,7 @@ class Batch:
         """Work out the answer of each write from the rows that the statements returned."""
         for index, reader in self._readers:
             reader(results[index])
+        self._readers.clear()  # They refer to this batch, which would leave it to the garbage collector.
 
     def confirm(self) -> None:
         """Keep the evidence of the committed writes, for the next batch to check."""

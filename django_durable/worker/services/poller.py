@@ -447,6 +447,8 @@ class WriteAndClaim(Job):
         send, self._has_failed = None if self._has_failed else self._send, False
         try:
             self.writer.write(send)
+            if send is not None and self._sent is None and self.writer.has_receivers():
+                send(())  # Signal receivers kept the claim out of the batch, but it can still claim ahead.
         finally:
             # Start the runs only now, because the results have freed the slots for them.
             sent, self._sent = self._sent, None
@@ -461,9 +463,9 @@ class WriteAndClaim(Job):
 
     def _send(self, batch: Sequence[Statement]) -> list[Rows]:
         """Send a batch and the next claim in one transaction. Return the batch's rows after the commit."""
-        began, claim = time.monotonic(), self.poller.choose_claim(self._ahead.count) if batch else None
-        if claim is None:
-            return statements.fetch_all(batch, self.writer.using)
+        began, claim = time.monotonic(), self.poller.choose_claim(self._ahead.count)
+        if claim is None or not (batch or claim.ahead):
+            return statements.fetch_all(batch, self.writer.using) if batch else []
         claim.state.made_ready = 0
         try:
             result = claim.claimer.claim(
