@@ -91,14 +91,19 @@ def build_step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
         "steps": plain_array(column["step"]),
         "names": text_array(column["name"]),
         "outputs": text_array(column["output"]),
-        "errors": text_array(column["error"]),
+        "errors": _sparse_array(column["error"]),
         "serializations": text_array(column["serialization"]),
-        "children": text_array(column["child"]),
+        "children": _sparse_array(column["child"]),
         "attempts": plain_array(column["attempts"]),
         "seconds": plain_array([f"{seconds:.6f}" for seconds in column["seconds"]]),
-        "fingerprints": text_array(column["fingerprints"]),
-        "keys": text_array([checkpoint.key for checkpoint in checkpoints]),
+        "fingerprints": _sparse_array(column["fingerprints"]),
+        "keys": _sparse_array([checkpoint.key for checkpoint in checkpoints]),
     }
+
+
+def _sparse_array(values: Sequence[str | None]) -> str:
+    """Return an empty array if all values are None, which unnest() then fills in."""
+    return "{}" if values.count(None) == len(values) else text_array(values)
 
 
 class FailureOrigin(NamedTuple):

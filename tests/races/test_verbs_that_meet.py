@@ -66,7 +66,7 @@ def test_a_copy_has_its_history_though_its_original_is_deleted_meanwhile(stage):
 
 def test_result_reads_the_status_and_the_outcome_in_one_query(db, django_assert_num_queries):
     """With two, a retry in between would leave it with a status that doesn't fit the outcome."""
-    run = control.handle(WorkflowFactory.create().id)
+    run = control.handle(WorkflowFactory.create(status=Status.ENQUEUED).id)
     run.cancel(reason="enough")
     with django_assert_num_queries(1), pytest.raises(WorkflowCancelled, match="enough"):
         run.result()
