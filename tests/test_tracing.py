@@ -37,7 +37,7 @@ def tracing(settings, monkeypatch, provider):
     yield
     around_steps.clear()
     workflow_enqueued.disconnect(dispatch_uid="django_durable.tracing")
-    headers._hook.cache_clear()
+    headers._load_hook.cache_clear()
 
 
 def spans():

@@ -190,4 +190,4 @@ class NoLongerOwned:
     """The execution was superseded and must not write anything."""
 
 
-Outcome = Completed | Failed | Cancelled | Parked | Deferred | Waiting | Released | NoLongerOwned
+Outcome = Completed | Failed | Cancelled | Parked | Deferred | Waiting | NoLongerOwned

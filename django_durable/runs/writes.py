@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
 from typing import Any, NamedTuple
 
-from django_durable.core.run import Completed, Fence, Outcome
+from django_durable.core.run import Completed, Fence, Outcome, Released
 from django_durable.exceptions import ControlFlow
 from django_durable.runs.checkpoints import Checkpoint
 
@@ -77,7 +77,7 @@ class Ending(NamedTuple):
     """
 
     fence: Fence
-    outcome: Outcome
+    outcome: Outcome | Released
     is_optional: bool = False
     step: int | None = None
 

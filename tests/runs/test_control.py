@@ -306,7 +306,11 @@ def test_a_body_that_keeps_ignoring_its_cancel_is_slowed_down_and_logged(drain, 
     drain()
     assert run.status == Status.CANCELLED
     assert time.monotonic() - began > 2 * context.REFUSED_FOR
-    assert [record.getMessage() for record in caplog.records if "deaf deaf goes on" in record.getMessage()]
+    assert [
+        record.getMessage()
+        for record in caplog.records
+        if "deaf deaf is still running" in record.getMessage()
+    ]
 
 
 def test_a_run_without_a_timeout_is_never_overdue(drain):

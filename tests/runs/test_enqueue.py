@@ -177,7 +177,7 @@ class TestUnknownQueues:
     def test_the_run_waits_and_a_warning_says_so(self, drain, caplog):
         with caplog.at_level(logging.WARNING, "django_durable"):
             run = echo.using(queue="not made yet").enqueue("a")
-        assert "queue 'not made yet'" in caplog.text
+        assert "Queue 'not made yet'" in caplog.text
         assert drain() == 0
         QueueFactory(name="not made yet")
         drain()

@@ -10,6 +10,7 @@ from django_durable import Status
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
+from django_durable.signals import transition
 from django_durable.worker.pool.slots import LONGEST_AHEAD, STALLED
 from django_durable.worker.services.poller import ENOUGH, GATHER, WriteAndClaim
 from tests.still_clock import StillClock
@@ -95,6 +96,18 @@ def ahead(full: Full, monkeypatch, clock) -> None:
 
 def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full, monkeypatch, clock):
     ahead(full, monkeypatch, clock)
+    assert len(full.taken) > SLOTS
+
+
+def test_a_receiver_of_outcomes_does_not_keep_the_worker_from_claiming_ahead(full, monkeypatch, clock):
+    def receiver(**_):
+        pass
+
+    transition.connect(receiver, sender=WorkflowStatus)
+    try:
+        ahead(full, monkeypatch, clock)
+    finally:
+        transition.disconnect(receiver, sender=WorkflowStatus)
     assert len(full.taken) > SLOTS
 
 

@@ -62,5 +62,5 @@ def test_enqueue_by_name_accepts_any_keyword_name():
 
 @pytest.mark.parametrize("options", [3, {"queue": "other"}, "later", False])
 def test_enqueue_by_name_refuses_an_options_keyword_of_the_wrong_type(options):
-    with pytest.raises(InvalidOption, match="by position"):
+    with pytest.raises(InvalidOption, match="positionally"):
         enqueue_by_name("odd.names", options=options)

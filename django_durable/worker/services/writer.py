@@ -309,7 +309,7 @@ def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
     return queues
 
 
-def _can_replace(outcome: Outcome) -> bool:
+def _can_replace(outcome: Outcome | Released) -> bool:
     """Return whether a simpler outcome can be written instead. If not, the run is left to recovery."""
     return outcome is not LAST_RESORT and not isinstance(outcome, Released | NoLongerOwned)
 
