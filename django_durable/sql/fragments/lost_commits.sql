@@ -10,8 +10,7 @@ ARRAY(
         -- A row's xmax names the last transaction that locked it. pg_xact_status() fails for one in the future.
         WHEN witness.xid < pg_snapshot_xmax(pg_current_snapshot()) THEN (
             SELECT w.xmax = witness.xid::xid AND pg_xact_status(witness.xid) = 'committed'
-            FROM durable_workflow_status AS w
-            WHERE w.id = witness.id
+            {{run_by_id witness.id}}
         ) IS NOT TRUE
         WHEN witness.step IS NULL THEN true
         -- not EXISTS, for which the planner may read the whole table
