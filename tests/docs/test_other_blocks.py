@@ -12,6 +12,7 @@ import yaml
 from django.contrib.staticfiles import finders
 from django.db import connection
 from django.template import Context, Template
+from django.utils.module_loading import import_string
 from prometheus_client import CollectorRegistry
 
 from django_durable import metrics, workflow
@@ -26,7 +27,7 @@ TESTED = {
     "console": {"docs/commands.md", "docs/contributing.md", "docs/guides/limits.md"},
     "html": {"docs/guides/progress.md", "docs/quickstart.md"},
     "ini": {"docs/deploying.md"},
-    "py": {"README.md", "docs/monitoring.md", "docs/quickstart.md"},
+    "py": {"README.md", "docs/guides/testing.md", "docs/monitoring.md", "docs/quickstart.md"},
     "python": {"README.md", "docs/quickstart.md", *(f"docs/{page}" for page in PAGES)},
     "sh": {
         "README.md",
@@ -47,7 +48,7 @@ PROMQL = {"and", "by", "increase", "on", "sum"}
 def needs_a_test(block):
     if block.language in ("sql", "{toctree}"):  # on any page: the test below and Sphinx take them all
         return False
-    if (block.language, block.page) == ("text", "docs/claim.md"):  # diagrams
+    if block.language == "text" and block.page in ("docs/architecture.md", "docs/claim.md"):  # diagrams
         return False
     if block.language == "sh" and set(commands(block.text)) <= set(NOT_RUN):
         return False
@@ -128,3 +129,13 @@ def test_the_alerts_use_metrics_and_labels_that_are_exported(samples):
         for name in names:
             exported = [sample.labels for sample in samples if sample.name == name]
             assert any(words - names <= set(each) and values <= each.items() for each in exported), expression
+
+
+@pytest.mark.django_db
+def test_the_settings_of_the_testing_guide_work(settings):
+    eager, immediate = blocks("py", "docs/guides/testing.md")
+    given = {}
+    exec(eager + immediate, given)
+    settings.DURABLE = given["DURABLE"]
+    assert echo.enqueue(1).status == "SUCCESS"
+    assert import_string(given["TASKS"]["default"]["BACKEND"])("default", {}).alias == "default"

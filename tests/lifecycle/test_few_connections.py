@@ -85,4 +85,4 @@ def test_isolated_steps_wait_for_a_connection_and_do_not_fail(start, url):
     runs = queries_then_isolates.enqueue_many([((), {})] * 6)
     worker = start(DATABASE_URL=url)
     assert [run.result(timeout=MINUTE) for run in runs] == [[True, True]] * 6
-    assert "got no connection" in worker.lines
+    assert "could not connect" in worker.lines

@@ -15,11 +15,12 @@ from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status, control, recv, workflow
-from django_durable.core.run import Deferred, Run, Wait, Waiting
+from django_durable.core.run import Deferred, Fence, Run, Wait, Waiting
 from django_durable.core.states import TRANSITIONS
 from django_durable.exceptions import Refused
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
+from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 from tests.worker.test_result_writer import claimed, desk
@@ -30,7 +31,6 @@ from tests.worker_jobs import (
     queue_delayed,
     queue_woken,
     recover_lost,
-    release,
 )
 
 __all__ = ["desk"]
@@ -91,8 +91,9 @@ def wakes(ids: list[str]) -> None:
 
 def releases(ids: list[str]) -> None:
     rows = WorkflowStatus.objects.filter(pk__in=ids).values_list("id", "claim_token")
-    given: list[Any] = [SimpleNamespace(id=each, token=token) for each, token in rows]
-    release(given)
+    writer = ResultWriter("default")
+    writer.release([SimpleNamespace(fence=Fence(*row)) for row in rows])
+    writer.write()
 
 
 Made = Callable[[], list[str]]
