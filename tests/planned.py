@@ -62,6 +62,7 @@ CHECKPOINTS = {
     "seconds": [0.1] * len(IDS),
     "keys": [None] * len(IDS),
     "fingerprints": [None] * len(IDS),
+    "previous": [1] * len(IDS),
 }
 ENQUEUED: dict[str, Any] = {
     **dict.fromkeys(("deduplication_id", "app_version", "partition_key", "limit_key")),
@@ -179,6 +180,7 @@ LINE = {
 EXECUTION = {
     "update_outcomes": Wanted(ENDED, 900, sorts=True),
     "insert_steps": Wanted(CHECKPOINTS, 900, inserts=True),
+    "insert_steps_alone": Wanted(CHECKPOINTS, 900),
     "lock_writers": Wanted({"ids": IDS, "tokens": TOKENS, "ends": [True] * len(IDS), **WITNESSES}, 900),
     "select_taken_ids": Wanted({"ids": IDS, "parents": IDS, "steps": [1] * len(IDS)}, 400),
     "insert_children": Wanted({"runs": json.dumps([{**CHILD, "id": id} for id in COPIES])}, 900),

@@ -33,7 +33,7 @@ from django_durable.exceptions import Superseded, WorkflowNotFound
 from django_durable.models.transitions import SETTLE
 from django_durable.runs.checkpoints import Checkpoint, build_step_params
 from django_durable.runs.enqueue import warn_about_missing_queue
-from django_durable.runs.ownership import Witnesses, build_check_params
+from django_durable.runs.ownership import Witnesses, are_single_steps, build_check_params
 from django_durable.runs.waits import Topic, build_suspend_params, build_wake_params
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Evidence, Receipt
 
@@ -53,23 +53,46 @@ class Batch:
 
     With `waits`, the batch is one checkpoint or change inside a longer transaction. It then does wait for its
     locks, so that PostgreSQL can detect a deadlock.
+
+    Most batches have only checkpoints, and one statement is enough for those (`is_short`). If it leaves a
+    write unanswered, send that in a batch with `is_full`.
     """
 
-    def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool = False) -> None:
+    def __init__(
+        self, receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool = False, is_full: bool = False
+    ) -> None:
         self.statements: list[Statement] = []
         self.answers: dict[Receipt, Any] = {}
         self.errors: dict[Receipt, BaseException] = {}  # A write that is in neither must be sent again.
         self.transitions: dict[str, list[str]] = {}  # the ids of the runs whose status changed, by verb
         # The number of runs that became ready, by queue. None counts those that no claim can take yet.
         self.ready: Counter[str | None] = Counter()
-        # A superseded execution and its successor can't share a batch, because that identifies writes by run.
-        self._fences = {receipt.fence.workflow_id: receipt.fence for receipt in reversed(receipts)}
-        self._receipts = [each for each in receipts if self._fences[each.fence.workflow_id] == each.fence]
         self._witnesses = witnesses
         self._readers: list[tuple[int, Callable[[Rows], object]]] = []  # with the index of the statement
         self._skipped: set[str] = set()
         self._server = self._xid = 0
+        self._checked = witnesses.find([receipt.fence for receipt in receipts])
+        self._changes: Pending = []
+        self._checkpoints: Pending = [
+            (each, each.write) for each in receipts if type(each.write) is Checkpoint
+        ]
+        self.is_short = (
+            not is_full and len(self._checkpoints) == len(receipts) and are_single_steps(self._checked)
+        )
+        if self.is_short:
+            previous = {fence: witness.step for fence, (witness,) in self._checked.items()}
+            self._insert_checkpoints(
+                "insert_steps_alone",
+                tokens=uuid_array([receipt.fence.token for receipt in receipts]),
+                previous=plain_array([previous.get(receipt.fence) for receipt in receipts]),
+            )
+        else:
+            self._add_all(receipts, waits)
 
+    def _add_all(self, receipts: Sequence[Receipt], waits: bool) -> None:
+        # A superseded execution and its successor can't share a batch, because that identifies writes by run.
+        self._fences = {receipt.fence.workflow_id: receipt.fence for receipt in reversed(receipts)}
+        self._receipts = [each for each in receipts if self._fences[each.fence.workflow_id] == each.fence]
         kinds: defaultdict[object, Pending] = defaultdict(list)
         for receipt in self._receipts:
             write = receipt.write.outcome if type(receipt.write) is Ending else receipt.write
@@ -83,7 +106,7 @@ class Batch:
         self._check_ids(children)
         self._wake(outcomes, changes, waits)
         self._insert_children(children)
-        self._insert_checkpoints(self._checkpoints)
+        self._insert_checkpoints("insert_steps")
         self._change([(receipt, change) for receipt, change in changes if not change.is_poll])
         self._settle(outcomes)
         self._suspend(kinds[Waiting])
@@ -131,7 +154,6 @@ class Batch:
 
     def _lock_writers(self, outcomes: Pending, waits: bool) -> None:
         fences = list(self._fences.values())
-        self._checked = self._witnesses.find(fences)
 
         def read(rows: Rows) -> None:
             skipped, superseded, revoked, self._server, xid, *_ = rows[0]
@@ -142,7 +164,12 @@ class Batch:
                 if receipt.fence.workflow_id in lost:
                     self.errors[receipt] = Superseded(receipt.fence)
 
-        params = build_check_params(self._checked, with_ages=waits)
+        expected = (
+            {fence: self._checked[fence] for fence in fences if fence in self._checked}
+            if self._checked
+            else {}
+        )
+        params = build_check_params(expected, with_ages=waits)
         if waits:
             ((run, token),) = fences
             self._add("lock_own_run", {**params, "id": run, "token": token}, read)
@@ -216,13 +243,13 @@ class Batch:
                 "insert_children", {"runs": json.dumps(runs, ensure_ascii=False, default=_format)}, read
             )
 
-    def _insert_checkpoints(self, checkpoints: Pending) -> None:
+    def _insert_checkpoints(self, statement: str, tokens: str = "{}", previous: str = "{}") -> None:
         def read(rows: Rows) -> None:
-            self._answer(checkpoints, True)
-            self.answers.update((checkpoints[index][0], False) for (index,) in rows)
+            self.answers.update({self._checkpoints[index][0]: is_new for index, is_new in rows})
 
-        if checkpoints:
-            self._add("insert_steps", build_step_params([write for _, write in checkpoints]), read)
+        if self._checkpoints:
+            params = build_step_params([write for _, write in self._checkpoints])
+            self._add(statement, {**params, "tokens": tokens, "previous": previous}, read)
 
     def _change(self, changes: Pending) -> None:
         for receipt, change in changes:

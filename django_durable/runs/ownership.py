@@ -66,6 +66,11 @@ class Witnesses:
             self._witnesses.pop(fence, None)
 
 
+def are_single_steps(expected: Mapping[Fence, Sequence[Witness]]) -> bool:
+    """Return whether each of these executions has just one witness, which is a checkpoint."""
+    return all(len(witnesses) == 1 and witnesses[0].step is not None for witnesses in expected.values())
+
+
 def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages: bool) -> dict[str, str]:
     """Build the parameters of the fragment lost_commits. Ages matter only in a longer transaction."""
     rows = [(fence.workflow_id, *witness) for fence, witnesses in expected.items() for witness in witnesses]

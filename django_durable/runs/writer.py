@@ -81,10 +81,12 @@ class Writer:
         """
         batches: list[Batch] = []
 
-        def write(write: Write) -> Any:
+        def join(write: Write, *, is_full: bool = False) -> Any:
             receipt = Receipt(write)
-            batch = Batch([receipt], self.witnesses, waits=True)
+            batch = Batch([receipt], self.witnesses, waits=True, is_full=is_full)
             batch.read(statements.fetch_all(batch.statements, self.using))
+            if batch.is_short and not batch.answers:
+                return join(write, is_full=True)
             if receipt in batch.errors:
                 raise batch.errors[receipt]
             if batch.ready.total():
@@ -95,7 +97,7 @@ class Writer:
             batches.append(batch)
             return batch.answers[receipt]
 
-        yield write
+        yield join
         for batch in batches:
             batch.confirm()
 
@@ -105,12 +107,12 @@ class Writer:
         else:
             self.end(Ending(receipt.fence, NoLongerOwned()), then)
 
-    def _write(self, receipts: Sequence[Receipt], send: Send | None = None) -> None:
+    def _write(self, receipts: Sequence[Receipt], send: Send | None = None, *, is_full: bool = False) -> None:
         """Send one batch. A receipt that isn't done afterwards needs a row that is locked.
 
         Raise Refused if a receiver of `transition` rejects a change.
         """
-        batch = Batch(receipts, self.witnesses)
+        batch = Batch(receipts, self.witnesses, is_full=is_full)
         is_announced = has_receivers() and any(type(receipt.write) is Ending for receipt in receipts)
         # In the transaction of a test, a savepoint keeps an error from breaking the rest of it.
         if is_announced or (self.blocks and connections[self.using].in_atomic_block):
@@ -130,6 +132,8 @@ class Writer:
             self._finish(receipt, answer)
         for receipt, error in batch.errors.items():
             self._finish(receipt, error=error)
+        if batch.is_short and len(batch.answers) < len(receipts):
+            self._write([receipt for receipt in receipts if not receipt.is_done], is_full=True)
 
     def _finish(self, receipt: Receipt, answer: Any = None, error: BaseException | None = None) -> None:
         receipt.finish(answer, error)

@@ -25,7 +25,7 @@ MUTANTS = {
     "stays-pending": in_python(poller, "adopt_stray_runs", lambda *_: []),
     "unfenced-progress": in_python(events, "write_unrecorded", fenced_only_in_steps),
     "lost-wake-up": in_sql("lock_waits", "FOR UPDATE SKIP LOCKED", ""),
-    "no-token-check": in_sql("insert_steps", "WHERE s.workflow_id <>", "WHERE true OR s.workflow_id <>"),
+    "no-token-check": in_sql("insert_steps_alone", " AND owned.claim_token = s.token", ""),
 }
 
 

@@ -220,7 +220,8 @@ class ResultWriter(Writer, Job):
 
     def _send_singly(self, receipts: Sequence[Receipt]) -> None:
         for receipt in receipts:
-            self._send([receipt])
+            if not receipt.is_done:
+                self._send([receipt])
 
     def _admit(self, receipt: Receipt) -> bool:
         """Return whether a write may be sent, given what has become of its execution's earlier ones."""

@@ -1,0 +1,17 @@
+-- Write a batch of nothing but checkpoints in one statement. It leaves out a run that is locked or superseded, or that
+-- lacks its previous checkpoint, and a full batch then finds out why. The advisory lock is that of lock_writers.
+--   rides on   durable_workflow_status_pkey, durable_step_output_pkey
+--   locks      FOR NO KEY UPDATE SKIP LOCKED; a shared advisory lock, which nobody waits for
+--   returns    the array index (from 0) of each checkpoint that is not left out, and whether it is new
+WITH owned AS MATERIALIZED (
+    SELECT w.id, w.claim_token, w.executor_id
+    FROM durable_workflow_status AS w
+    WHERE w.id = ANY(%(ids)s::text[])
+    FOR NO KEY UPDATE SKIP LOCKED
+), given AS MATERIALIZED (
+    SELECT s.*, pg_advisory_xact_lock_shared({{executor_mark}}, hashtext(owned.executor_id::text)) IS NULL
+    FROM {{given_steps}}
+    JOIN owned ON owned.id = s.workflow_id AND owned.claim_token = s.token
+    WHERE s.previous IS NULL
+        OR (SELECT true FROM durable_step_output AS p WHERE p.workflow_id = s.workflow_id AND p.step = s.previous)
+), {{write_steps}}
