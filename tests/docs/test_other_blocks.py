@@ -27,7 +27,13 @@ TESTED = {
     "console": {"docs/commands.md", "docs/contributing.md", "docs/guides/limits.md"},
     "html": {"docs/guides/progress.md", "docs/quickstart.md"},
     "ini": {"docs/deploying.md"},
-    "py": {"README.md", "docs/guides/testing.md", "docs/monitoring.md", "docs/quickstart.md"},
+    "py": {
+        "README.md",
+        "docs/coming-from.md",
+        "docs/guides/testing.md",
+        "docs/monitoring.md",
+        "docs/quickstart.md",
+    },
     "python": {"README.md", "docs/quickstart.md", *(f"docs/{page}" for page in PAGES)},
     "sh": {
         "README.md",
@@ -139,3 +145,19 @@ def test_the_settings_of_the_testing_guide_work(settings):
     settings.DURABLE = given["DURABLE"]
     assert echo.enqueue(1).status == "SUCCESS"
     assert import_string(given["TASKS"]["default"]["BACKEND"])("default", {}).alias == "default"
+
+
+@pytest.mark.django_db
+def test_the_settings_that_replace_those_of_celery_work(settings):
+    contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+    (block,) = blocks("py", "docs/coming-from.md")
+    given = {}
+    exec(block, given)
+    settings.TASKS, settings.DURABLE = given["TASKS"], given["DURABLE"]
+    from tests.testapp.isolated_jobs import get_pid
+
+    assert list(contract.task_backends["default"].check()) == []
+    result = get_pid.using(queue_name="mail").enqueue()
+    drain()
+    result.refresh()
+    assert result.status == "SUCCESSFUL"
