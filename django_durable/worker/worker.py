@@ -118,7 +118,12 @@ class WorkerThreads:
             on_change=self._wake_poller,
             is_listening=lambda: self.listener.is_listening,
         )
-        self.suspects = Suspects(self.writer, lambda: self.slots.owned, lambda: self.maintenance_timer.wake())
+        self.suspects = Suspects(
+            self.writer,
+            lambda: self.slots.owned,
+            flush=self.writer.write,
+            on_deferred=lambda: self.maintenance_timer.wake(),
+        )
         self.poller: Poller = Poller(
             self.served_queues,
             self.slots,

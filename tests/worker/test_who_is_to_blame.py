@@ -13,6 +13,7 @@ from django_durable import Status, set_event, step, workflow
 from django_durable.core.retry import Backoff
 from django_durable.database import retry
 from django_durable.models import WorkflowStatus
+from django_durable.signals import transition
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.pool import admission
 from django_durable.worker.services import monitors
@@ -103,6 +104,27 @@ def test_runs_on_their_last_attempt_are_executed_one_at_a_time(worker, settings,
     WorkflowStatus.objects.update(claims=3)
     worker.start()
     assert [run.result(timeout=30) for run in runs] == ["alone"] * 3
+
+
+def test_the_other_suspects_are_back_in_the_queue_before_one_starts(worker, settings):
+    settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
+
+    @workflow(name="test.suspect")
+    def suspect():
+        return WorkflowStatus.objects.filter(status=Status.PENDING).count()
+
+    def delay_release(verb, **kwargs):
+        if verb == "release":
+            time.sleep(0.2)
+
+    runs = [suspect.enqueue() for _ in range(2)]
+    WorkflowStatus.objects.update(claims=3)
+    transition.connect(delay_release)
+    try:
+        worker.start()
+        assert [run.result(timeout=30) for run in runs] == [1, 1]
+    finally:
+        transition.disconnect(delay_release)
 
 
 def test_a_stall_of_the_process_is_not_taken_for_a_database_that_does_not_answer(monkeypatch):

@@ -114,9 +114,15 @@ class Suspects:
     """
 
     def __init__(
-        self, writer: Writer, running: Callable[[], list[Run]], on_deferred: Callable[[], None]
+        self,
+        writer: Writer,
+        running: Callable[[], list[Run]],
+        *,
+        flush: Callable[[], None],
+        on_deferred: Callable[[], None],
     ) -> None:
         self.writer = writer
+        self.flush = flush  # commits what has been submitted to the writer
         self.running = running
         self.on_deferred = on_deferred
         self._full_at = 0  # how many suspects were running when the group became full
@@ -148,6 +154,7 @@ class Suspects:
         self._full_at = count if surplus or count >= limit else 0
         if surplus:
             self._return_to_queues(surplus)
+            self.flush()  # An admitted run may crash the worker before the next batch.
         return admitted
 
     def _return_to_queues(self, runs: list[Run]) -> None:
