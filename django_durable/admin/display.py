@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta
-from functools import wraps
+from datetime import date, datetime, timedelta
+from functools import lru_cache, wraps
 from typing import Any
+from urllib.parse import quote as percent_encode
 from urllib.parse import urlencode
 
 from django import forms
@@ -15,13 +16,14 @@ from django.contrib.admin.views.main import ChangeList
 from django.core.exceptions import ValidationError
 from django.http import HttpRequest
 from django.urls import reverse
-from django.utils.formats import date_format
+from django.utils import dateformat
+from django.utils.formats import date_format, get_format
 from django.utils.html import format_html
-from django.utils.http import url_has_allowed_host_and_scheme
+from django.utils.http import RFC3986_SUBDELIMS, url_has_allowed_host_and_scheme
 from django.utils.safestring import SafeString
 from django.utils.timezone import is_aware, localtime
+from django.utils.translation import get_language, gettext_lazy
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from django_durable.core.durations import in_words, looks_like_duration, read
 from django_durable.core.states import FINAL, PARKED, Status
@@ -40,6 +42,7 @@ DATABASE = "database"  # the query parameter that names the database of a page
 # A browser removes these segments from a path, even if they are percent-encoded. Django's `quote` never
 # produces their replacements, because it escapes each underscore.
 DOT_SEGMENTS = {".": "_2E", "..": "_2E_2E"}
+SAFE_IN_PATHS = RFC3986_SUBDELIMS + "/~:@"  # the characters that reverse() does not percent-encode
 
 MOST_COUNTED = 10_000  # Larger counts are shown as "10,000+".
 
@@ -66,8 +69,16 @@ def moment(instant: datetime | None, shown: str = "") -> SafeString | str:
     if instant is None:
         return NOTHING
     local = localtime(aware(instant))
-    full = f"{date_format(local)}, {local:%H:%M:%S %Z}"
+    language = get_language()
+    day = _format_date(local.date(), get_format("DATE_FORMAT", language), language)
+    full = f"{day}, {local:%H:%M:%S %Z}"
     return format_html('<time datetime="{}" title="{}">{}</time>', local.isoformat(), full, shown or full)
+
+
+@lru_cache(maxsize=128)
+def _format_date(day: date, pattern: str, language: str | None) -> str:
+    """Format a date in the active language. It is cached because most rows of a page have the same date."""
+    return dateformat.format(day, pattern)
 
 
 def format_age(age: timedelta | None) -> str:
@@ -144,7 +155,7 @@ TONES: dict[str, str] = {
 
 
 def chip(word: Any, tone: str) -> SafeString:
-    return format_html('<span class="durable-chip durable-{}">{}</span>', tone, word)
+    return format_html('<span class="durable-chip durable-{}">{}</span>', tone, str(word))
 
 
 def status_chip(status: str) -> SafeString:
@@ -229,21 +240,25 @@ class Links:
 
     def __init__(self, site: str) -> None:
         self.site = site
-        self._lists: dict[str, str] = {}  # cached, because a page needs the same URLs many times
+        self._routes: dict[tuple[str, str], list[str]] = {}
 
     def to(self, model: str, *keys: object, page: str = "", **query: object) -> str:
         """Return the URL of a change list, or of a row if a key is given. `query` adds query parameters."""
-        page = page or ("change" if keys else "changelist")
-        name = f"admin:{WorkflowStatus._meta.app_label}_{model}_{page}"
-        address = self._lists.get(name, "") if not keys else ""
-        if not address:
-            segments = [DOT_SEGMENTS.get(str(key)) or quote(str(key)) for key in keys]
-            address = reverse(name, args=segments, current_app=self.site)
-        if not keys:
-            self._lists[name] = address
+        address = self.build_path(model, page or ("change" if keys else "changelist"), *keys)
         if alias := routing.pinned():
             query = {**query, DATABASE: alias}
         return f"{address}?{urlencode(query)}" if query else address
+
+    def build_path(self, model: str, page: str, *keys: object) -> str:
+        """Return the path of a page. Each route is reversed only once, with placeholders for its keys."""
+        if (model, page) not in self._routes:
+            name = f"admin:{WorkflowStatus._meta.app_label}_{model}_{page}"
+            route = reverse(name, args=["\0"] * len(keys), current_app=self.site)
+            self._routes[model, page] = route.split("%00")
+        address, *parts = self._routes[model, page]
+        for key, part in zip(map(str, keys), parts, strict=True):
+            address += percent_encode(DOT_SEGMENTS.get(key) or quote(key), safe=SAFE_IN_PATHS) + part
+        return address
 
     def runs(self, **filters: object) -> str:
         return self.to("workflowstatus", **filters)  # type: ignore[arg-type]
@@ -273,6 +288,7 @@ class RowLinks(ChangeList):
         if not (self.query or self.get_filters_params()):
             self.full_result_count = self.result_count  # Otherwise, Django offers to "Show all".
         self.result_list = self.load_page()
+        self.links = Links(self.model_admin.admin_site.name)
         model_admin: Any = self.model_admin
         model_admin.complete_rows(request, self.result_list)
 
@@ -281,8 +297,8 @@ class RowLinks(ChangeList):
 
     def url_for_result(self, result: Any) -> str:
         if result.pk in DOT_SEGMENTS:
-            return Links(self.model_admin.admin_site.name).to(f"{self.opts.model_name}", result.pk)
-        return super().url_for_result(result)
+            return self.links.to(f"{self.opts.model_name}", result.pk)
+        return self.links.build_path(f"{self.opts.model_name}", "change", result.pk)
 
 
 def back(request: HttpRequest, otherwise: str) -> str:

@@ -20,7 +20,7 @@ from django.utils.formats import date_format
 from django.utils.functional import cached_property
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
-from django.utils.timezone import localtime
+from django.utils.timezone import get_current_timezone, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -48,6 +48,7 @@ from django_durable.models import LostWorker, WorkflowStatus
 
 MOST_QUEUES = 100
 MOST_GROUPS = 12  # groups of failures shown
+MOST_GROUPED = 2_500  # Reading the cause is slow, so only this many of the newest failures are grouped.
 MOST_CHARTED = 50_000  # Each large chart counts only this many of the newest runs.
 PERIODS = {
     "hour": (timedelta(minutes=1), gettext_lazy("per minute")),
@@ -132,6 +133,13 @@ class FailureRow:
     retry_url: str
 
 
+class Tick(NamedTuple):
+    """The start or end of a bar, as it is shown and as it is written in a URL."""
+
+    label: str
+    iso: str
+
+
 class Histogram(NamedTuple):
     """A bar chart with axes. The first `uncounted` periods were not counted completely."""
 
@@ -162,6 +170,7 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         "charts": page.draw_charts(span),
         "failures": failures,
         "hidden_groups": hidden_groups,
+        "most_grouped": Tally(MOST_GROUPED) if any(row.count.tally.is_partial for row in failures) else None,
         "failures_url": links.runs(status=Status.ERROR, ended=span),
         "approvals": page.count_approvals(),
         "problems": page.list_problems(with_queues=may(request, "view_queue")),
@@ -190,7 +199,7 @@ class Overview:
 
     @cached_property
     def _failed(self) -> FailureSummary:
-        return recent_failures(self.using, MOST_COUNTED + 1)
+        return recent_failures(self.using, MOST_GROUPED + 1)
 
     @cached_property
     def _workers(self) -> AbleWorkers:
@@ -246,11 +255,11 @@ class Overview:
     def list_failures(self, span: str, *, with_messages: bool) -> tuple[list[FailureRow], int]:
         """Return the largest groups of failures, and the number of groups that were left out."""
         within, _words = SPANS[span]
-        found = self._failed if span == "hour" else recent_failures(self.using, MOST_COUNTED + 1, within)
+        found = self._failed if span == "hour" else recent_failures(self.using, MOST_GROUPED + 1, within)
         groups = sorted(found.groups, key=lambda group: -group.times)[:MOST_GROUPS]
         latest = WorkflowStatus.objects.using(self.using).filter(pk__in=[group.last for group in groups])
         errors = dict(latest.values_list("pk", Left("error", LONGEST_ERROR))) if with_messages else {}
-        is_partial = sum(found.in_queue.values()) > MOST_COUNTED
+        is_partial = sum(found.in_queue.values()) > MOST_GROUPED
         rows = [
             self._build_failure(each, errors.get(each.last), span, is_partial=is_partial) for each in groups
         ]
@@ -283,41 +292,38 @@ class Overview:
         midnight = localtime(self.now).replace(hour=0, minute=0, second=0, microsecond=0).astimezone(UTC)
         end = midnight + period * ((self.now - midnight) // period + 1)
         edges = [end - period * (size - index) for index in range(size + 1)]
-        params = {"start": edges[0], "seconds": period.total_seconds(), "most": MOST_CHARTED}
-        finished, failed = [0] * size, [0] * size
-        for is_failure, index, count in statements.fetch("select_throughput", params, self.using):
-            (failed if is_failure else finished)[min(index, size - 1)] += count
+        params = {"start": edges[0], "seconds": period.total_seconds(), "periods": size, "most": MOST_CHARTED}
+        rows = statements.fetch("select_throughput", params, self.using)
+        finished, failed = [row[0] for row in rows], [row[1] for row in rows]
+        ticks = _build_ticks(edges, shows_days=span == "week")
         return [
-            self._draw_histogram(_("Throughput"), unit, "work", finished, edges),
-            self._draw_histogram(_("Failures"), unit, "bad", failed, edges, status=Status.ERROR),
+            self._draw_histogram(_("Throughput"), unit, "work", finished, ticks),
+            self._draw_histogram(_("Failures"), unit, "bad", failed, ticks, status=Status.ERROR),
         ]
 
     def _draw_histogram(
-        self, title: str, unit: Any, tone: str, counts: list[int], edges: list[datetime], **filters: object
+        self, title: str, unit: Any, tone: str, counts: list[int], ticks: list[Tick], **filters: object
     ) -> Histogram:
         is_partial = sum(counts) >= MOST_CHARTED
         uncounted = next(index for index, count in enumerate(counts) if count) + 1 if is_partial else 0
         top = _round_up(max(counts))
-        local = [localtime(edge) for edge in edges]
-        shows_days = edges[-1] - edges[0] > timedelta(days=1)
 
-        def format_edge(index: int) -> str:
-            return f"{date_format(local[index], 'D') if shows_days else ''} {local[index]:%H:%M}".strip()
-
-        def draw_bar(index: int, count: int) -> SafeString:
-            height = max(round(100 * count / top), 2)
-            start, end = local[index].isoformat(), local[index + 1].isoformat()
-            return format_html(
-                '<a href="{}" tabindex="-1"><title>{}\N{EN DASH}{}: {}</title>'
-                '<path class="durable-bar-{}" d="M{}.1 100h.8v-{}h-.8z"></path></a>',
-                self.links.runs(**filters, ended_after=start, ended_before=end),
-                *(format_edge(index), format_edge(index + 1), Tally(count, index < uncounted)),
-                *(tone, index, height),
+        def describe_bar(index: int, count: int) -> tuple[str, ...]:
+            start, end, height = ticks[index], ticks[index + 1], max(round(100 * count / top), 2)
+            return (
+                self.links.runs(**filters, ended_after=start.iso, ended_before=end.iso),
+                f"{start.label}\N{EN DASH}{end.label}: {Tally(count, index < uncounted)}",
+                tone,
+                f"M{index}.1 100h.8v-{height}h-.8z",
             )
 
-        bars = format_html_join("", "{}", ((draw_bar(*bar),) for bar in enumerate(counts) if bar[1]))
+        bars = format_html_join(
+            "",
+            '<a href="{}" tabindex="-1"><title>{}</title><path class="durable-bar-{}" d="{}"></path></a>',
+            (describe_bar(*bar) for bar in enumerate(counts) if bar[1]),
+        )
         scale = [f"{value:,}" for value in (top, top // 2, 0)]
-        times = [format_edge(index) for index in range(0, len(edges), len(counts) // 4)]
+        times = [tick.label for tick in ticks[:: len(counts) // 4]]
         total = Tally(sum(counts), is_partial)
         return Histogram(title, unit, total, len(counts), uncounted, bars, scale, times)
 
@@ -353,7 +359,7 @@ class Overview:
             ),
             failed=self._link(
                 self._failed.in_queue.get(name, 0),
-                is_partial=sum(self._failed.in_queue.values()) > MOST_COUNTED,
+                is_partial=sum(self._failed.in_queue.values()) > MOST_GROUPED,
                 alarms=True,
                 status=Status.ERROR,
                 queue=name,
@@ -363,6 +369,13 @@ class Overview:
             chart=_draw_sparkline(periods, top),
             reasons=self._reasons.get(name, ()),
         )
+
+
+def _build_ticks(edges: list[datetime], *, shows_days: bool) -> list[Tick]:
+    zone = get_current_timezone()
+    times = [edge.astimezone(zone) for edge in edges]
+    days = {day: f"{date_format(day, 'D')} " if shows_days else "" for day in {time.date() for time in times}}
+    return [Tick(f"{days[time.date()]}{time:%H:%M}", time.isoformat()) for time in times]
 
 
 def _round_up(count: int) -> int:

@@ -181,6 +181,8 @@ def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
 
 def reasons_in_brief(ids: Sequence[str], using: str) -> dict[str, tuple[Reason, ...]]:
     """Return why each of these runs is waiting, in brief, for lists. Queue positions are omitted."""
+    if not ids:
+        return {}
     runs = list(_readable(WorkflowStatus.objects.using(using).filter(pk__in=ids)))
     why = WhyWaiting(runs, using, in_brief=True)
     return {run.pk: why.explain(run) for run in runs}
@@ -231,6 +233,8 @@ class WhyWaiting:
     def retries(self) -> dict[str, str | None]:
         """The latest retry record of each run that is retrying a step, by the id of the run."""
         begun = [run.pk for run in self.runs if run.status in BEGUN]
+        if not begun:
+            return {}
         records = retrying_steps().using(self.using).filter(workflow_id__in=begun).order_by("completed_at")
         return dict(records.values_list("workflow_id", "output"))
 

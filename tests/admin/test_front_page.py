@@ -151,6 +151,14 @@ def test_counts_that_were_cut_short_say_so(admin_client, mail, monkeypatch):
     assert {tab.label: str(tab.runs) for tab in page["tabs"]}["Queued"] == "2+"
 
 
+def test_the_page_says_so_if_only_the_newest_failures_were_grouped(admin_client, mail, monkeypatch):
+    failed(ValueError("no"), ago=timedelta(minutes=40))
+    assert "were grouped" not in admin_client.get(FRONT).text
+    monkeypatch.setattr(overview, "MOST_GROUPED", 1)
+    assert "Only the newest 1 failures were grouped" in admin_client.get(FRONT).text
+    assert all(str(row.count).endswith("+") for row in shown(admin_client)["failures"])
+
+
 def test_each_status_and_label_has_a_count_that_leads_to_its_runs(admin_client):
     errors = [ConnectionError()] * 2
 

@@ -53,24 +53,16 @@ def test_a_rare_status_is_found_without_reading_all_rows(admin_client, status):
 
 
 @pytest.mark.parametrize(
-    ("rows", "params", "shown", "counted", "statements"),
-    [
-        (7, {}, 7, 7, 1),
-        (25, {}, 25, 25, 1),
-        (26, {}, 25, 26, 2),
-        (26, {"p": "2"}, 1, 26, 3),
-        (26, {"all": ""}, 26, 26, 3),
-    ],
+    ("rows", "params", "shown"),
+    [(7, {}, 7), (25, {}, 25), (26, {}, 25), (26, {"p": "2"}, 1), (26, {"all": ""}, 26)],
 )
-def test_the_list_needs_one_query_if_all_runs_fit_on_one_page(
-    admin_client, rows, params, shown, counted, statements
-):
+def test_the_list_searches_for_its_runs_only_once(admin_client, rows, params, shown):
     WorkflowFactory.create_batch(rows)
     with CaptureQueriesContext(connection) as asked:
         shows = admin_client.get(LIST, params).context["cl"]
-        assert (len(shows.result_list), shows.result_count) == (shown, counted)
+        assert (len(shows.result_list), shows.result_count) == (shown, rows)
     sent = [query["sql"] for query in asked if 'FROM "durable_workflow_status"' in query["sql"]]
-    assert len([text for text in sent if '"id" IN (' not in text]) == statements
+    assert len([text for text in sent if '"id" IN (' not in text]) == 1
 
 
 def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
@@ -79,7 +71,7 @@ def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
         cursor.execute(MANY_SUCCEEDED)
         cursor.execute("ANALYZE durable_workflow_status")
         plans = list(plans_of_page(admin_client, "retrying"))
-        params = {"most": 100, "start": timezone.now() - timedelta(days=1), "seconds": 60}
+        params = {"most": 100, "start": timezone.now() - timedelta(days=1), "seconds": 3600, "periods": 24}
         for name in ("select_status_counts", "select_throughput", "select_queued_by_limit_key"):
             cursor.execute(f"EXPLAIN {sql.load(name)}", params)
             plans.append("\n".join(line for (line,) in cursor.fetchall()))

@@ -78,6 +78,12 @@ class TestTheList:
         rows = admin_client.get(LIST).context["cl"].result_list
         assert [row.pk for row in rows] == ["new", "old"]
 
+    def test_the_link_of_a_row_is_quoted_and_keeps_the_filters(self, admin_client):
+        run_in(Status.ERROR, id="ü/1 %")
+        link = f"{LIST}%C3%BC_2F1%20_25/change/?_changelist_filters=status%3DERROR"
+        assert f'href="{link}"' in admin_client.get(LIST, {"status": "ERROR"}).text
+        assert admin_client.get(link).status_code == 200
+
     def test_the_list_loads_no_payloads(self, admin_client, django_assert_max_num_queries):
         for _ in range(30):
             run_in(Status.ERROR, "x")

@@ -11,7 +11,7 @@ from django.contrib import admin
 from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
-from django.db.models import QuerySet
+from django.db.models import F, QuerySet
 from django.db.models.functions import Left
 from django.http import HttpRequest, HttpResponse
 from django.utils.functional import cached_property
@@ -71,6 +71,18 @@ LONGEST_INPUT = 4000  # Longer arguments are not listed.
 SHOWN_CHARACTERS = 120  # of a message, or of the arguments
 # Each row has a button for the first of these commands that the run's status allows.
 OFFERED = ("retry", "resume", "start_now", "cancel")
+# The fields that a row shows, and the parts that it shows of those that are too large to load whole.
+ROW_FIELDS = (
+    *("name", "status", "queue", "claims", "wait_topic"),
+    *("created_at", "started_at", "completed_at", "deadline", "timeout"),
+)
+ROW_EXCERPTS: dict[str, Any] = {
+    "input_start": Left("input", LONGEST_INPUT),
+    "error_start": Left("error", LONGEST_ERROR),
+    "shown_attributes": F("attributes"),
+    "cause": ErrorCause("error"),
+    "last_event": F("activity__-1__event"),
+}
 TABS = (
     *(Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED, RETRYING),
     *(Status.SUCCESS, Status.ERROR, TIMED_OUT, Status.CANCELLED, PARKED),
@@ -88,20 +100,16 @@ FURTHER = 20  # Each click on the link to older runs multiplies the time range b
 
 
 class BoundedPaginator(Pages):
-    """A paginator that counts up to MOST_ROWS, and skips the count if all rows fit on one page."""
+    """A paginator that reads the ids of up to MOST_ROWS rows, which gives both the count and each page."""
 
     @cached_property
-    def first(self) -> list[Any]:
-        """The rows of the first page, plus one extra row if there is a second page."""
+    def ids(self) -> list[str]:
         rows: Any = self.object_list
-        return list(rows[: self.per_page + 1])
+        return list(rows.values_list("pk", flat=True)[: MOST_ROWS + 1])
 
     @cached_property
     def tally(self) -> Tally:
-        if len(self.first) <= self.per_page:
-            return Tally.capped(len(self.first), MOST_ROWS)
-        rows: Any = self.object_list
-        return Tally.capped(rows.order_by().values("pk")[: MOST_ROWS + 1].count(), MOST_ROWS)
+        return Tally.capped(len(self.ids), MOST_ROWS)
 
     @cached_property
     def count(self) -> int:
@@ -119,7 +127,7 @@ class StatusTab(NamedTuple):
 
 
 class BoundedList(RowLinks):
-    """A change list that reuses the paginator's rows, because finding a rare value can take a full scan."""
+    """A change list that reuses the paginator's ids, because finding a rare value can take a long scan."""
 
     # These filters have their controls above the list, and not in the sidebar.
     own_parameters = (*RowLinks.own_parameters, "status", "since", *RANGE_FILTERS)
@@ -134,10 +142,24 @@ class BoundedList(RowLinks):
         self.shown_search = self.chosen.filters.get("q", "")
         return self.chosen.of_these(rows)
 
+    def get_results(self, request: HttpRequest) -> None:
+        super().get_results(request)
+        # Django would resolve the URL of each row to add these filters, so `url_for_result` adds them.
+        self._filters_of_links: str = self.preserved_filters
+        self.preserved_filters: str = ""
+
+    def url_for_result(self, result: Any) -> str:
+        address = super().url_for_result(result)
+        return with_query(address, self._filters_of_links) if self._filters_of_links else address
+
     def load_page(self) -> list[Any]:
         paginator: Any = self.paginator
-        is_first = self.page_num == 1 and not (self.show_all and self.can_show_all)
-        return paginator.first[: self.list_per_page] if is_first else super().load_page()
+        ids = paginator.ids[: self.result_count]
+        if self.multi_page and not (self.show_all and self.can_show_all):
+            ids = Paginator(ids, self.list_per_page).page(self.page_num).object_list
+        rows = self.root_queryset.order_by().defer(None).only(*ROW_FIELDS).annotate(**ROW_EXCERPTS)
+        runs = rows.in_bulk(ids)
+        return [runs[pk] for pk in ids if pk in runs]
 
     @property
     def description(self) -> str:
@@ -255,7 +277,9 @@ def format_message(error: str | None, workflow: str) -> str:
 
 
 def _shorten(text: str) -> str:
-    return legible(Truncator(text[: 2 * SHOWN_CHARACTERS]).chars(SHOWN_CHARACTERS))
+    if len(text) > SHOWN_CHARACTERS:
+        text = Truncator(text[: 2 * SHOWN_CHARACTERS]).chars(SHOWN_CHARACTERS)
+    return legible(text)
 
 
 class ListRows:
@@ -272,19 +296,10 @@ class ListRows:
         started = [run.pk for run in runs if run.started_at is not None]
         first_steps = StepOutput.objects.using(self.using).filter(workflow_id__in=started, step=1)
         starts = dict(first_steps.values_list("workflow_id", "started_at"))
-        rows = WorkflowStatus.objects.using(self.using).filter(pk__in=[run.pk for run in runs])
-        columns = (Left("input", LONGEST_INPUT), Left("error", LONGEST_ERROR), ErrorCause("error"))
-        payloads = {
-            pk: values
-            for pk, *values in rows.values_list("pk", "attributes", "activity__-1__event", *columns)
-        }
         for run in runs:
-            attributes, run.last_event, arguments, error, cause = payloads.get(
-                run.pk, ({}, None, "", None, None)
-            )
             run.first_start = run.started_at and min(starts.get(run.pk, run.started_at), run.started_at)
-            run.summary = self._summarize(run, error if self.shows_payloads else None, cause)
-            run.arguments = self._format_arguments(run.name, arguments, attributes)
+            run.summary = self._summarize(run, run.error_start if self.shows_payloads else None, run.cause)
+            run.arguments = self._format_arguments(run.name, run.input_start, run.shown_attributes)
             run.button = self._render_button(run)
 
     def _summarize(self, run: Any, error: str | None, cause: str | None) -> SafeString | str:
@@ -421,7 +436,7 @@ class RunListAdmin(ReadOnlyAdmin):
     @admin.display(description=_("status"))
     def status_label(self, run: Any) -> SafeString:
         return format_html(
-            '{}<span class="durable-below" title="{}">{}</span>', run_chip(run), _("Queue"), run.queue
+            '{}<span class="durable-below" title="{}">{}</span>', run_chip(run), gettext("Queue"), run.queue
         )
 
     @admin.display(description=_("details"))

@@ -82,7 +82,7 @@ NOT_ENDED = (
 )
 # The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
 MOST_SCANNED = 50_000
-MOST_SEARCHED = 10_000  # the same for text and errors, which cost more per row
+MOST_SEARCHED = 5_000  # the same for text and errors, which cost more per row
 MOST_FAILURES = 1_000  # the number of recent failures from which the known errors are taken
 
 
