@@ -90,7 +90,7 @@ class Batch:
             self._add_all(receipts, waits)
 
     def _add_all(self, receipts: Sequence[Receipt], waits: bool) -> None:
-        # A superseded execution and its successor can't share a batch, because that identifies writes by run.
+        # A superseded execution and its successor can't share a batch, as its writes are keyed by run id.
         self._fences = {receipt.fence.workflow_id: receipt.fence for receipt in reversed(receipts)}
         self._receipts = [each for each in receipts if self._fences[each.fence.workflow_id] == each.fence]
         kinds: defaultdict[object, Pending] = defaultdict(list)
@@ -288,7 +288,7 @@ class Batch:
             self._add("update_suspended", params | {"steps": steps}, read)
 
     def _uncount_starts(self, returned: Pending) -> None:
-        """Give back what the claims of runs that never started have taken of their rate limits."""
+        """Stop counting runs toward rate limits if they were claimed but never started."""
         if fences := [receipt.fence for receipt, outcome in returned if outcome.is_unstarted]:
             self._add("delete_starts_taken_back", _name_runs(fences))
 
