@@ -11,7 +11,7 @@ from __future__ import annotations
 import json
 import logging
 from collections import Counter, defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from datetime import timedelta
 from functools import partial
 from typing import Any
@@ -48,19 +48,30 @@ logger = logging.getLogger("django_durable.outages")
 Pending = list[tuple[Receipt, Any]]  # receipts, each with its write or, for an ending, its outcome
 
 
-class Batch:
-    """The statements for some writes. Pass their rows to `read`, and call `confirm` after the commit.
+def build_batches(
+    receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool = False
+) -> Iterator[Batch]:
+    """Yield the batches for some writes. Send and read each one before asking for the next.
 
-    With `waits`, the batch is one checkpoint or change inside a longer transaction. It then does wait for its
+    Most writes are checkpoints, and one statement is enough for those. If it can't write a checkpoint, the
+    general statements find out why.
+
+    With `waits`, there is one checkpoint or change, inside a longer transaction. It then does wait for its
     locks, so that PostgreSQL can detect a deadlock.
-
-    Most batches have only checkpoints, and one statement is enough for those (`is_short`). If it leaves a
-    write unanswered, send that in a batch with `is_full`.
     """
+    if all(type(receipt.write) is Checkpoint for receipt in receipts):
+        batch = CheckpointBatch(receipts, witnesses)
+        if batch.statements:
+            yield batch
+            receipts = [receipt for receipt in receipts if receipt not in batch.answers]
+    if receipts:
+        yield MixedBatch(receipts, witnesses, waits=waits)
 
-    def __init__(
-        self, receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool = False, is_full: bool = False
-    ) -> None:
+
+class Batch:
+    """The statements for some writes. Pass their rows to `read`, and call `confirm` after the commit."""
+
+    def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses) -> None:
         self.statements: list[Statement] = []
         self.answers: dict[Receipt, Any] = {}
         self.errors: dict[Receipt, BaseException] = {}  # A write that is in neither must be sent again.
@@ -68,28 +79,58 @@ class Batch:
         # The number of runs that became ready, by queue. None counts those that no claim can take yet.
         self.ready: Counter[str | None] = Counter()
         self._witnesses = witnesses
-        self._readers: list[tuple[int, Callable[[Rows], object]]] = []  # with the index of the statement
-        self._skipped: set[str] = set()
-        self._server = self._xid = 0
         self._checked = witnesses.find([receipt.fence for receipt in receipts])
-        self._changes: Pending = []
-        self._checkpoints: Pending = [
-            (each, each.write) for each in receipts if type(each.write) is Checkpoint
-        ]
-        self.is_short = (
-            not is_full and len(self._checkpoints) == len(receipts) and are_single_steps(self._checked)
-        )
-        if self.is_short:
+        self._checkpoints: Pending = []
+        self._readers: list[tuple[int, Callable[[Rows], object]]] = []  # with the index of the statement
+
+    def read(self, results: Sequence[Rows]) -> None:
+        """Work out the answer of each write from the rows that the statements returned."""
+        for index, reader in self._readers:
+            reader(results[index])
+        self._readers.clear()  # They refer to this batch, which would leave it to the garbage collector.
+
+    def confirm(self) -> None:
+        """Keep the evidence of the committed writes, for the next batch to check."""
+        last_steps = {each.fence: write.step for each, write in self._checkpoints if each in self.answers}
+        for fence, step in last_steps.items():
+            self._witnesses.add_step(fence, step, self._checked.get(fence, ()))
+
+    def _add(self, name: str, params: dict[str, Any], read: Callable[[Rows], object] | None = None) -> None:
+        if read is not None:
+            self._readers.append((len(self.statements), read))
+        self.statements.append((name, params))
+
+    def _insert_checkpoints(self, statement: str, tokens: str = "{}", previous: str = "{}") -> None:
+        def read(rows: Rows) -> None:
+            self.answers.update({self._checkpoints[index][0]: is_new for index, is_new in rows})
+
+        if self._checkpoints:
+            params = build_step_params([write for _, write in self._checkpoints])
+            self._add(statement, {**params, "tokens": tokens, "previous": previous}, read)
+
+
+class CheckpointBatch(Batch):
+    """One statement that writes checkpoints. It is left out if there are other witnesses to check."""
+
+    def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses) -> None:
+        super().__init__(receipts, witnesses)
+        if are_single_steps(self._checked):
             previous = {fence: witness.step for fence, (witness,) in self._checked.items()}
+            self._checkpoints = [(receipt, receipt.write) for receipt in receipts]
             self._insert_checkpoints(
                 "insert_steps_alone",
                 tokens=uuid_array([receipt.fence.token for receipt in receipts]),
                 previous=plain_array([previous.get(receipt.fence) for receipt in receipts]),
             )
-        else:
-            self._add_all(receipts, waits)
 
-    def _add_all(self, receipts: Sequence[Receipt], waits: bool) -> None:
+
+class MixedBatch(Batch):
+    """The statements for writes of any kind."""
+
+    def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool) -> None:
+        super().__init__(receipts, witnesses)
+        self._skipped: set[str] = set()
+        self._server = self._xid = 0
         # A superseded execution and its successor can't share a batch, as its writes are keyed by run id.
         self._fences = {receipt.fence.workflow_id: receipt.fence for receipt in reversed(receipts)}
         self._receipts = [each for each in receipts if self._fences[each.fence.workflow_id] == each.fence]
@@ -116,18 +157,9 @@ class Batch:
         self._release(kinds[Released])
         self._free(kinds[NoLongerOwned])
 
-    def read(self, results: Sequence[Rows]) -> None:
-        """Work out the answer of each write from the rows that the statements returned."""
-        for index, reader in self._readers:
-            reader(results[index])
-        self._readers.clear()  # They refer to this batch, which would leave it to the garbage collector.
-
     def confirm(self) -> None:
-        """Keep the evidence of the committed writes, for the next batch to check."""
+        super().confirm()
         witnesses, checked = self._witnesses, self._checked
-        last_steps = {each.fence: write.step for each, write in self._checkpoints if each in self.answers}
-        for fence, step in last_steps.items():
-            witnesses.add_step(fence, step, checked.get(fence, ()))
         for receipt, change in self._changes:
             if receipt not in self.answers or change.evidence is Evidence.NONE:
                 continue
@@ -137,11 +169,6 @@ class Batch:
                 witnesses.add_write(receipt.fence, self._server, self._xid)
             elif self.answers[receipt]:
                 witnesses.add_step(receipt.fence, change.params["step"], checked.get(receipt.fence, ()))
-
-    def _add(self, name: str, params: dict[str, Any], read: Callable[[Rows], object] | None = None) -> None:
-        if read is not None:
-            self._readers.append((len(self.statements), read))
-        self.statements.append((name, params))
 
     def _answer(self, pending: Pending, answer: Any, verb: str | None = None) -> None:
         """Answer the writes that were not skipped. `verb` names the transition that they made."""
@@ -164,11 +191,9 @@ class Batch:
                 if receipt.fence.workflow_id in lost:
                     self.errors[receipt] = Superseded(receipt.fence)
 
-        expected = (
-            {fence: self._checked[fence] for fence in fences if fence in self._checked}
-            if self._checked
-            else {}
-        )
+        expected = {
+            fence: found for fence, found in self._checked.items() if self._fences[fence.workflow_id] == fence
+        }
         params = build_check_params(expected, with_ages=waits)
         if waits:
             ((run, token),) = fences
@@ -176,7 +201,7 @@ class Batch:
         else:
             ending = {receipt.fence.workflow_id for receipt, _ in outcomes}
             ends = plain_array(["t" if run in ending else "f" for run in self._fences])
-            self._add("lock_writers", {**params, **_name_runs(fences), "ends": ends}, read)
+            self._add("lock_writers", {**params, **_build_fence_params(fences), "ends": ends}, read)
 
     def _lock_receivers(self, changes: Pending) -> None:
         messages = [(receipt, change, run) for receipt, change in changes for run in change.receivers]
@@ -243,14 +268,6 @@ class Batch:
                 "insert_children", {"runs": json.dumps(runs, ensure_ascii=False, default=_format)}, read
             )
 
-    def _insert_checkpoints(self, statement: str, tokens: str = "{}", previous: str = "{}") -> None:
-        def read(rows: Rows) -> None:
-            self.answers.update({self._checkpoints[index][0]: is_new for index, is_new in rows})
-
-        if self._checkpoints:
-            params = build_step_params([write for _, write in self._checkpoints])
-            self._add(statement, {**params, "tokens": tokens, "previous": previous}, read)
-
     def _change(self, changes: Pending) -> None:
         for receipt, change in changes:
             read = partial(self._answer, [(receipt, change)])
@@ -290,7 +307,7 @@ class Batch:
     def _uncount_starts(self, returned: Pending) -> None:
         """Stop counting runs toward rate limits if they were claimed but never started."""
         if fences := [receipt.fence for receipt, outcome in returned if outcome.is_unstarted]:
-            self._add("delete_starts_taken_back", _name_runs(fences))
+            self._add("delete_starts_taken_back", _build_fence_params(fences))
 
     def _defer(self, deferrals: Pending) -> None:
         def read(receipt: Receipt, rows: Rows) -> None:
@@ -319,7 +336,7 @@ class Batch:
 
         if releases:
             unstarted = [receipt.fence.workflow_id for receipt, outcome in releases if outcome.is_unstarted]
-            params = _name_runs([receipt.fence for receipt, _ in releases])
+            params = _build_fence_params([receipt.fence for receipt, _ in releases])
             self._add("update_released", params | {"unstarted": text_array(unstarted)}, read)
 
     def _free(self, lost: Pending) -> None:
@@ -334,10 +351,12 @@ class Batch:
                     self.ready[None] += 1
 
         if lost:
-            self._add("update_places_freed", _name_runs([receipt.fence for receipt, _ in lost]), read)
+            self._add(
+                "update_places_freed", _build_fence_params([receipt.fence for receipt, _ in lost]), read
+            )
 
 
-def _name_runs(fences: Sequence[Fence]) -> dict[str, Any]:
+def _build_fence_params(fences: Sequence[Fence]) -> dict[str, Any]:
     ids, tokens = zip(*fences, strict=True)
     return {"ids": text_array(ids), "tokens": uuid_array(tokens)}
 

@@ -21,7 +21,7 @@ from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.database.statements import Rows, Statement, batch_slices
 from django_durable.models.transitions import announce, has_receivers, isolate_commit_hooks
-from django_durable.runs.batch import Batch
+from django_durable.runs.batch import Batch, build_batches
 from django_durable.runs.ownership import Witnesses
 from django_durable.runs.writes import CommittedBefore, Ending, Receipt, Write
 
@@ -63,7 +63,10 @@ class Writer:
             self.submit(receipt)
 
     def release(self, runs: Iterable[Run], *, is_unstarted: bool = True) -> None:
-        """Return runs to their old positions in the queue, without counting their claims."""
+        """Return runs to their old positions in the queue, without counting their claims.
+
+        Like any other write, this has committed on return only if the writer `blocks`.
+        """
         self.submit(*[Receipt(Ending(run.fence, Released(is_unstarted))) for run in runs])
 
     def exit_if_forked(self) -> None:
@@ -81,12 +84,10 @@ class Writer:
         """
         batches: list[Batch] = []
 
-        def join(write: Write, *, is_full: bool = False) -> Any:
+        def join(write: Write) -> Any:
             receipt = Receipt(write)
-            batch = Batch([receipt], self.witnesses, waits=True, is_full=is_full)
-            batch.read(statements.fetch_all(batch.statements, self.using))
-            if batch.is_short and not batch.answers:
-                return join(write, is_full=True)
+            for batch in build_batches([receipt], self.witnesses, waits=True):
+                batch.read(statements.fetch_all(batch.statements, self.using))
             if receipt in batch.errors:
                 raise batch.errors[receipt]
             if batch.ready.total():
@@ -107,13 +108,17 @@ class Writer:
         else:
             self.end(Ending(receipt.fence, NoLongerOwned()), then)
 
-    def _write(self, receipts: Sequence[Receipt], send: Send | None = None, *, is_full: bool = False) -> None:
-        """Send one batch. A receipt that isn't done afterwards needs a row that is locked.
+    def _write(self, receipts: Sequence[Receipt], send: Send | None = None) -> None:
+        """Try each write once. A receipt that isn't done afterwards needs a row that is locked.
 
         Raise Refused if a receiver of `transition` rejects a change.
         """
-        batch = Batch(receipts, self.witnesses, is_full=is_full)
         is_announced = has_receivers() and any(type(receipt.write) is Ending for receipt in receipts)
+        for batch in build_batches(receipts, self.witnesses):
+            self._commit(batch, send, is_announced=is_announced)
+            send = None
+
+    def _commit(self, batch: Batch, send: Send | None, *, is_announced: bool) -> None:
         # In the transaction of a test, a savepoint keeps an error from breaking the rest of it.
         if is_announced or (self.blocks and connections[self.using].in_atomic_block):
             with transaction(self.using):
@@ -132,8 +137,6 @@ class Writer:
             self._finish(receipt, answer)
         for receipt, error in batch.errors.items():
             self._finish(receipt, error=error)
-        if batch.is_short and len(batch.answers) < len(receipts):
-            self._write([receipt for receipt in receipts if not receipt.is_done], is_full=True)
 
     def _finish(self, receipt: Receipt, answer: Any = None, error: BaseException | None = None) -> None:
         receipt.finish(answer, error)
