@@ -74,6 +74,21 @@ def test_one_transaction_writes_an_outcome_and_claims_the_capacity_that_it_frees
         assert cursor.rowcount == 1
 
 
+def test_runs_that_end_during_a_batch_leave_their_slots_to_its_claim():
+    Queue.objects.set("default", fair=True)
+    ready(12)
+    worker = Worker()
+    for execution in list(worker.pool.threads.executions):
+        worker.pool.end_body(execution)
+        worker.job.writer.end(Ending(execution.fence, execution.outcome), execution.written)
+    worker.poller.tick()
+    claim = worker.poller.choose_claim(0)
+    assert claim.slots == 0
+    for execution in list(worker.pool.threads.executions):
+        worker.pool.end_body(execution)
+    assert claim.count_slots() == 5
+
+
 def test_a_claim_that_keeps_failing_does_not_keep_the_outcome_from_being_written():
     LIMITS["concurrency"]()
     worker = Worker()

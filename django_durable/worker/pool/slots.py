@@ -142,8 +142,7 @@ class Slots:
     @property
     def free_slots(self) -> int:
         """The number of free sync slots. Each unwritten outcome beyond `sync_slots` takes one."""
-        count = self.active.in_state
-        return self._limit(self.sync_slots - count["sync"] - max(0, count["sync ended"] - self.sync_slots))
+        return self._count_free_slots(0)
 
     @property
     def free_async_slots(self) -> int:
@@ -170,13 +169,17 @@ class Slots:
         """The runs whose outcome hasn't been written yet."""
         return [execution.run for execution in self.active.copy()]
 
-    def capacity(self, queue: str) -> int:
-        """Return how many runs of this queue can start now, whether a claim returns sync or async ones."""
+    def capacity(self, queue: str, written: int = 0) -> int:
+        """Return how many runs of this queue can start, whether a claim returns sync or async ones.
+
+        `written` is the number of outcomes that will be committed with the claim.
+        """
         kinds = self._predict_kinds(queue)
         # The loop's load limits only queues without sync runs, so that a busy loop doesn't hold those up.
         if all(kinds):
             return min(self.free_async_slots, self._load.capacity)
-        return min(self.free_slots, self.free_async_slots) if any(kinds) else self.free_slots
+        free = self._count_free_slots(written)
+        return min(free, self.free_async_slots) if any(kinds) else free
 
     def has_only_async_runs(self, queue: str) -> bool:
         return all(self._predict_kinds(queue))
@@ -246,6 +249,11 @@ class Slots:
         """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""
         have_ended = self._threads.join(deadline)
         return self.event_loop.close(deadline, self._stop_all) and have_ended
+
+    def _count_free_slots(self, written: int) -> int:
+        count = self.active.in_state
+        unwritten = count["sync ended"] - min(written, self.sync_slots)
+        return self._limit(self.sync_slots - count["sync"] - max(0, unwritten - self.sync_slots))
 
     def _limit(self, free: int) -> int:
         return (

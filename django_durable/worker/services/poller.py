@@ -372,11 +372,8 @@ class Poller:
 
     def _count_slots(self, state: QueueState, sharers: int, ended: int = 0) -> int:
         """Return a queue's share of the free slots. `ended` of its runs end in the same transaction."""
-        share, limit = (
-            math.ceil(self.slots.capacity(state.queue.name) / sharers),
-            state.queue.worker_concurrency,
-        )
-        if limit is not None:
+        share = math.ceil(self.slots.capacity(state.queue.name, ended) / sharers)
+        if (limit := state.queue.worker_concurrency) is not None:
             share = min(share, limit - self.slots.active.in_queue(state.queue.name) + ended)
         return max(share, 0)
 
