@@ -58,7 +58,7 @@ REJECTED_DELAY = "5 seconds"
 MOST_SERVED = 1000  # A round of a fair queue ends at this many groups, because each claim goes through them.
 
 # The duration of a claim decides whether to use cursors, but a batch would distort it. So after this many
-# planned claims with a batch, one is sent alone.
+# planned claims with a batch, one is sent alone. While cursors are on trial, every other one is.
 MOST_UNTIMED = 15
 # The duration of a larger claim is scaled down to this many runs. Otherwise it would look like a slow read.
 USUAL_CLAIM_SIZE = 20
@@ -171,7 +171,8 @@ class Claimer:
         A claim that waits for its peers can't, because it would hold the locks of the batch meanwhile.
         """
         hints = self.hints[queue]
-        is_ready = hints.limits is not None and hints.untimed < MOST_UNTIMED and not hints.waits_for_peers
+        is_timed = hints.untimed >= (1 if self.cursors.choice.is_undecided(queue) else MOST_UNTIMED)
+        is_ready = hints.limits is not None and not is_timed and not hints.waits_for_peers
         return is_ready and self._commits_by_itself()
 
     def can_claim_ahead(self, queue: str) -> bool:
@@ -238,11 +239,11 @@ class Claimer:
     def _claim(self, queue: str, request: Request) -> ClaimResult:
         hints, batch, commits_by_itself = self.hints[queue], request.batch, self._commits_by_itself()
         claim = WorkflowStatus.objects.db_manager(self.using).claim(queue, self.identity.new_claim(), batch)
+        stopwatch = Stopwatch()
         reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
         needs_plan = hints.needs_plan or (isinstance(reader, CursorReader) and reader.cursors.by_group)
         if hints.has_woken is not False and hints.limits and hints.limits.any_keys and not batch:
             needs_plan = True  # Once woken runs are committed, it would be too late to fall back to a plan.
-        stopwatch = Stopwatch()
         result = ClaimResult([], has_more=True)
         if commits_by_itself and not needs_plan:
             result = self._take_first(reader, request)

@@ -303,10 +303,12 @@ class CursorChoice:
     def __init__(self) -> None:
         # The durations of consecutive slow reads, by queue and kind of read.
         self._slow: dict[tuple[str, str], list[float]] = {}
-        # The latest duration of each kind of read from the front, by queue.
+        # The latest duration of each kind of read from the front, by queue. A busy worker seldom polls, so
+        # polls count only if they are consistently slow.
         self._last: dict[str, dict[str, float]] = {}
         # The sum of those durations at the time when cursors were turned on.
         self._front_seconds: dict[str, float] = {}
+        # How many claims in a row were slower with cursors. A queue is removed once a claim was faster.
         self._worse: dict[str, int] = {}
         self._off_until: dict[str, float] = {}
         # Reads that are clearly slower than this end the back-off. If cursors were dropped for being slower,
@@ -320,8 +322,14 @@ class CursorChoice:
             return time.monotonic() >= self._off_until.get(queue, 0.0)
         return mode == "auto" and queue in self._front_seconds
 
+    def is_undecided(self, queue: str) -> bool:
+        """Return whether the next claims must be timed, to find out if the queue's cursors help."""
+        return queue in self._worse
+
     def record_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
-        self._last.setdefault(queue, {})[what] = seconds
+        last = self._last.setdefault(queue, {})
+        if what == "claim":
+            last[what] = seconds
         costly = SLOW_READ
         if time.monotonic() < self._off_until.get(queue, 0.0):
             # Dead rows pile up during the back-off, so cursors that were slower may soon be much faster.
@@ -332,13 +340,14 @@ class CursorChoice:
         slow = self._slow.setdefault((queue, what), [])
         slow.append(seconds)
         if len(slow) >= SLOW_READS:
-            self._last[queue][what] = min(self._slow.pop((queue, what)))
-            self._front_seconds[queue] = sum(self._last[queue].values())
+            last[what] = min(self._slow.pop((queue, what)))
+            self._front_seconds[queue] = sum(last.values())
+            self._worse[queue] = 0
 
     def record_cursor_read(self, queue: str, seconds: float) -> bool:
         """Record the duration of a claim that used cursors.
 
-        Return True if such claims are consistently slower than a poll and a claim without cursors.
+        Return True if such claims are consistently slower than the reads from the front were.
         """
         if settings().cursors != "auto" or seconds <= self._front_seconds.get(queue, seconds):
             self._worse.pop(queue, None)
@@ -364,6 +373,7 @@ class CursorChoice:
         return True
 
     def back_off(self, queue: str, seconds: float = BACKOFF_IF_NO_GAIN) -> None:
+        self._last.pop(queue, None)
         self._front_seconds.pop(queue, None)
         self._seconds_to_exceed.pop(queue, None)
         self._worse.pop(queue, None)

@@ -92,6 +92,19 @@ def test_cursor_reads_are_compared_with_the_time_of_poll_and_claim_together(sett
     assert not any(choice.record_cursor_read("q", SLOW * 1.5) for _ in range(SLOW_READS))
 
 
+def test_one_slow_poll_does_not_excuse_claims_that_are_slower_with_cursors(settings, clock):
+    settings.DURABLE = {"CURSORS": "auto"}
+    choice = CursorChoice()
+    choice.record_front_read("q", SLOW * 10, "poll")
+    for _ in range(SLOW_READS):
+        choice.record_front_read("q", SLOW)
+    for _ in range(SLOW_READS):
+        assert choice.is_undecided("q")
+        choice.record_cursor_read("q", SLOW * 1.5)
+    assert not choice.includes("q")
+    assert not choice.is_undecided("q")
+
+
 def test_the_setting_always_keeps_cursors_however_slow_they_are(settings, clock):
     settings.DURABLE = {"CURSORS": "always"}
     choice = CursorChoice()
