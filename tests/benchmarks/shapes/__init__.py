@@ -1,7 +1,8 @@
 """Typical loads on a worker with its default options, compared with earlier commits, DBOS and pgqueuer.
 
 Each measurement gets a new process (`side`) and a new copy of an empty database, all on one server. A round
-measures this checkout and then each baseline, so that a machine whose speed drifts affects all of them alike.
+measures this checkout and each baseline, and the next round does so in reverse order. So a machine whose
+speed drifts affects all of them alike.
 """
 
 from __future__ import annotations
@@ -121,8 +122,8 @@ def run(
         print_row("---", "---", *["-:"] * len(sides))
         for load in loads:
             results: dict[str, Rounds] = {side.name: [] for side in sides}
-            for _ in range(rounds):
-                for side in sides:
+            for number in range(rounds):
+                for side in reversed(sides) if number % 2 else sides:
                     if side.product in LOADS[load]:
                         results[side.name].append(side.measure(load, scale))
             report["rows"] += summarize(load, results)

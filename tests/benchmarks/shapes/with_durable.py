@@ -138,17 +138,11 @@ def sleeper() -> None:
     sleep(3600)
 
 
-@step
-def compute_deadline(seconds: float) -> float:
-    return time.time() + seconds
-
-
 @workflow
 def sleep_briefly(seconds: float) -> float:
-    """Return how late the body continued."""
-    deadline = compute_deadline(seconds)
+    """Return the time at which the body continued."""
     sleep(seconds)
-    return time.time() - deadline
+    return time.time()
 
 
 @workflow
@@ -243,7 +237,8 @@ def wake(count: int) -> Result:
     with start_workers(1):
         runs = sleep_briefly.enqueue_many([((2.5 + number / 100,), {}) for number in range(count)])
         rest(3 + count / 100)
-        return measures.summarize_delays([run.result(60) for run in runs])
+        # The record of a sleep holds the time at which it should end.
+        return measures.summarize_delays([run.result(60) - run.steps()[0].value() for run in runs])
 
 
 @contextmanager
