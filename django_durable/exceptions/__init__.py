@@ -504,6 +504,7 @@ class UnknownPatch(ControlFlow):
             f"{called}. The run is left for workers with newer code. If there are none, restore "
             f"patch({name!r}), or replace it with deprecate_patch({name!r})."
         )
+        self.name = name
 
 
 class GivenUp(ControlFlow):

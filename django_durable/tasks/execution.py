@@ -29,6 +29,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import RECORDED_TRACEBACK
 from django_durable.payloads.imports import ImportRefused
+from django_durable.registry import get_signature
 from django_durable.runs.headers import restored
 from django_durable.runs.tasks import BaseTaskDeclaration
 from django_durable.tasks.contract import (
@@ -81,6 +82,10 @@ class TaskDeclaration(BaseTaskDeclaration):
 
     def as_scheduled(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> ScheduledTask:
         return ScheduledTask(self.task, args, kwargs)
+
+    def check_task_call(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
+        context = [None] if self.task.takes_context else []
+        get_signature(self.task.func).bind(*context, *args, **kwargs)
 
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
         # Each entry begins with a lookup key, which holds the id() of the receiver and of its sender.

@@ -7,14 +7,16 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from functools import cache
 from typing import Any, NamedTuple
 from uuid import uuid4
 
 from django.db import Error, connections, transaction
+from django.db.models import Exists, OuterRef, QuerySet
 
 from django_durable.core.run import Run, microseconds
-from django_durable.core.states import Status
-from django_durable.database import statements
+from django_durable.core.states import ACTIVE, Status
+from django_durable.database import clock, statements
 from django_durable.database.errors import is_read_only
 from django_durable.database.statements import aware
 from django_durable.exceptions import (
@@ -24,21 +26,32 @@ from django_durable.exceptions import (
     WorkflowCancelled,
     WorkflowNotFound,
 )
-from django_durable.models import WorkflowStatus
+from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, summary
 from django_durable.payloads.redaction import redacted_failure, redacts
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
+from django_durable.runs.headers import restored
+from django_durable.runs.tasks import find_task
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Receipt
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.replay.history import read_history
-from django_durable.workflows.replay.records import EndOfHistory
+from django_durable.workflows.replay.records import ENQUEUES, EndOfHistory
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.steps.call import call_step
+
+PAGE_SIZE = 100  # how many runs are read at a time, with their arguments
+
+
+class Divergence(NamedTuple):
+    """How a replay departed from its history. `cause` is the same for all runs that depart in this way."""
+
+    cause: str
+    details: str = ""
 
 
 class BodyResult(NamedTuple):
@@ -134,6 +147,7 @@ class Replay:
     replayed: int
     divergence: str = ""
     stopped_at: str = ""  # the first unrecorded call, where a real execution would continue
+    cause: str = ""  # the divergence in brief, without what is particular to this run
 
     @property
     def fits(self) -> bool:
@@ -184,6 +198,9 @@ def replay(workflow_id: str, using: str) -> Replay:
         raise WorkflowNotFound(workflow_id)
     declaration = workflows.get(row.name)
     history = read_history(workflow_id, using)
+    count = sum(number > 0 for number in history)
+    if row.status in ACTIVE and (cause := _check_arguments(row)):
+        return Replay(workflow_id, row.name, count, 0, cause, cause=cause)
     with _read_only(using) as rejected:
         context = ReplayContext(
             _build_run(row),
@@ -198,10 +215,50 @@ def replay(workflow_id: str, using: str) -> Replay:
         end = _call_body(body)
     if body.argument_error is not None:
         raise body.argument_error
-    divergence = _describe_write(rejected, context) or _find_divergence(row, context, end)
+    cause, details = _find_write(rejected, context) or _find_divergence(row, context, end) or Divergence("")
     stopped_at = "" if context.stopped_at is None else str(context.stopped_at)
-    count = sum(number > 0 for number in history)
-    return Replay(workflow_id, row.name, count, min(context.calls, count), divergence, stopped_at)
+    return Replay(
+        workflow_id, row.name, count, min(context.calls, count), details or cause, stopped_at, cause
+    )
+
+
+def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus, str]]:
+    """Check these unfinished runs, and yield each with the cause of its mismatch, or "" if it has none."""
+    is_known = cache(workflows.knows)  # Looking for an unknown name is slow.
+    calls = StepOutput.objects.filter(workflow_id=OuterRef("pk"), step__gt=0)
+    runs = runs.annotate(has_calls=Exists(calls), has_steps=Exists(calls.exclude(name__in=ENQUEUES)))
+    last = ""
+    while page := list(runs.filter(pk__gt=last).order_by("pk")[:PAGE_SIZE]):
+        for row in page:
+            yield row, _find_cause(row, runs.db) if is_known(row.name) else "no workflow has this name"
+        last = page[-1].id
+
+
+def _find_cause(row: Any, using: str) -> str:
+    # A body is called only if it has something to replay. That of a task without steps would do all its work.
+    has_history = row.has_steps if find_task(row.name) else row.has_calls
+    try:
+        if has_history or row.status == Status.WAITING:
+            return replay(row.id, using).cause
+        return _check_arguments(row)
+    except WorkflowNotFound:  # It has been deleted in the meantime.
+        return ""
+    except Error:
+        raise
+    except Exception as error:
+        return f"loading the run raised {type(error).__name__}"
+
+
+def _check_arguments(row: WorkflowStatus) -> str:
+    """Return why the function can't take the run's arguments, or else an empty string."""
+    with restored(row.headers, row.id):
+        args, kwargs = serializer.decode_call(row.input, row.serialization)
+    task = find_task(row.name)
+    try:
+        (workflows.get(row.name).arguments if task is None else task.check_task_call)(args, kwargs)
+    except TypeError as error:
+        return f"the stored arguments do not fit the function: {error}"
+    return ""
 
 
 def _call_body(body: Body) -> BodyResult:
@@ -211,28 +268,41 @@ def _call_body(body: Body) -> BodyResult:
         return BodyResult(error=error)
 
 
-def _describe_write(rejected: RejectedWrites, context: ReplayContext) -> str:
+def _find_write(rejected: RejectedWrites, context: ReplayContext) -> Divergence | None:
     if not rejected.statements:
-        return ""
-    return (
-        f"after call {context.calls} the body writes to the database or locks rows "
-        f"({rejected.statements[0]} ...), which a replay does not allow. Move that into a step"
-    )
+        return None
+    cause = f"the body writes to the database or locks rows ({rejected.statements[0]} ...)"
+    details = f"after call {context.calls} {cause}, which a replay does not allow. Move that into a step"
+    return Divergence(cause, details)
 
 
-def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResult) -> str:
-    if isinstance(end.error, UnexpectedStep | UnknownPatch) and end.error is context.broken_by:
-        return str(end.error)
+def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResult) -> Divergence | None:
+    error = end.error
+    if isinstance(error, UnknownPatch) and error is context.broken_by:
+        return Divergence(f"the history has patch({error.name!r}), but the body does not", str(error))
+    if isinstance(error, UnexpectedStep) and error is context.broken_by:
+        instead = f"calls {error.called!r}" if error.called else "skips it"
+        return Divergence(f"the history has {error.recorded!r}, but the body {instead}", str(error))
     if context.stopped_at is not None:
-        return "" if context.is_async else _find_skipped_call(context)
-    return _find_skipped_call(context) or _compare_outcomes(row, end)
+        return None if context.is_async else _find_skipped_call(context, f"calls {context.stopped_at.name!r}")
+    ending = f"raises {type(error).__name__}" if isinstance(error, Exception) else "ends"
+    if skipped := _find_skipped_call(context, ending):
+        return skipped
+    # A run that is due may have slept, and go on to fail as it would have under the old code.
+    is_due = row.wake_at is not None and aware(row.wake_at).timestamp() <= clock.now(context.using)
+    if row.status == Status.WAITING and not is_due and isinstance(error, Exception):
+        cause = f"the run is waiting, but the body {ending}"
+        return Divergence(cause, f"the run is waiting, but the body raises {_format_error(error, row)}")
+    difference = _compare_outcomes(row, end)
+    return Divergence("the outcome differs", difference) if difference else None
 
 
-def _find_skipped_call(context: ReplayContext) -> str:
+def _find_skipped_call(context: ReplayContext, instead: str) -> Divergence | None:
     for number, recorded in sorted(context.history.items()):
         if number > 0 and not context.numbering.has_taken(number):
-            return f"the history continues with {recorded.name!r} as step {number}, but the body ends"
-    return ""
+            history, body = f"the history continues with {recorded.name!r}", f"but the body {instead}"
+            return Divergence(f"{history}, {body}", f"{history} as step {number}, {body}")
+    return None
 
 
 def _build_run(row: WorkflowStatus) -> Run:

@@ -24,7 +24,12 @@ from tests.testapp.workflows import echo
 # Before you add a page here, write a test that takes all its blocks of that language.
 # The README and the quickstart are followed by tests/stack/test_quickstart.py.
 TESTED = {
-    "console": {"docs/commands.md", "docs/contributing.md", "docs/guides/limits.md"},
+    "console": {
+        "docs/commands.md",
+        "docs/contributing.md",
+        "docs/guides/limits.md",
+        "docs/guides/versions.md",
+    },
     "html": {"docs/guides/progress.md", "docs/quickstart.md"},
     "ini": {"docs/deploying.md"},
     "py": {

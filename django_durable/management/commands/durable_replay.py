@@ -1,27 +1,62 @@
-"""Replay a run against its checkpoints in this process, writing nothing, and show where it diverges."""
+"""Replay runs against their checkpoints in this process, writing nothing, and show where they diverge."""
 
 from __future__ import annotations
 
 import json
-from dataclasses import asdict
+from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
+from django.db.models import Q, QuerySet
 
 from django_durable import control
+from django_durable.conf import settings
+from django_durable.database import routing
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
-from django_durable.management.output import printable
+from django_durable.management.output import ProgressBar, pluralize, printable
+from django_durable.models import WorkflowStatus
+from django_durable.registry import workflows
+from django_durable.workflows.dry_run import replay_all
+
+EXAMPLES = 3  # how many ids are shown for each mismatch
+
+
+@dataclass
+class Mismatch:
+    """The runs of one workflow that have the same first difference. `ids` has the first few."""
+
+    name: str
+    cause: str
+    runs: int = 0
+    ids: list[str] = field(default_factory=list)
 
 
 class Command(DurableCommand):
-    help = "Replay a run against the current code, without writing anything. Exit with code 1 if it diverges."
+    help = "Replay runs against the current code, without writing anything. Exit with code 1 on a mismatch."
 
     def add_arguments(self, parser: CommandParser) -> None:
-        parser.add_argument("id", help="id of the run")
+        parser.add_argument("id", nargs="?", help="id of the run")
+        parser.add_argument("--unfinished", action="store_true", help="check all runs that have not finished")
+        parser.add_argument(
+            "--name",
+            "--workflow",
+            action="append",
+            help="with --unfinished, only this workflow; repeatable",
+        )
         add_format_option(parser)
-        add_database_option(parser, default="that of the run")
+        add_database_option(parser, default="all")
 
     def work(self, using: str, options: dict[str, Any]) -> None:
+        if (options["id"] is not None) == options["unfinished"]:
+            raise CommandError("give either the id of a run or --unfinished")
+        if options["unfinished"]:
+            self.replay_unfinished(options)
+        elif options["name"]:
+            raise CommandError("--name works only with --unfinished")
+        else:
+            self.replay_one(options)
+
+    def replay_one(self, options: dict[str, Any]) -> None:
         found = control.replay(options["id"])
         if options["format"] == "json":
             self.stdout.write(json.dumps(asdict(found)))
@@ -32,3 +67,54 @@ class Command(DurableCommand):
                 self.stdout.write(f"it would continue with {printable(found.stopped_at)}")
         if not found.fits:
             raise CommandError(printable(f"it diverges: {found.divergence}"))
+
+    def replay_unfinished(self, options: dict[str, Any]) -> None:
+        unfinished = _find_unfinished(options["name"] or [])
+        # Workers with a version never take the runs of another, so those can't meet this code.
+        version = settings().app_version
+        ours = Q(app_version=None) | Q(app_version=version) if version else Q()
+        skipped = sum(runs.exclude(ours).count() for runs in unfinished) if version else 0
+        checked, mismatches = self.find_mismatches([runs.filter(ours) for runs in unfinished])
+        if options["format"] == "json":
+            report = {"checked": checked, "skipped": skipped, "mismatches": list(map(asdict, mismatches))}
+            self.stdout.write(json.dumps(report))
+        else:
+            for each in mismatches:
+                self.stdout.write(printable(f"{each.name}: {pluralize(each.runs, 'run')}"), self.style.ERROR)
+                self.stdout.write(printable(f"  {each.cause}"))
+                more = f" and {each.runs - EXAMPLES:,} more" if each.runs > EXAMPLES else ""
+                self.stdout.write(printable(f"  {', '.join(each.ids)}{more}"), ending="\n\n")
+            if skipped:
+                self.stdout.write(f"Skipped {pluralize(skipped, 'run')} bound to another app version.")
+            if not mismatches:
+                self.stdout.write(f"Checked {pluralize(checked, 'unfinished run')}, and found no mismatch.")
+        if count := sum(each.runs for each in mismatches):
+            raise CommandError(
+                f"this code does not match {count:,} of {pluralize(checked, 'unfinished run')}. "
+                "For details, run durable_replay with one of the ids."
+            )
+
+    def find_mismatches(self, databases: list[QuerySet[WorkflowStatus]]) -> tuple[int, list[Mismatch]]:
+        """Return the number of runs that were checked, and their mismatches, the most frequent first."""
+        found: dict[tuple[str, str], Mismatch] = {}
+        with ProgressBar(sum(runs.count() for runs in databases), self.stderr) as progress:
+            for runs in databases:
+                with routing.DatabaseScope(runs.db):
+                    for row, cause in replay_all(runs):
+                        progress.advance(1)
+                        if cause:
+                            group = found.setdefault((row.name, cause), Mismatch(row.name, cause))
+                            group.runs += 1
+                            group.ids = [*group.ids, row.id][:EXAMPLES]
+        return progress.done, sorted(found.values(), key=lambda each: (-each.runs, each.name, each.cause))
+
+
+def _find_unfinished(names: list[str]) -> list[QuerySet[WorkflowStatus]]:
+    """Return the unfinished runs of each database. Raise UnknownWorkflow for a name that nothing has."""
+    databases = [WorkflowStatus.objects.using(alias).active() for alias in routing.visible()]
+    wanted = set(names)
+    for name in names:
+        if workflows.knows(name) or not any(runs.filter(name=name).exists() for runs in databases):
+            declaration = workflows.get(name)
+            wanted |= {declaration.name, *declaration.aliases}
+    return [runs.filter(name__in=wanted) for runs in databases] if names else databases

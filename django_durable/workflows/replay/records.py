@@ -90,6 +90,7 @@ class EndOfHistory(ControlFlow):
 
     def __init__(self, number: int, name: str) -> None:
         super().__init__(f"call {number}, {name}")
+        self.name = name
 
 
 def mismatch(workflow_id: str, recorded: StoredCheckpoint, name: str) -> BaseException | None:

@@ -3,10 +3,12 @@ from __future__ import annotations
 from unittest.mock import Mock
 
 import pytest
+from django.core.management import CommandError, call_command
 
 from django_durable import send
 from django_durable.testing import drain
 from tests.declarations import undeclare
+from tests.docs.blocks import blocks
 
 
 @pytest.fixture
@@ -38,6 +40,18 @@ def test_a_replay_finds_the_added_step(page, old_run, capsys):
     assert "check_fraud" in report
     assert "charge" in report
     assert finish(old_run) == {"ERROR"}
+
+
+def test_the_command_prints_what_the_page_shows(page, capsys):
+    for number in range(1, 6):
+        page.fulfil.using(id=f"order-{number}").enqueue(number)
+    drain()
+    page.run_snippet("# Breaks", __name__="shop.workflows")
+    (block,) = blocks("console", "docs/guides/versions.md")
+    command, shown = block.split("\n", 1)
+    with pytest.raises(CommandError) as error:
+        call_command(*command.split()[3:])
+    assert f"{capsys.readouterr().out}CommandError: {error.value}\n" == shown
 
 
 def test_a_patch_applies_to_new_runs_only(page, old_run):

@@ -1,0 +1,164 @@
+"""`durable_replay --unfinished` checks all unfinished runs against new code, and groups the mismatches."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from io import StringIO
+
+import pytest
+from django.core.management import CommandError, call_command
+
+from django_durable import arecv, control, patch, recv, sleep, step, workflow
+from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.tasks import task
+from django_durable.testing import drain
+from django_durable.workflows import dry_run
+from tests.declarations import undeclare
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db
+ran: list[str] = []
+
+charge = step(name="charge")(lambda: ran.append("charge"))
+screen = step(name="screen")(lambda: ran.append("screen"))
+
+
+@task(takes_context=True)
+def notify(context, address):
+    echo.enqueue(address)
+    ran.append("notify")
+    raise ConnectionError
+
+
+def deploy(function, name="order", **options):
+    undeclare(name)
+    return workflow(name=name, **options)(function)
+
+
+def waits(times=1):
+    for _ in range(times):
+        charge()
+    recv("packed")
+
+
+def check(*arguments):
+    """Return the JSON report, having checked the exit code and that nothing was executed or written."""
+    out, has_failed = StringIO(), False
+    ran.clear()
+    before = [list(table.objects.values()) for table in (WorkflowStatus, StepOutput)]
+    try:
+        call_command("durable_replay", "--unfinished", "--format=json", *arguments, stdout=out)
+    except CommandError as error:
+        has_failed = error.returncode == 1
+    report = json.loads(out.getvalue())
+    assert has_failed == bool(report["mismatches"])
+    assert (ran, [list(table.objects.values()) for table in (WorkflowStatus, StepOutput)]) == ([], before)
+    return report
+
+
+def causes(*arguments):
+    return [(group["runs"], group["cause"]) for group in check(*arguments)["mismatches"]]
+
+
+def test_unchanged_code_matches_and_finished_runs_are_left_out():
+    async def branches():
+        await asyncio.gather(charge.acall(), arecv("packed"))
+
+    order = deploy(waits)
+    for each in (order, deploy(branches, "branches"), deploy(lambda: sleep(60), "sleeps"), echo):
+        each.enqueue()
+    drain()
+    order.enqueue()
+    assert check() == {"checked": 4, "skipped": 0, "mismatches": []}
+
+
+def test_mismatches_are_grouped_across_pages_and_step_numbers(monkeypatch):
+    monkeypatch.setattr(dry_run, "PAGE_SIZE", 2)
+    order = deploy(waits)
+    ids = [order.enqueue(times).id for times in (1, 2, 3, 1)]
+    deploy(waits, "removed").enqueue()
+    drain()
+    undeclare("removed")
+    deploy(lambda times: [*(charge() for _ in range(times - 1)), screen()])
+    first, second = check()["mismatches"]
+    assert (first["name"], first["runs"], first["ids"]) == ("order", 4, sorted(ids)[:3])
+    assert first["cause"] == "the history has 'charge', but the body calls 'screen'"
+    assert (second["name"], second["runs"], second["cause"]) == ("removed", 1, "no workflow has this name")
+
+    out = StringIO()
+    with pytest.raises(CommandError, match="5 of 5"):
+        call_command("durable_replay", "--unfinished", stdout=out)
+    assert all(part in out.getvalue() for part in ("order: 4 runs", first["cause"], min(ids), "and 1 more"))
+
+
+@pytest.mark.parametrize(
+    ("changed", "told"),
+    [
+        (lambda: charge(), "patch('new')"),
+        (lambda: patch("new"), "continues with 'charge', but the body ends"),
+        (lambda: [patch("new"), {}["key"]], "continues with 'charge', but the body raises KeyError"),
+        (lambda: [patch("new"), charge(), {}["key"]], "waiting, but the body raises KeyError"),
+        (lambda: [patch("new"), StepOutput.objects.update(attempts=2)], "writes to the database"),
+        (lambda customer: None, "'customer'"),
+    ],
+)
+def test_each_kind_of_mismatch_makes_one_group(changed, told):
+    order = deploy(lambda: [patch("new"), waits()])
+    runs = [order.enqueue(), order.enqueue()]
+    drain()
+    deploy(changed)
+    ((count, cause),) = causes()
+    assert (count, told in cause) == (2, True)
+    assert control.replay(runs[0].id).cause == cause
+
+
+def test_the_arguments_of_queued_runs_are_checked_without_calling_the_body():
+    order = deploy(lambda number, note="": ran.append("body"))
+    order.enqueue(1)
+    order.enqueue(1, note="gift")
+    WorkflowStatus.objects.filter(pk=order.enqueue(1).id).update(serialization="gone")
+    deploy(lambda number: ran.append("body"))
+    (_, unreadable), (_, arguments) = causes()
+    assert "UnknownSerialization" in unreadable
+    assert "'note'" in arguments
+
+
+def test_a_task_without_steps_is_not_executed_but_its_arguments_are_checked(settings):
+    settings.TASKS = {
+        "default": {"BACKEND": "django_durable.tasks.DurableBackend", "OPTIONS": {"max_attempts": 2}}
+    }
+    result = notify.enqueue("ada@example.org")
+    drain()
+    assert control.handle(result.id).status == "DELAYED"
+    assert causes() == []
+    other = echo.enqueue()
+    WorkflowStatus.objects.filter(pk=result.id).update(input=other.record.input)
+    assert "'address'" in causes()[0][1]
+
+
+def test_names_select_workflows_with_their_aliases_and_typos_are_rejected():
+    deploy(waits, "old").enqueue()
+    deploy(waits, "removed").enqueue()
+    undeclare("old")
+    undeclare("removed")
+    deploy(waits, aliases=["old"])
+    assert check("--name", "order") == {"checked": 1, "skipped": 0, "mismatches": []}
+    assert check("--name", "order", "--name", "removed")["checked"] == 2
+    with pytest.raises(CommandError, match="'order'"):
+        call_command("durable_replay", "--unfinished", "--name", "ordre")
+
+
+def test_runs_of_other_app_versions_are_skipped(settings):
+    order = deploy(waits)
+    for version in (None, "1", "2"):
+        order.using(app_version=version).enqueue()
+    assert check()["checked"] == 3
+    settings.DURABLE = {"APP_VERSION": "2"}
+    assert check() == {"checked": 2, "skipped": 1, "mismatches": []}
+
+
+@pytest.mark.parametrize("arguments", [[], ["id", "--unfinished"], ["id", "--name", "order"]])
+def test_an_id_excludes_the_options_for_many_runs(arguments):
+    with pytest.raises(CommandError, match="--unfinished"):
+        call_command("durable_replay", *arguments)
