@@ -10,7 +10,13 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from django_durable.testing.assertions import assert_enqueued, assert_not_enqueued, enqueued
+    from django_durable.testing.assertions import (
+        aassert_survives,
+        assert_enqueued,
+        assert_not_enqueued,
+        assert_survives,
+        enqueued,
+    )
     from django_durable.testing.clock import Clock, freeze, shift
     from django_durable.testing.draining import adrain, drain
     from django_durable.testing.eager_mode import eager
@@ -18,9 +24,11 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Clock",
+    "aassert_survives",
     "adrain",
     "assert_enqueued",
     "assert_not_enqueued",
+    "assert_survives",
     "crash_at",
     "drain",
     "eager",
@@ -31,7 +39,13 @@ __all__ = [
 ]
 
 MODULES = {
-    "assertions": ("assert_enqueued", "assert_not_enqueued", "enqueued"),
+    "assertions": (
+        "aassert_survives",
+        "assert_enqueued",
+        "assert_not_enqueued",
+        "assert_survives",
+        "enqueued",
+    ),
     "clock": ("Clock", "freeze", "shift"),
     "draining": ("adrain", "drain"),
     "eager_mode": ("eager",),

@@ -1,18 +1,43 @@
-"""Assertions about enqueued runs."""
+"""Assertions about runs: that they are enqueued, and that they survive crashes."""
 
 from __future__ import annotations
 
+import inspect
+from collections import Counter
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from heapq import merge
 from typing import Any, NamedTuple
 
-from django_durable.core.states import Status
-from django_durable.database import routing
-from django_durable.exceptions import UnknownWorkflow
+from asgiref.sync import async_to_sync, sync_to_async
+from django.db import connections, transaction
+from django.db.transaction import TransactionManagementError
+
+from django_durable import compat
+from django_durable.core.states import ACTIVE, Status
+from django_durable.database import clock, routing
+from django_durable.diagnostics.reasons import Cause
+from django_durable.diagnostics.waiting import why_waiting
+from django_durable.exceptions import InvalidOption, UnknownWorkflow
+from django_durable.exceptions.messages import quoted
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.registry import workflows
+from django_durable.payloads.errors import root_cause
+from django_durable.registry import get_signature, workflows
+from django_durable.testing.clock import find_timers, freeze, shift
+from django_durable.testing.draining import CommitCallbacks, Drain
+from django_durable.testing.eager_mode import eager
+from django_durable.testing.faults import CrashPoint, CrashPoints
+from django_durable.workflows.calls.base import find_database
+from django_durable.workflows.runtime.driver import is_eager
 
 NOT_STARTED = (Status.DELAYED, Status.ENQUEUED)
+MAX_SHIFTS = 200  # how often assert_survives() skips to the next timer before it gives up
+NOT_REACHED = (
+    "that point was not reached this time, so the runs depend on something besides the database. Reset it in "
+    "start()."
+)
+UNFINISHED = "not all runs finished. Send the messages that they wait for in start(), or cancel them there."
 
 
 class Enqueued(NamedTuple):
@@ -63,6 +88,148 @@ def assert_not_enqueued(workflow: Any) -> None:
     found = enqueued(workflow)
     if found:
         raise AssertionError(f"{len(found)} runs of {_get_name(workflow)!r} are enqueued: {found!r}")
+
+
+def assert_survives(start: Callable[[], object], *, check: Callable[..., object]) -> list[str]:
+    """Assert that `check` holds wherever a worker crashes, and return the crash points that were tried.
+
+    `start` enqueues the runs. They are executed to the end, with their timers skipped: first without a crash,
+    and then once for each crash point. Each time, `check` is called and the databases are rolled back.
+
+    `check` may take the value of `start`, and fails if it raises or returns a false value other than None.
+    The assertion also fails if a replay departs from its history, or if a crash changes which runs succeed.
+    """
+    for name, function in {"start": start, "check": check}.items():
+        if not callable(function):
+            raise InvalidOption(f"{name} must be a function, such as a lambda, got {quoted(function)}")
+    with eager(False), freeze():
+        plain = _run_trial(start, check)
+        for point in plain.points:
+            _run_trial(start, check, point, plain)
+    return list(map(str, plain.points))
+
+
+aassert_survives = sync_to_async(assert_survives)
+
+
+class Trial(NamedTuple):
+    """What happened when the runs were executed once."""
+
+    points: list[CrashPoint]
+    endings: Counter[tuple[str, str]]  # the runs that did not succeed, by workflow name and status
+
+
+def _run_trial(
+    start: Callable[[], object],
+    check: Callable[..., object],
+    crash: CrashPoint | None = None,
+    plain: Trial | None = None,
+) -> Trial:
+    """Execute and check the runs once. `plain` is the trial without a crash."""
+    with _rolled_back():
+        earlier = {(row.id, row.status) for row in _find_unsuccessful()}
+        details = ""
+        try:
+            with CrashPoints(crash) as points:
+                callbacks, value = CommitCallbacks(), _call(start)
+                callbacks.run()
+                _execute_to_the_end()
+            rows = [row for row in _find_unsuccessful() if (row.id, row.status) not in earlier]
+            trial = Trial(points.reached, Counter((row.name, row.status) for row in rows))
+            details = "".join(
+                f"\n  {line}" for line in [*_describe_repeats(trial, plain), *map(_describe_run, rows[:5])]
+            )
+            problem = _find_problem(points, trial, plain) or _call_check(check, value)
+        except Exception as error:
+            # If a failed query has broken the transaction, show that query's error.
+            shown = error.__cause__ or error if isinstance(error, TransactionManagementError) else error
+            message = f"{_describe_trial(crash)}: {type(shown).__name__}: {shown}{details}"
+            raise AssertionError(message) from error
+        except BaseException as error:  # such as that of pytest.fail()
+            error.add_note(_describe_trial(crash))
+            raise
+    if problem:
+        raise AssertionError(f"{_describe_trial(crash)}: {problem}{details}")
+    return trial
+
+
+@contextmanager
+def _rolled_back() -> Iterator[None]:
+    """Undo the block's changes in all databases. Isolated steps run in this process, to see its rows."""
+    with ExitStack() as stack:
+        stack.callback(is_eager.reset, is_eager.set(True))
+        for alias in connections:
+            with suppress(AssertionError):  # Django raises this for databases that the test may not use.
+                stack.enter_context(compat.atomic_as_test_case(alias))
+                stack.callback(transaction.set_rollback, True, alias)
+        yield
+
+
+def _execute_to_the_end() -> None:
+    """Execute runs, and skip to the next timer whenever none is ready."""
+    with Drain() as draining:
+        for _ in range(MAX_SHIFTS):
+            began = {using: clock.read(using) for using in draining.databases}
+            draining.execute_ready()
+            waits = [
+                min(timers) - clock.read(using)
+                for using in draining.databases
+                if (timers := find_timers(began[using], using))
+            ]
+            if not waits:
+                return
+            shift(max(min(waits), 0))
+
+
+def _find_unsuccessful() -> list[WorkflowStatus]:
+    rows = WorkflowStatus.objects.exclude(status=Status.SUCCESS).order_by("created_at")
+    return [row for using in routing.visible() for row in rows.using(using)]
+
+
+def _find_problem(points: CrashPoints, trial: Trial, plain: Trial | None) -> str:
+    if points.divergences:
+        return points.divergences[0]
+    if points.chosen is not None and points.chosen not in points.reached:
+        return NOT_REACHED
+    if plain is not None and trial.endings != plain.endings:
+        return "the runs did not end as they do without a crash."
+    if any(status in ACTIVE for _, status in trial.endings):
+        return UNFINISHED
+    return "" if points.reached else "no run was executed. start() has to enqueue one."
+
+
+def _call_check(check: Callable[..., object], value: object) -> str:
+    takes_value = any(each.default is each.empty for each in get_signature(check).parameters.values())
+    result = _call(check, value) if takes_value else _call(check)
+    return "" if result is None or result else f"check() returned {result!r}."
+
+
+def _call(function: Callable[..., object], *args: object) -> object:
+    async def resolve(awaitable: Awaitable[object]) -> object:
+        return await awaitable
+
+    value = function(*args)
+    return async_to_sync(resolve)(value) if inspect.isawaitable(value) else value
+
+
+def _describe_trial(crash: CrashPoint | None) -> str:
+    return "Without a crash" if crash is None else f"With a crash {crash}"
+
+
+def _describe_repeats(trial: Trial, plain: Trial | None) -> list[str]:
+    """Name the steps that the crash repeated, which may include those of other branches."""
+    extra = set(trial.points) - set((plain or trial).points)
+    return sorted({f"Step {point.step!r} was started again." for point in extra if point.moment == "before"})
+
+
+def _describe_run(row: WorkflowStatus) -> str:
+    if row.status in ACTIVE:
+        reasons = why_waiting(row.id, find_database(row.id))
+        why = " ".join(reason.text for reason in reasons if reason.cause != Cause.NO_WORKER)
+    else:
+        failure = root_cause(row.error or "")
+        why = f"{failure.type}: {failure.message}"
+    return f"{row.name} is {row.status}. {why}"
 
 
 def _normalize_call(workflow: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:

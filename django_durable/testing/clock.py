@@ -9,8 +9,12 @@ from datetime import timedelta
 from django.conf import settings as django_settings
 from django.test import override_settings
 
+from django_durable.core.states import Status
 from django_durable.core.validators import check_duration
 from django_durable.database import routing, statements
+from django_durable.database.statements import aware
+from django_durable.diagnostics.waiting import reasons_in_brief
+from django_durable.models import WorkflowStatus
 from django_durable.workflows.runtime.driver import call_hooks
 
 TIMERS = ["durable.sleep", "durable.recv.timer", "durable.get_event.timer", "durable.result.timer"]
@@ -27,6 +31,15 @@ def shift(by: timedelta | float) -> None:
         for using in routing.visible():
             statements.change(statement, {"by": length, "timers": TIMERS}, using)
     call_hooks("shift()", None)
+
+
+def find_timers(after: float, using: str) -> list[float]:
+    """Return the Unix times, later than `after`, at which unfinished runs become ready or overdue."""
+    runs = WorkflowStatus.objects.using(using).active()
+    times = [time for row in runs.values_list("wake_at", "delay_until", "deadline") for time in row]
+    queued = list(runs.filter(status=Status.ENQUEUED).values_list("pk", flat=True))  # by a rate, perhaps
+    times += [reason.until for reasons in reasons_in_brief(queued, using).values() for reason in reasons]
+    return [instant for time in times if time is not None and (instant := aware(time).timestamp()) > after]
 
 
 class Clock:

@@ -148,14 +148,14 @@ class CommitCallbacks:
 
     def run_at_step(self, step: StepContext, moment: str) -> None:
         if moment != "before" and threading.get_ident() == self._thread:  # Async steps run on another thread.
-            self._run()
+            self.run()
 
     def run_after(self, run: Run) -> None:
         if any(len(compat.get_commit_hooks(each)) > own for each, _, own in self._open):
             with restored(run.headers, run.id):
-                self._run()
+                self.run()
 
-    def _run(self) -> None:
+    def run(self) -> None:
         while entry := self._take_next():
             _, callback, is_robust = entry
             try:

@@ -2,19 +2,36 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
 from django_durable.core.validators import check_integer
 from django_durable.decorators import Step
-from django_durable.exceptions import InvalidOption, Superseded
+from django_durable.exceptions import ContinuedAsNew, InvalidOption, Superseded, UnexpectedStep, UnknownPatch
 from django_durable.exceptions.messages import quoted
-from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, interruptions
+from django_durable.workflows.body import after_bodies
+from django_durable.workflows.runtime.context import (
+    StepContext,
+    WorkflowContext,
+    enclosing_workflow,
+    interruptions,
+)
+from django_durable.workflows.runtime.guards import find_skipped_calls
 
 Error = BaseException | type[BaseException]
 MOMENTS = ("before", "after")
+PLACES = {
+    "before": "before step {step!r} of {workflow!r}",
+    "after": "after step {step!r} of {workflow!r} executed, but before its result was recorded",
+    "end": "after the body of {workflow!r} ended, but before its outcome was recorded",
+}
+SKIPPED = (
+    "workflow {!r} ended without calling {!r}, which its history has as step {}. It chooses its steps by a "
+    "value that changes between replays. Read that value in a step."
+)
 
 
 class Hits:
@@ -51,6 +68,60 @@ def crash_at(step: Any, *, when: Literal["before", "after"] = "before", times: i
 
 class Crash(Superseded):
     """A simulated worker crash, after which the execution writes nothing more."""
+
+
+class CrashPoint(NamedTuple):
+    """The nth time that any run of a workflow gets to one of the PLACES."""
+
+    moment: str
+    workflow: str
+    step: str
+    nth: int
+
+    def __str__(self) -> str:
+        place = PLACES[self.moment].format(step=self.step, workflow=self.workflow)
+        return place if self.nth == 1 else f"{place} (occurrence {self.nth})"
+
+
+class CrashPoints:
+    """A context manager that lists the points at which a worker could crash, and crashes at `chosen`."""
+
+    def __init__(self, chosen: CrashPoint | None) -> None:
+        self.chosen = chosen
+        self.reached: list[CrashPoint] = []
+        self.divergences: list[str] = []  # how replays have departed from their histories
+        self._counts: Counter[tuple[str, str, str]] = Counter()
+
+    def __enter__(self) -> CrashPoints:
+        interruptions.append(self._at_step)
+        after_bodies.append(self._at_end)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        interruptions.remove(self._at_step)
+        after_bodies.remove(self._at_end)
+
+    def _at_step(self, step: StepContext, moment: str) -> None:
+        context = enclosing_workflow()
+        if context is not None and moment in MOMENTS and self._reach(moment, context, step.name):
+            raise Crash(context.fence)
+
+    def _at_end(self, context: WorkflowContext, error: BaseException | None) -> None:
+        ending = context.broken_by
+        if isinstance(ending, UnexpectedStep | UnknownPatch):
+            self.divergences.append(str(ending))
+        elif ending is None or isinstance(ending, ContinuedAsNew):
+            if error is ending and (skipped := find_skipped_calls(context)):
+                self.divergences.append(SKIPPED.format(context.run.name, skipped[0].name, skipped[0].step))
+            if self._reach("end", context):
+                context.broken_by = Crash(context.fence)
+
+    def _reach(self, moment: str, context: WorkflowContext, step: str = "") -> bool:
+        """Add the point to the list, and return whether to crash at it."""
+        place = (moment, context.run.name, step)
+        self._counts[place] += 1
+        self.reached.append(CrashPoint(*place, self._counts[place]))
+        return self.reached[-1] == self.chosen
 
 
 def _build_crash() -> Error | None:

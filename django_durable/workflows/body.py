@@ -10,7 +10,7 @@ import asyncio
 import threading
 import time
 import traceback
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 from typing import Any
 
 from asgiref.sync import async_to_sync
@@ -25,6 +25,10 @@ from django_durable.workflows.runtime.context import WorkflowContext, running_wo
 from django_durable.workflows.runtime.guards import check_skipped_calls, sync_bodies, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
 from django_durable.workflows.runtime.threads import in_thread
+
+# Hooks through which tests crash a run when its body has ended. They get the body's error, if it raised one,
+# and may set `broken_by`.
+after_bodies: list[Callable[[WorkflowContext, BaseException | None], None]] = []
 
 
 class Body:
@@ -88,6 +92,8 @@ class Body:
         any other exception, wait for that commit.
         """
         context = self.context
+        for hook in after_bodies:
+            hook(context, error)
         if error is None:
             context.await_children()
             check_skipped_calls(context)

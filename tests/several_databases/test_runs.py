@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import json
+from io import StringIO
+
 import pytest
 from asgiref.sync import async_to_sync
+from django.core.management import CommandError, call_command
 from django.db import transaction
 
 import django_durable as durable
@@ -11,8 +15,9 @@ from django_durable import control, step, workflow
 from django_durable.exceptions import InsideWorkflow, InvalidOption, WorkflowNotFound, WrongDatabase
 from django_durable.models import Limit, Message, Queue, WorkflowStatus
 from django_durable.tasks import task
-from django_durable.testing import drain, enqueued, shift
+from django_durable.testing import assert_survives, drain, enqueued, shift
 from django_durable.views import RunView
+from tests.declarations import undeclare
 from tests.several_databases.project import double, listener
 
 pytestmark = pytest.mark.django_db(databases=["default", "second"])
@@ -198,3 +203,30 @@ def test_a_step_enqueues_and_sends_to_another_database():
     hands_over.enqueue()
     drain()
     assert (ids_in("default"), durable.retrieve("handed").result()) == ({"handed"}, "tea")
+
+
+def test_unfinished_runs_are_replayed_in_all_databases_or_in_the_given_one():
+    far, near = listener.enqueue(), listener.using(queue="mail").enqueue()
+    drain()
+    undeclare(listener.name)
+    workflow(name=listener.name)(lambda: durable.recv())
+
+    def mismatched(**options):
+        out = StringIO()
+        with pytest.raises(CommandError):
+            call_command("durable_replay", unfinished=True, format="json", stdout=out, **options)
+        return [group["ids"] for group in json.loads(out.getvalue())["mismatches"]]
+
+    assert mismatched() == [[near.id, far.id]]
+    assert mismatched(database="second") == [[far.id]]
+
+
+def test_each_crash_starts_from_the_same_rows_in_all_databases():
+    def start():
+        return [double.using(delay=60).enqueue(1), in_main.enqueue(2)]
+
+    def check(runs):
+        assert [ids_in("second"), ids_in("default")] == [{run.id} for run in runs]
+        assert [run.result() for run in runs] == [2, 4]
+
+    assert len(assert_survives(start, check=check)) == 2

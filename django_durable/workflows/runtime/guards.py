@@ -25,6 +25,7 @@ from django_durable import compat
 from django_durable.core.run import Run
 from django_durable.exceptions import CallLeftBehind, UnknownPatch
 from django_durable.registry import workflows
+from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.workflows.replay.records import ENQUEUES, PATCH
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
 
@@ -136,18 +137,26 @@ def check_skipped_branches(context: WorkflowContext) -> None:
         context.broken_by = CallLeftBehind(context.run.id, row.step, row.name, row.key or "")
 
 
+def find_skipped_calls(context: WorkflowContext) -> list[StoredCheckpoint]:
+    """Return the recorded calls that the finished body should have made, but did not."""
+    if context.branches.has_cancelled_task:
+        return []
+    left = [
+        row for row in context.history.values() if row.step > 0 and not context.numbering.has_taken(row.step)
+    ]
+    if workflows.get(context.run.name).may_do_without_steps:  # A retried task may have fewer jobs to enqueue.
+        return [row for row in left if row.name not in ENQUEUES]
+    return left
+
+
 def check_skipped_calls(context: WorkflowContext) -> None:
     """Check whether the finished body skipped any recorded calls, which means that its code has changed."""
     if not context.history:
         return
     check_skipped_branches(context)
-    if context.broken_by is not None or context.branches.has_cancelled_task:
+    if context.broken_by is not None:
         return
-    left = [
-        row for row in context.history.values() if row.step > 0 and not context.numbering.has_taken(row.step)
-    ]
-    if workflows.get(context.run.name).may_do_without_steps:  # A retried task may have fewer jobs to enqueue.
-        left = [row for row in left if row.name not in ENQUEUES]
+    left = find_skipped_calls(context)
     marks = [row for row in left if row.name.startswith(PATCH)]
     if marks:
         context.broken_by = UnknownPatch(context.run.id, marks[0].step, marks[0].name, "ends before that")

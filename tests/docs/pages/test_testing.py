@@ -1,6 +1,13 @@
 from __future__ import annotations
 
+import re
 import unittest
+
+import pytest
+from django.core import mail
+
+from django_durable.testing import assert_survives
+from tests.docs.page import DOCS
 
 
 def test_the_tests_of_the_page_pass(load_page):
@@ -12,4 +19,12 @@ def test_the_tests_of_the_page_pass(load_page):
     result = unittest.TestResult()
     for case in cases:
         case(result)
-    assert (result.errors, result.failures, result.testsRun) == ([], [], 7)
+    assert (result.errors, result.failures, result.testsRun) == ([], [], 8)
+
+
+def test_a_stricter_check_fails_with_the_quoted_message(load_page):
+    page = load_page("guides/testing.md")
+    with pytest.raises(AssertionError) as failed:
+        assert_survives(page.SurvivalTests().start, check=lambda: len(mail.outbox) == 1)
+    quote = " ".join(re.findall(r"^> (.*)", (DOCS / "guides/testing.md").read_text(), re.MULTILINE))
+    assert str(failed.value).split() == quote.split()

@@ -1,0 +1,248 @@
+"""assert_survives() crashes runs at every point, and says which crash broke what."""
+
+from __future__ import annotations
+
+import asyncio
+from datetime import timedelta
+from itertools import count
+
+import pytest
+from django.contrib.auth.models import Group
+from django.db import transaction
+from django.test import TestCase, TransactionTestCase
+
+from django_durable import Fail, continue_as_new, recv, send, sleep, step, workflow
+from django_durable.exceptions import InvalidOption
+from django_durable.models import Queue, WorkflowStatus
+from django_durable.testing import aassert_survives, assert_survives, drain, eager, shift
+from tests.testapp.models import Ledger
+from tests.testapp.workflows import book, echo
+
+pytestmark = pytest.mark.django_db
+BOOK = f"step {book.name!r}"
+
+
+@step(name="insert")
+def insert(place):
+    Ledger.objects.create(step=place)
+
+
+@step(name="upsert")
+def upsert(place):
+    Ledger.objects.get_or_create(step=place)
+
+
+@step(name="ainsert")
+async def ainsert(place):
+    await Ledger.objects.acreate(step=place)
+
+
+@step(name="aupsert")
+async def aupsert(place):
+    await Ledger.objects.aget_or_create(step=place)
+
+
+def booked():
+    return sorted(Ledger.objects.values_list("step", flat=True))
+
+
+def declare(body, **options):
+    return workflow(name="flow", **options)(body)
+
+
+def failure(start, check=lambda: True):
+    with pytest.raises(AssertionError) as failed:
+        assert_survives(start, check=check)
+    assert not WorkflowStatus.objects.exists()
+    return str(failed.value)
+
+
+def test_each_crash_is_recovered_from_the_same_rows_and_checked():
+    Ledger.objects.create(step="before")
+    recoveries = []
+
+    def check(run):
+        assert booked() == ["a", "b", "before"]
+        recoveries.append([entry["event"] for entry in run.record.activity or ()].count("recover"))
+
+    points = assert_survives(declare(lambda: [book("a"), upsert("b")]).enqueue, check=check)
+    assert recoveries == [0, 1, 1, 1, 1, 1]
+    expected = [
+        f"before {BOOK}",
+        f"after {BOOK}",
+        "before step 'upsert'",
+        "after step 'upsert'",
+        "after the body",
+    ]
+    assert all(point.startswith(place) for point, place in zip(points, expected, strict=True))
+    assert booked() == ["before"]
+
+
+def test_a_plain_step_that_is_not_idempotent_is_caught():
+    flow = declare(lambda: [upsert("a"), insert("b")])
+    message = failure(flow.enqueue, lambda: booked() == ["a", "b"])
+    assert "after step 'insert' of 'flow' executed" in message
+    assert "returned False" in message
+
+
+def test_a_repeated_step_that_breaks_a_constraint_is_caught():
+    create = step(name="create")(lambda: Group.objects.create(name="staff").name)
+    message = failure(declare(lambda: create()).enqueue)
+    assert "after step 'create'" in message
+    assert "IntegrityError" in message
+
+
+def test_a_failure_names_the_child_and_the_occurrence_and_keeps_the_error_of_the_check():
+    child = workflow(name="child")(lambda place: insert(place))
+
+    def check():
+        assert booked().count("b") == 1, "booked twice"
+
+    message = failure(declare(lambda: [child("a"), child("b")]).enqueue, check)
+    assert all(part in message for part in ("'insert' of 'child'", "occurrence 2", "booked twice"))
+
+
+def test_a_failure_of_pytest_names_the_crash():
+    flow = declare(lambda: insert("a"))
+    with pytest.raises(pytest.fail.Exception, match="after step 'insert'"):
+        assert_survives(flow.enqueue, check=lambda: booked() == ["a"] or pytest.fail("twice"))
+
+
+@pytest.mark.parametrize(
+    ("body", "told"),
+    [
+        (lambda: upsert("b") if booked() else [book("a"), upsert("b")], "called 'upsert' as step 1"),
+        (lambda: None if booked() else book("a"), f"ended without calling {book.name!r}"),
+        (lambda: upsert("b") if booked() else [book("a"), sleep(60)], "Without a crash: workflow"),
+    ],
+)
+def test_a_body_that_chooses_its_steps_by_outside_state_is_caught_without_a_check(body, told):
+    assert told in failure(declare(body).enqueue)
+
+
+def test_a_crash_that_makes_a_run_fail_is_caught_without_a_check():
+    @step(name="pay")
+    def pay():
+        if not Ledger.objects.get_or_create(step="paid")[1]:
+            raise ValueError("already paid")
+
+    assert "flow is ERROR. ValueError: already paid" in failure(declare(lambda: pay()).enqueue)
+
+
+def test_a_run_that_is_meant_to_fail_survives():
+    def body():
+        book("a")
+        raise Fail("declined")
+
+    assert_survives(declare(body).enqueue, check=lambda run: (run.status, booked()) == ("ERROR", ["a"]))
+
+
+def test_sleeps_delays_retries_and_restarts_are_skipped():
+    attempts = []
+
+    @step(name="flaky", max_attempts=2)
+    def flaky():
+        attempts.append(1)
+        if len(attempts) == 1:
+            raise ConnectionError
+
+    def body(is_first=True):
+        if is_first:
+            sleep(timedelta(days=3))
+            continue_as_new(False)
+        flaky()
+        return recv("never", timeout=1)
+
+    def start():
+        attempts.clear()
+        return flow.using(delay=3600).enqueue()
+
+    flow = declare(body)
+    assert len(assert_survives(start, check=lambda run: run.result() is None)) == 5
+
+
+def test_runs_that_a_rate_holds_back_are_executed():
+    Queue.objects.set("slow", rate_limit=1, rate_period=timedelta(hours=1))
+    slow = echo.using(queue="slow")
+    assert_survives(lambda: [slow.enqueue(1), slow.enqueue(2)], check=lambda runs: runs[1].result() == 2)
+
+
+def test_start_may_drain_shift_and_send():
+    flow = declare(lambda: [book("a"), recv("go", timeout=600)])
+
+    def start():
+        run = flow.enqueue()
+        drain()
+        shift(60)
+        send(run.id, "now", "go")
+        return run
+
+    assert len(assert_survives(start, check=lambda run: run.result() == [1, "now"])) == 3
+
+
+def test_a_run_that_waits_forever_is_reported_unless_it_was_there_before():
+    flow = declare(lambda: recv("packed"))
+    assert "topic 'packed'" in failure(flow.enqueue)
+    flow.enqueue()
+    drain()
+    assert_survives(lambda: echo.enqueue(1), check=lambda run: run.result() == 1)
+
+
+def test_outside_state_that_is_not_reset_is_reported():
+    trials = count()
+    flow = declare(lambda is_first: is_first and upsert("a"))
+    assert "not reached" in failure(lambda: flow.enqueue(next(trials) == 0))
+
+
+def test_wrong_use_is_reported():
+    assert "no run was executed" in failure(lambda: None)
+    with pytest.raises(InvalidOption, match="start must be a function"):
+        assert_survives(echo.enqueue(1), check=lambda: True)
+
+
+@step(name="isolated", isolated=True)
+def count_in_process():
+    return Ledger.objects.count()
+
+
+@eager(raise_errors=True)
+def test_isolated_steps_and_commit_callbacks_see_the_rows_even_in_eager_mode():
+    flow = declare(lambda: book("a", count_in_process()))
+
+    def start():
+        Ledger.objects.create(step="mine")
+        transaction.on_commit(flow.enqueue)
+
+    assert_survives(start, check=lambda: Ledger.objects.get(step="a").amount == 1)
+
+
+class BranchTests:
+    async def survive(self, last):
+        async def branch(first, second):
+            await book.acall(first)
+            await last(second)
+
+        @workflow(name="flow")
+        async def flow():
+            await asyncio.gather(branch("a", "b"), aupsert("c"))
+
+        async def check(run):
+            return await run.astatus() == "SUCCESS" and await Ledger.objects.acount() == 3
+
+        return await aassert_survives(flow.aenqueue, check=check)
+
+    async def test_branches_survive(self):
+        assert len(await self.survive(aupsert)) == 7
+        assert not await Ledger.objects.aexists()
+
+    async def test_a_step_in_a_branch_that_is_not_idempotent_is_caught(self):
+        with pytest.raises(AssertionError, match="'ainsert' was started again"):
+            await self.survive(ainsert)
+
+
+class InTestCase(BranchTests, TestCase):
+    pass
+
+
+class InTransactionTestCase(BranchTests, TransactionTestCase):
+    pass
