@@ -178,7 +178,7 @@ class Claimer:
     def can_claim_ahead(self, queue: str) -> bool:
         """Return whether the next claim may take more runs than there are free slots."""
         hints = self.hints[queue]
-        if hints.limits is None or hints.needs_plan:
+        if hints.limits is None or hints.needs_plan or hints.waits_for_peers:
             return False
         # A woken run that is released would lose its slot in the limit of its key.
         return not (hints.limits.any_keys and (hints.has_woken or self.cursors.is_used_for(queue)))
@@ -247,14 +247,15 @@ class Claimer:
         result = ClaimResult([], has_more=True)
         if commits_by_itself and not needs_plan:
             result = self._take_first(reader, request)
-        if needs_plan or (result.has_more and not (result.runs or batch or request.is_ahead)):
+        may_plan = needs_plan or not (batch or request.is_ahead)
+        if not commits_by_itself or (may_plan and result.has_more and not result.runs):
             oldest = self.numbers.refresh() if hints.limits and hints.limits.counts else OldestInFlight()
             with transaction(self.using, durable=True):
                 # The planner settings must not stay in force for the queries of signal receivers.
                 with statements.setting_once(self.using) if commits_by_itself else nullcontext():
                     if not (commits_by_itself or needs_plan):
                         result = self._take_first(reader, request)
-                    if result.has_more and not result.runs:
+                    if may_plan and result.has_more and not result.runs:
                         result = self._take_planned(reader, request, oldest)
                 self._announce(result)
         if isinstance(reader, CursorReader):

@@ -69,13 +69,17 @@ def announce(verb: str, ids: Collection[str], using: str) -> None:
     if not ids or not has_receivers():
         return
     for run in WorkflowStatus.objects.using(using).filter(pk__in=ids).order_by("pk"):
-        try:
-            transition.send(WorkflowStatus, run=run, verb=verb)
-            statements.check_transaction_intact("outcome" if verb == SETTLE else verb, using)
-        except Exception as error:
-            if is_connection_lost(error):
-                raise
-            raise Refused(run.id, verb) from error
+        _send(run, verb, using)
+
+
+def _send(run: WorkflowStatus | Run, verb: str, using: str) -> None:
+    try:
+        transition.send(type(run), run=run, verb=verb)
+        statements.check_transaction_intact("outcome" if verb == SETTLE else verb, using)
+    except Exception as error:
+        if is_connection_lost(error):
+            raise
+        raise Refused(run.id, verb) from error
 
 
 def isolate_commit_hooks(using: str) -> None:
@@ -99,25 +103,19 @@ def _call_commit_hook(hook: Callable[[], object]) -> None:
 def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
     """Send `transition` for the runs claimed in the open transaction. Return those a receiver rejected."""
     refused: list[Run] = []
-    for run in runs if has_claim_receivers() else ():
+    groups = [runs] if runs and has_claim_receivers() else []
+    while groups:
+        group = groups.pop()
         try:
-            _announce_claim(run, using)
+            with transaction.atomic(using=using):  # A savepoint for each run would cost two round trips.
+                for run in group:
+                    _send(run, CLAIM, using)
         except Refused as refusal:
             _log(refusal)
             refused.append(run)
+            index = group.index(run)
+            groups += filter(None, [group[index + 1 :], group[:index]])
     return refused
-
-
-def _announce_claim(run: Run, using: str) -> None:
-    try:
-        # With a savepoint, a rejection rolls back only the writes for this run.
-        with transaction.atomic(using=using):
-            transition.send(Run, run=run, verb=CLAIM)
-            statements.check_transaction_intact(CLAIM, using)
-    except Exception as error:
-        if is_connection_lost(error):
-            raise
-        raise Refused(run.id, CLAIM) from error
 
 
 def has_claim_receivers() -> bool:

@@ -99,15 +99,16 @@ def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full,
     assert len(full.taken) > SLOTS
 
 
-def test_a_receiver_of_outcomes_does_not_keep_the_worker_from_claiming_ahead(full, monkeypatch, clock):
+@pytest.mark.parametrize("sender", [WorkflowStatus, None])
+def test_a_receiver_does_not_keep_the_worker_from_claiming_ahead(full, monkeypatch, clock, sender):
     def receiver(**_):
         pass
 
-    transition.connect(receiver, sender=WorkflowStatus)
+    transition.connect(receiver, sender=sender)
     try:
         ahead(full, monkeypatch, clock)
     finally:
-        transition.disconnect(receiver, sender=WorkflowStatus)
+        transition.disconnect(receiver, sender=sender)
     assert len(full.taken) > SLOTS
 
 

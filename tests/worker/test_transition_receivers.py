@@ -7,16 +7,18 @@ from contextlib import suppress
 from uuid import uuid4
 
 import pytest
+from django.contrib.auth.models import Group
 from django.db import DatabaseError, connection
 
 from django_durable import Status, recv, send, workflow
-from django_durable.core.run import Completed, Deferred, Failed
+from django_durable.core.run import Completed, Deferred, Failed, Run
 from django_durable.exceptions import Refused
-from django_durable.models import WorkflowStatus
+from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 from tests.worker.test_result_writer import claimed, desk, statuses
+from tests.worker_jobs import claim_ready
 
 __all__ = ["desk"]
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -166,3 +168,24 @@ def test_drain_raises_refused_when_a_receiver_refuses_an_outcome(drain, listen):
     with pytest.raises(Refused, match=run.id):
         drain()
     assert run.status == Status.PENDING
+
+
+@pytest.mark.parametrize("rejected", [{0}, {2}, {4}, {1, 3}, {0, 1, 2, 3, 4}], ids=str)
+def test_a_rejected_claim_undoes_only_the_receivers_writes_for_that_run(rejected):
+    Queue.objects.set("default")
+    ids = [echo.enqueue(number).id for number in range(5)]
+
+    def record(run, **_):
+        Group.objects.create(name=run.id)
+        if ids.index(run.id) in rejected:
+            raise RuntimeError("not this one")
+
+    transition.connect(record, sender=Run)
+    try:
+        runs = claim_ready(5)
+    finally:
+        transition.disconnect(record, sender=Run)
+    accepted = [each for index, each in enumerate(ids) if index not in rejected]
+    assert [run.id for run in runs] == accepted
+    assert sorted(Group.objects.values_list("name", flat=True)) == sorted(accepted)
+    assert WorkflowStatus.objects.filter(status=Status.DELAYED).count() == len(rejected)

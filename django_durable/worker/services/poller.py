@@ -199,8 +199,11 @@ class Poller:
         self._is_short_of_slots = bool(self._backlogged)
         return 0.0 if self.has_backlog else self.until_next_poll
 
-    def choose_claim(self, ahead: int) -> NextClaim | None:
-        """Choose the claim to send with the next batch, if any. It may take `ahead` runs beyond the slots."""
+    def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
+        """Choose the claim to send with the next batch, if any. It may take `ahead` runs beyond the slots.
+
+        With `is_alone`, the batch has been sent already, and only a claim ahead is chosen.
+        """
         executor, states = self.executor, self._queues.values()
         if executor is None or not self.may_begin():
             return None
@@ -230,6 +233,8 @@ class Poller:
             ended[queue] and claimer.hints[queue].needs_plan and not self.slots.has_only_async_runs(queue)
         )
         claim = NextClaim(claimer, state, count_slots(), ahead, count_slots)
+        if is_alone:
+            return claim if ahead else None
         return claim if (claim.slots or ahead or expects_slots) and claimer.can_share(queue) else None
 
     def finish_claim(self, claim: NextClaim, result: ClaimResult, began: float) -> None:
@@ -460,8 +465,8 @@ class WriteAndClaim(Job):
 
     def _send(self, batch: Sequence[Statement]) -> list[Rows]:
         """Send a batch and the next claim in one transaction. Return the batch's rows after the commit."""
-        began, claim = time.monotonic(), self.poller.choose_claim(self._ahead.count)
-        if claim is None or not (batch or claim.ahead):
+        began, claim = time.monotonic(), self.poller.choose_claim(self._ahead.count, is_alone=not batch)
+        if claim is None:
             return statements.fetch_all(batch, self.writer.using) if batch else []
         claim.state.made_ready = 0
         try:
