@@ -23,7 +23,7 @@ from typing import (
 
 from asgiref.sync import markcoroutinefunction, sync_to_async
 
-from django_durable.core.options import Options
+from django_durable.core.options import OnDuplicate, Options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import mark_alters_data
 from django_durable.exceptions import InvalidOption
@@ -108,7 +108,8 @@ class UsingOptions(TypedDict, total=False):
     app_version: str | None
     attributes: Mapping[str, Any]
     on_conflict: Literal["return_existing", "reject"]
-    on_duplicate: Literal["reject", "return_existing"]
+    on_duplicate: OnDuplicate
+    ordered: bool
 
 
 @functools.cache
@@ -472,6 +473,7 @@ def workflow(
     aliases: Iterable[str] = (),
     limit_key: str | None = None,
     partition_key: str | None = None,
+    ordered: bool = False,
     schedulable: bool = False,
 ) -> Callable[[Callable[P, T]], Workflow[P, T]]: ...
 def workflow(
@@ -488,6 +490,7 @@ def workflow(
     aliases: Iterable[str] = (),
     limit_key: str | None = None,
     partition_key: str | None = None,
+    ordered: bool = False,
     schedulable: bool = False,
     **unknown: Any,
 ) -> Any:
@@ -497,6 +500,7 @@ def workflow(
     values from `now()`, `uuid4()` and `random()`.
 
     `limit_key` and `partition_key` may refer to the function's arguments, as in "account:{account_id}".
+    With `ordered=True`, the runs of a limit key execute one at a time, in the order of their enqueue.
     """
     check_option_names("workflow", unknown, WORKFLOW_OPTIONS)
     options = Options(
@@ -506,6 +510,7 @@ def workflow(
         max_attempts=max_attempts,
         limit_key=limit_key,
         partition_key=partition_key,
+        ordered=ordered,
     )
     retries = RetryPolicy(max_attempts=max_attempts, backoff=backoff, retry_on=retry_on)
 

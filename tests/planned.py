@@ -173,6 +173,8 @@ LINE = {
         },
         50,
     ),
+    "update_follower": Wanted({**ENQUEUED, "id": IDS[0], "input": "{}"}),
+    "update_deduplication_id_freed": Wanted({"id": IDS[0], "key": "key"}, 200),
     "update_start_time": Wanted(
         {"ids": IDS, "delay": timedelta(1), "run_at": None, "sources": sources("postpone")}, 900, sorts=True
     ),
@@ -305,6 +307,7 @@ ADMIN = {
 EXPECTED = {**CLAIM, **LINE, **EXECUTION, **WAITS, **MAILBOX, **CONTROL, **MAINTENANCE, **ADMIN, **SCHEDULES}
 NOT_EXPLAINED = {
     "select_broken_invariants": "reads all runs, on request",
+    "update_turns": "needs a lock and rows of its own; tests/runs/test_turns.py counts what it reads",
     "select_overdue_runs": "reads the runs that are due, for a health check",
     "select_unrecovered_runs": "reads the runs that have a worker, for a health check",
     **dict.fromkeys(

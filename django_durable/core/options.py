@@ -8,11 +8,12 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, fields, replace
 from datetime import UTC, datetime, timedelta
 from itertools import count
-from typing import Any, Literal
+from typing import Any, Literal, get_args
 
 from django_durable.core.retry import MAX_ATTEMPTS
 from django_durable.core.validators import (
     check_aware_datetime,
+    check_boolean,
     check_duration,
     check_identifier,
     check_integer,
@@ -36,7 +37,8 @@ IDENTIFIERS = {
     "deduplication_id": "deduplication_id",
     "app_version": "app version",
 }
-CHOICES = {"on_conflict": ("return_existing", "reject"), "on_duplicate": ("reject", "return_existing")}
+OnDuplicate = Literal["reject", "return_existing", "follow", "replace"]
+CHOICES = {"on_conflict": ("return_existing", "reject"), "on_duplicate": get_args(OnDuplicate)}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -59,7 +61,8 @@ class Options:
     app_version: str | None = None
     attributes: Mapping[str, Any] = field(default_factory=dict)
     on_conflict: Literal["return_existing", "reject"] = "return_existing"
-    on_duplicate: Literal["reject", "return_existing"] = "reject"
+    on_duplicate: OnDuplicate = "reject"
+    ordered: bool = False
     # Whether the run inherits its parent's deadline. Passing timeout=None turns this off.
     inherits_deadline: bool = True
 
@@ -85,6 +88,24 @@ class Options:
             if getattr(self, name) not in allowed:
                 raise invalid(name, f"one of {allowed}", getattr(self, name))
         _check_attributes(self.attributes)
+        if check_boolean("ordered", self.ordered) and self.limit_key is None:
+            raise InvalidOption(
+                'ordered=True needs a limit key whose runs to order, as in limit_key="user:{user_id}"'
+            )
+        if self.ordered and self.follows_or_replaces:
+            raise InvalidOption(
+                f"ordered=True executes every call, and on_duplicate={self.on_duplicate!r} drops older ones; "
+                "pass only one"
+            )
+
+    @property
+    def follows_or_replaces(self) -> bool:
+        return self.on_duplicate in ("follow", "replace")
+
+    @property
+    def takes_turns(self) -> bool:
+        """Whether the run may have to wait until other runs have stopped."""
+        return self.ordered or self.follows_or_replaces
 
     def changed(self, **given: Any) -> Options:
         """Return a copy with these options changed. Raise InvalidOption, with a hint, for an unknown name."""

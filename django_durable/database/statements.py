@@ -53,6 +53,7 @@ UNSORTED = frozenset(
         "update_suspended",
         "update_released",
         "select_next_due_times",
+        "update_turns",
     }
 )
 # These statements of a batch get the same plans either way, so sorts are not enabled again for them.

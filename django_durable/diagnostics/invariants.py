@@ -20,6 +20,8 @@ INVARIANTS = {
     "lost_message": "runs have received a message without recording it",
     "exceeded_limit": "more runs are in flight than their limit allows",
     "wrong_slot": "runs hold a slot in a limit without being in flight, or execute without one",
+    "lost_turn": "runs are waiting for a turn that nothing will give them",
+    "wrong_turn": "runs are under way without their turn, or hold a turn although they have stopped",
     "missing_run": "steps, messages, events or streams belong to runs that do not exist",
 }
 

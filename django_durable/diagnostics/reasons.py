@@ -41,6 +41,7 @@ class Cause(StrEnum):
     WORKERS_FULL = "workers_full"
     IN_LINE = "in_line"
     NEXT = "next"
+    TURN = "turn"
     DELAYED = "delayed"
     RETRY = "retry"
     SLEEPING = "sleeping"
@@ -104,7 +105,7 @@ class Reason:
         return " ".join(filter(None, [self.text, since, self.ending]))
 
 
-BY_OTHERS = frozenset({Cause.MESSAGE, Cause.EVENT, Cause.RUN})
+BY_OTHERS = frozenset({Cause.MESSAGE, Cause.EVENT, Cause.RUN, Cause.TURN})
 
 
 def format_time(instant: datetime) -> str:

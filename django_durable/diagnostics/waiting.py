@@ -27,6 +27,7 @@ from django_durable.diagnostics.limits import FullLimits
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type, format_time
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import Queue, StepOutput, WorkflowStatus
+from django_durable.models.queue import HELD_UNTIL, Turn
 from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
 
@@ -58,6 +59,22 @@ def why_delayed(run: Any) -> Reason:
         return Reason(cause=Cause.RETRY, text=text, until=run.delay_until)
     text = _("Scheduled for %(time)s.") % {"time": format_time(run.delay_until)}
     return Reason(cause=Cause.DELAYED, text=text, until=run.delay_until)
+
+
+def is_held(run: Any) -> bool:
+    """Return whether a run is delayed until its turn, and not until a time."""
+    return run.delay_until is not None and aware(run.delay_until) == HELD_UNTIL
+
+
+def why_held(run: Any, using: str) -> Reason:
+    """Explain which run has to stop before this one can have its turn."""
+    places = Turn.objects.using(using).exclude(state="left")
+    key = Turn.objects.filter(workflow_id=run.pk).order_by("-position").values("key")[:1]
+    first = places.filter(key=key).order_by("state", "position").values_list("workflow_id", flat=True).first()
+    if first is None or first == run.pk:
+        return Reason(cause=Cause.DELAYED, text=_("Due, and waiting for a worker to queue it."))
+    text = _("Waiting for its turn, which comes after run %(id)s has stopped.") % {"id": first}
+    return Reason(cause=Cause.TURN, text=text, runs=(first,), limit_key=run.limit_key)
 
 
 def retrying_steps() -> QuerySet[Any]:
@@ -250,11 +267,13 @@ class WhyWaiting:
         yield from obstacles
         if run.status == Status.ENQUEUED:
             yield from self._in_line(run, is_held=bool(obstacles))
+        elif is_held(run):
+            yield self._add_cause(why_held(run, self.using))
         elif run.status == Status.DELAYED:
             yield why_delayed(run)
         else:
             yield from retry
-            wait = self._awaits(run)
+            wait = self._add_cause(why_suspended(run, self.using))
             if not (retry and wait.cause == Cause.SLEEPING):  # A step's back-off is stored like a sleep.
                 yield wait
 
@@ -317,8 +336,8 @@ class WhyWaiting:
         words = {"workers": len(able), "count": count}
         return Reason(cause=Cause.NEXT, text=text % words, queue=run.queue, used=count)
 
-    def _awaits(self, run: Any) -> Reason:
-        wait = why_suspended(run, self.using)
+    def _add_cause(self, wait: Reason) -> Reason:
+        """Add why the runs that the reason names are waiting themselves."""
         if not wait.runs or self.in_brief or self.depth >= DEEPEST:
             return wait
         others = _readable(WorkflowStatus.objects.using(self.using).filter(pk__in=wait.runs))

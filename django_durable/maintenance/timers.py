@@ -1,4 +1,4 @@
-"""Queues the runs that are due, and cancels those that are overdue."""
+"""Queues the runs that are due, passes turns on, and cancels those that are overdue."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import logging
 from collections import Counter
 from dataclasses import dataclass
 
+from django_durable.core.states import Status
 from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
 from django_durable.exceptions import WorkflowCancelled
@@ -57,6 +58,15 @@ def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> d
     return cancelled
 
 
+def pass_turns(using: str, batch: int = BATCH) -> int:
+    """Check up to `batch` changes of turns, and make the next run of each free key due.
+
+    Return how much was done. Unless that is zero, call `enqueue_delayed` next.
+    """
+    _, [(done,)] = statements.fetch_all([("lock_turns", {}), ("update_turns", {"batch": batch})], using)
+    return int(done)
+
+
 def enqueue_delayed(using: str, batch: int = BATCH) -> Counter[str]:
     """Queue up to `batch` delayed runs that are due, and return the count for each queue."""
     return _enqueue("promote", "update_delayed_now_due", using, batch)
@@ -76,11 +86,11 @@ def _enqueue(verb: str, statement: str, using: str, batch: int) -> Counter[str]:
     All workers can do this concurrently, because each row goes to only one of them.
     """
 
-    def move(refused: list[str]) -> list[tuple[str, str]]:
+    def move(refused: list[str]) -> list[tuple[str, str, str]]:
         rows = statements.fetch(statement, {"batch": batch, "refused": refused}, using)
-        announce(verb, [workflow_id for workflow_id, _ in rows], using)
+        announce(verb, [workflow_id for workflow_id, _, status in rows if status == Status.ENQUEUED], using)
         if rows:
             notify_workers(using)
         return rows
 
-    return Counter(queue for _, queue in skipping_refused_runs(move, using))
+    return Counter(queue for _, queue, _ in skipping_refused_runs(move, using))

@@ -20,6 +20,7 @@ CURRENT_SCHEMA = (
     "create_functions",
     "create_format_triggers",
     "create_schedule_change_trigger",
+    "create_turn_triggers",
 )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django_durable.models.executor import AppVersion, Executor, LostWorker
 from django_durable.models.history import Event, EventHistory, Message, StepOutput, StreamEntry
 from django_durable.models.limit import Limit, RateStart
-from django_durable.models.queue import DEFAULT_QUEUE, Queue
+from django_durable.models.queue import DEFAULT_QUEUE, Queue, Turn
 from django_durable.models.schedule import Schedule
 from django_durable.models.workflow import WorkflowStatus
 
@@ -23,5 +23,6 @@ __all__ = [
     "Schedule",
     "StepOutput",
     "StreamEntry",
+    "Turn",
     "WorkflowStatus",
 ]

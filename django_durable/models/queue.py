@@ -1,13 +1,15 @@
-"""The table of queues and their limits, which apply across all workers."""
+"""The table of queues and their limits, which apply across all workers, and the table of turns."""
 
 from __future__ import annotations
 
+from datetime import UTC, datetime
 from typing import Any, Self
 
 from asgiref.sync import sync_to_async
 from django.core.exceptions import ValidationError
 from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import models
+from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
 from django_durable import compat
@@ -28,6 +30,11 @@ from django_durable.planner.limits import COUNTS, LIMITS, PERIODS, QueueLimits, 
 
 DEFAULT_QUEUE = "default"
 SHORTEST_POLL, LONGEST_POLL = 0.01, 86_400  # seconds
+
+TURN_HEADER = "turn"  # the run header that holds the key of its Turn
+BY_LIMIT_KEY = "limit"  # A trigger appends the run's limit key to this value of TURN_HEADER.
+AFTER_HEADER = "after"  # marks a run that cleans up after another, and so goes to the front of its key
+HELD_UNTIL = datetime(9800, 1, 1, tzinfo=UTC)  # the `delay_until` of a run that waits for its turn
 
 
 def _at_least_one(verbose_name: Any, help_text: Any) -> models.IntegerField[int | None, int | None]:
@@ -180,3 +187,34 @@ class Queue(Settable):
     def clean(self) -> None:
         if faults := validate_queue_limits(self.as_limits):
             raise ValidationError(faults)
+
+
+class Turn(models.Model):
+    """The place of a run among the runs of a key, which execute one at a time. See docs/adr/0011-turns.md.
+
+    Triggers write these rows. One outlives its run until a worker has passed the turn on.
+    """
+
+    pk = models.CompositePrimaryKey("workflow_id", "key")
+    workflow_id = models.TextField()
+    key = models.TextField(db_comment="The runs of one key execute one at a time")
+    state = models.TextField(db_comment="waiting, current or left")
+    position = models.BigIntegerField(db_comment="The lowest waiting one is next")
+    change_seq = models.BigIntegerField(
+        null=True, db_comment="Order of changes; null once a worker has checked the key"
+    )
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_turn"
+        default_permissions = ()
+        indexes = [
+            models.Index(
+                fields=["key", "state", "position"], condition=~Q(state="left"), name="durable_turn_order"
+            ),
+            models.Index(
+                fields=["change_seq"], condition=Q(change_seq__isnull=False), name="durable_turn_changed"
+            ),
+        ]
+
+    def __str__(self) -> str:
+        return f"{self.key} {self.workflow_id}"

@@ -30,7 +30,7 @@ from django_durable.exceptions import (
     WorkflowIDInUse,
 )
 from django_durable.models.history import Message
-from django_durable.models.queue import DEFAULT_QUEUE, Queue
+from django_durable.models.queue import AFTER_HEADER, BY_LIMIT_KEY, DEFAULT_QUEUE, TURN_HEADER, Queue, Turn
 from django_durable.models.sync import create_missing_queues
 from django_durable.models.workflow import CALL_HEADER, WorkflowStatus
 from django_durable.payloads import serializer
@@ -53,6 +53,7 @@ NO_COLUMNS = dict.fromkeys(
     ("limit_keys", "partition_keys", "schedules", "occurrences", "starts"), text_array(())
 )
 INSERT_TRIES = 3
+TURNS_FORMAT = 3  # Older workers would not pass the turn on.
 HOUR = timedelta(hours=1)
 
 Parent = tuple[str | None, int | None]  # the parent's id, and the step that starts the child
@@ -102,9 +103,35 @@ def find_existing(
     )
     if holder is None and call_hash is not None:
         holder = with_call_hash(live).filter(call_hash=call_hash).values_list("id", flat=True).first()
-    if holder is not None and options.on_duplicate == "reject":
+    if holder is None and options.deduplication_id is not None:
+        holder = next(iter(list_runs_in_turn(_build_turn_key(queue, options.deduplication_id), using)), None)
+    if holder is not None and options.on_duplicate != "return_existing":
         raise Deduplicated(queue, str(options.deduplication_id), holder)
     return holder
+
+
+def list_runs_in_turn(key: str, using: str) -> list[str]:
+    """Return the ids of the unfinished runs of a key, except for those that clean up after another."""
+    places = Turn.objects.using(using).filter(key=key).exclude(state="left")
+    ids = list(places.values_list("workflow_id", flat=True))
+    runs = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("id", "status", "headers")
+    return [run for run, status, headers in runs if status in ACTIVE and AFTER_HEADER not in headers]
+
+
+def build_turn_headers(options: Options) -> dict[str, Any]:
+    """Return the headers that make a run wait for its turn, if its options ask for that."""
+    if not options.takes_turns:
+        return {}
+    if options.ordered:
+        return {TURN_HEADER: BY_LIMIT_KEY, "min_format": TURNS_FORMAT}
+    if options.deduplication_id is None:
+        raise InvalidOption(f"on_duplicate={options.on_duplicate!r} needs a deduplication_id")
+    key = _build_turn_key(options.queue or DEFAULT_QUEUE, options.deduplication_id)
+    return {TURN_HEADER: key, "min_format": TURNS_FORMAT}
+
+
+def _build_turn_key(queue: str, deduplication_id: str) -> str:
+    return f"deduplication {queue}\x1f{deduplication_id}"  # as in create_turn_triggers.sql
 
 
 def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:
@@ -124,13 +151,13 @@ def hold_until_commit(workflow_id: str, using: str) -> None:
         notify_workers(using)  # Workers skip the run while it is locked, so notify them after the commit.
 
 
-def _own_name(name: str) -> str:
+def resolve_alias(name: str) -> str:
     """Resolve a workflow's former name to its current one, if the workflow is registered."""
     return workflows.get(name).name if name in workflows else name
 
 
 def _check_same_id(name: str, taken: str, workflow_id: str, options: Options) -> None:
-    if _own_name(name) != _own_name(taken):
+    if resolve_alias(name) != resolve_alias(taken):
         raise ConflictingWorkflow(workflow_id, taken, name)
     if options.on_conflict == "reject":
         raise WorkflowIDInUse(workflow_id)
@@ -171,7 +198,7 @@ class ScheduledRun(NamedTuple):
 
 
 def enqueue_child(
-    name: str, options: Options, call: Call, parent: tuple[str, int], *, restarts: int = 0, **kept: Any
+    name: str, options: Options, given: str, parent: tuple[str, int], *, restarts: int = 0, **kept: Any
 ) -> EnqueueResult:
     """Enqueue a child. Its default id is made of the parent's id and the step number.
 
@@ -179,7 +206,6 @@ def enqueue_child(
     id is used. `restarts` is the number of times that the parent has continued as new. `kept` is passed to
     `enqueue_one`.
     """
-    given = encoded(name, call)
     if options.id is not None:
         return enqueue_one(name, options, given, parent, **kept)
     own = build_child_id(parent, time=restarts + 1)
@@ -390,7 +416,7 @@ def run_params(
         "parent": parent[0],
         "parent_step": parent[1],
         "attributes": attributes_text(options),
-        "headers": _json({**capture(), **headers}),
+        "headers": _json({**capture(), **build_turn_headers(options), **headers}),
     }
 
 

@@ -39,6 +39,7 @@ from django_durable.tasks.declaration import (
     check_values,
     fill_key,
     get_limits,
+    hash_call,
 )
 from django_durable.workflows.runtime.driver import perform, twin
 
@@ -86,6 +87,8 @@ class DurableBackend(BaseBackend):
         super().validate_task(task)
         try:
             check_options(task)
+            if getattr(task, "on_duplicate", None) and self.option(task, "unique") is None:
+                raise InvalidOption("on_duplicate needs unique, which says what counts as a duplicate")
             if get_limits(task) is not None:
                 isolated_steps.add(task.module_path)
         except (InvalidOption, InvalidIdentifier) as error:
@@ -154,8 +157,10 @@ class DurableBackend(BaseBackend):
         for name, key in keys.items():
             if isinstance(key, str) and "{" in key:
                 keys[name] = fill_key(key, task, args, kwargs)
-        unique = keys["unique"]
+        unique, on_duplicate = keys["unique"], self.option(task, "on_duplicate") or "return_existing"
         own_call = (args, kwargs) if unique is True else (unique,)
+        if unique is True and on_duplicate in ("follow", "replace"):
+            own_call = (hash_call(task, args, kwargs),)  # Equal calls must have one id to take turns.
         return Options(
             id=self._generate_id(),
             queue=task.queue_name,
@@ -167,7 +172,7 @@ class DurableBackend(BaseBackend):
             limit_key=keys["limit_key"],
             partition_key=keys["partition_key"],
             deduplication_id=build_deduplication_id(task, *own_call) if unique else None,
-            on_duplicate="return_existing",
+            on_duplicate=on_duplicate if unique else "return_existing",
         )
 
     def _get_run_timeout(self, task: AnyTask) -> Any:

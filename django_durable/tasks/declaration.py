@@ -22,7 +22,7 @@ from typing import (
     overload,
 )
 
-from django_durable.core.options import Options
+from django_durable.core.options import OnDuplicate, Options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import MAX_BYTES, check_boolean, check_template
 from django_durable.exceptions import InvalidOption
@@ -37,7 +37,7 @@ TaskBackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | floa
 
 KEYS = ("limit_key", "partition_key", "unique")
 ISOLATION = ("isolated", "timeout", "soft_timeout", "max_memory")
-OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "expires_in", *ISOLATION, *KEYS)
+OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "expires_in", "on_duplicate", *ISOLATION, *KEYS)
 DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # Django 6.0 requires these fields.
 CELERY_METHODS = {"delay": "enqueue()", "delay_on_commit": "enqueue()", "apply_async": "using(…).enqueue()"}
 CELERY_OPTIONS = {"bind": "takes_context", "countdown": "run_after", "eta": "run_after"}
@@ -55,6 +55,7 @@ class TaskOptions(TypedDict, total=False):
     limit_key: str | None
     partition_key: str | None
     unique: bool | str | None
+    on_duplicate: OnDuplicate | None
 
 
 class DecoratorOptions(TaskOptions, total=False):
@@ -117,6 +118,7 @@ class TaskFields(GenericTask[P, R]):
     limit_key: str | None = None
     partition_key: str | None = None
     unique: bool | str | None = None
+    on_duplicate: OnDuplicate | None = None
     schedulable: bool = False
 
 
@@ -132,7 +134,8 @@ class DurableTask(TaskFields[P, R]):
     seconds until the next attempt, or None to stop retrying.
 
     Keys are strings that can contain argument names in braces, as in "account:{account_id}". With
-    `unique=True`, the key consists of the task and all of its arguments.
+    `unique=True`, the key consists of the task and all of its arguments. A duplicate returns the existing
+    result, unless `on_duplicate` is "follow", "replace" or "reject".
 
     A `schedulable` task can be given schedules while workers are running, for example in the admin.
     """
@@ -192,6 +195,8 @@ def check_values(options: Mapping[str, Any]) -> None:
     """Raise InvalidOption if a task's options, or the defaults in the settings, have an invalid value."""
     Options().changed(**{name: options.get(name) for name in ("max_attempts", "expires_in", "timeout")})
     build_retry_policy(options.get("backoff"), options.get("retry_on"))
+    if options.get("on_duplicate") is not None:
+        Options(on_duplicate=options["on_duplicate"])
     if options.get("isolated") is not None:
         check_boolean("isolated", options["isolated"])
 

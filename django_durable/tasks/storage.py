@@ -21,7 +21,6 @@ from django_durable.payloads import serializer
 from django_durable.payloads.errors import summary
 from django_durable.payloads.imports import find_stored
 from django_durable.registry import Call
-from django_durable.runs import enqueue
 from django_durable.runs.enqueue import EnqueueResult
 from django_durable.runs.tasks import HEADER, find_task
 from django_durable.tasks.contract import (
@@ -34,10 +33,10 @@ from django_durable.tasks.contract import (
     task_enqueued,
 )
 from django_durable.tasks.declaration import get_isolation_changes, get_limits, hash_call
+from django_durable.workflows.calls.children import enqueue_from_body, enqueue_unrecorded
 from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
 from django_durable.workflows.replay.records import Operation, at_once, converted
 from django_durable.workflows.runtime.context import current
-from django_durable.workflows.runtime.fencing import guarded
 
 JsonCall = tuple[list[Any], dict[str, Any]]
 
@@ -75,19 +74,15 @@ def begin_enqueue(
     extra: dict[str, Any] = {"headers": headers, "makes_queue": True}
 
     def enqueue_directly() -> TaskResult[..., Any]:
-        arguments = enqueue.encoded(name, (tuple(args), kwargs))
-        return _announce(
-            backend, task, call, guarded(lambda: enqueue.enqueue_one(name, options, arguments, **extra))
-        )
+        run = enqueue_unrecorded(name, options, (tuple(args), kwargs), **extra)
+        return _announce(backend, task, call, run)
 
     context = current()
     if context is None or find_task(context.run.name) is not None:
         return at_once(enqueue_directly)
-    workflow_id = context.run.id
 
     def insert(number: int, calls: Sequence[Call]) -> list[str]:
-        parent = workflow_id, number
-        child = enqueue.enqueue_child(name, options, calls[0], parent, restarts=context.run.restarts, **extra)
+        child = enqueue_from_body(context, number, name, options, calls[0], **extra)
         return [_announce(backend, task, call, child).id]
 
     start = record_enqueue(context, Enqueue(ENQUEUE, name, [(tuple(args), kwargs)], insert))

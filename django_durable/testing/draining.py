@@ -25,7 +25,7 @@ from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.instrumentation import Span, subscribe
 from django_durable.maintenance.recovery import requeue_runs
-from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
+from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken, pass_turns
 from django_durable.models import Executor, Queue, StepOutput
 from django_durable.models.sync import create_missing_queues
 from django_durable.runs.headers import restored
@@ -197,6 +197,8 @@ def _claim_ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[
     enqueue_delayed(using)
     enqueue_woken(using)
     cancel_overdue(using)
+    while pass_turns(using):
+        enqueue_delayed(using)
     names = queues or tuple(Queue.objects.using(using).values_list("name", flat=True))
     runs = [run for name in names for run in claimer.claim(name, SLOTS).runs]
     if connections[using].in_atomic_block:

@@ -58,6 +58,11 @@ def start(name: str, options: Options, call: Call) -> Handle:
         raise InvalidOption(
             "start() runs the workflow immediately, so it takes no delay or run_at; use enqueue()"
         )
+    if options.takes_turns:
+        raise InvalidOption(
+            'start() runs the workflow immediately, so it takes no ordered=True, "follow" or "replace"; '
+            "use enqueue()"
+        )
     given, using = enqueue.encoded(name, call), routing.for_enqueue(options.queue)
     _check_limits(options, using)
     run = Handle(guarded(lambda: enqueue.enqueue_one(name, options, given)).id, using)

@@ -30,6 +30,7 @@ from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import record_disruption
 from django_durable.database.sessions import close_idle_connections
 from django_durable.maintenance.retention import Pruner
+from django_durable.models.queue import TURN_HEADER
 from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.admission import Suspects
@@ -199,7 +200,7 @@ class WorkerThreads:
             jobs = [
                 *([SyncSchedules(using)] if self.options.schedules else []),
                 self.maintenance_timer,
-                RecoverCrashedWorkers(using, lease, on_work=self.poller.notify),
+                RecoverCrashedWorkers(using, lease, on_work=self._recovered),
                 Prune(Pruner(using, self.settings.retention)),
                 ReportUnservedQueues(using, is_registered=lambda: self.heartbeat.executor is not None),
                 ReportOldWorkers(using),
@@ -238,6 +239,10 @@ class WorkerThreads:
         self.maintenance_timer.notify()
         self.served_queues.notify()
 
+    def _recovered(self) -> None:
+        self.poller.notify()
+        self.maintenance_timer.wake()
+
     def _set_worker_count(self, workers: int) -> None:
         self.poller.backoff.workers = workers
         self.maintenance_timer.set_worker_count(workers)
@@ -251,8 +256,11 @@ class WorkerThreads:
         has_timer = isinstance(outcome, Waiting) and outcome.wait.until is not None
         if outcome is None or has_timer:
             self.poller.run_suspended(run.queue)
-        if has_timer or isinstance(outcome, Deferred):
+        frees_turn = outcome is not None and f'"{TURN_HEADER}":' in run.headers
+        if has_timer or frees_turn or isinstance(outcome, Deferred):
             self.maintenance_timer.wake()
+        if frees_turn and (self._is_closing or self.slots.is_spent or not self.options.maintains):
+            notify_workers(self.using)
         if self.slots.is_idle and (self._is_closing or self.slots.is_spent):
             self.wakeup.set()
 
@@ -312,6 +320,7 @@ class Worker:
         self.options = options
         self.requests = requests
         self.threads = WorkerThreads(options, settings(), requests.wakeup)
+        self._awaited_timer: int | None = None
         self._awaited_poll: int | None = None
         self._taken = 0  # the number of claimed runs when that poll was requested
 
@@ -351,15 +360,20 @@ class Worker:
 
         A run may start, enqueue others and end between two checks, so the number of claims must not have
         changed either. The order of the reads matters: first the poll, then the count, then the owned runs.
-        Each read catches what the previous one missed.
+        Each read catches what the previous one missed. Maintenance goes before the poll, because it queues
+        the runs whose turn has come.
         """
         last, taken = self.threads.poller.last_full_poll, self.threads.slots.active.totals.get("claimed", 0)
+        timer = self.threads.maintenance_timer
         if not self.threads.is_drained or taken != self._taken:
-            self._awaited_poll, self._taken = None, taken
+            self._awaited_timer, self._awaited_poll, self._taken = None, None, taken
         elif self._awaited_poll is None:
-            self._awaited_poll = self.threads.poller.poll_all()
+            if self._awaited_timer is None:
+                self._awaited_timer = timer.request_poll() if self.options.maintains else 0
+            if timer.last_idle_poll >= self._awaited_timer:
+                self._awaited_poll = self.threads.poller.poll_all()
         elif last.number >= self._awaited_poll:
-            self._awaited_poll = None
+            self._awaited_timer = self._awaited_poll = None
             return not last.found
         return False
 

@@ -68,7 +68,7 @@ def test_a_burst_executes_the_runs_that_its_runs_enqueue():
 
 
 def test_a_burst_polls_again_after_a_run_started_and_ended_between_two_checks():
-    supervisor = Worker(WorkerOptions(using="default", burst=True), StopRequests())
+    supervisor = Worker(WorkerOptions(using="default", burst=True, maintains=False), StopRequests())
     poller, active = supervisor.threads.poller, supervisor.threads.slots.active
     echo.enqueue(1)
     execution = Execution(*claim_ready(1))

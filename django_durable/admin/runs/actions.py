@@ -33,6 +33,7 @@ from django_durable.database.retry import is_conflict, is_locked, run_in_transac
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import DurableError, TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
+from django_durable.models.queue import BY_LIMIT_KEY, TURN_HEADER
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
 from django_durable.runs.commands import acting_as, end_back_off, record_activity
@@ -430,7 +431,8 @@ class RunCommands:
     def _start_again(self, arguments: str) -> HttpResponse:
         args, kwargs = serializer.decode_call(arguments, self.run.serialization)
         kept = {name: getattr(self.run, name) for name in KEPT}
-        options = Options(**kept, attributes=self.run.attributes)
+        ordered = self.run.headers.get(TURN_HEADER) == f"{BY_LIMIT_KEY} {self.run.limit_key}"
+        options = Options(**kept, attributes=self.run.attributes, ordered=ordered)
         new = api.enqueue_by_name(self.run.name, *args, options=options, **kwargs)
         self._record("again", run=new.id)
         original, self.run = self.run, WorkflowStatus.objects.using(new.using).get(pk=new.id)

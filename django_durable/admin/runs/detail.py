@@ -39,7 +39,7 @@ from django_durable.diagnostics.reasons import (
     format_time,
     has_timed_out,
 )
-from django_durable.diagnostics.waiting import why_waiting
+from django_durable.diagnostics.waiting import is_held, why_waiting
 from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput, StreamEntry
 from django_durable.payloads.errors import Failure
@@ -333,7 +333,7 @@ class RunPage:
         is_backing_off |= any(
             call.name == RETRIES and call.until and call.until > history.now for call in history.calls
         )
-        names = ["retry", "resume", "retry_now" if is_backing_off else "start_now"]
+        names = [] if is_held(run) else ["retry", "resume", "retry_now" if is_backing_off else "start_now"]
         buttons = [
             Button(name, str(COMMANDS[name].label), self._link_to_command(name), style="main")
             for name in names
@@ -468,7 +468,7 @@ class RunPage:
         yield _("Timeout"), run.timeout and in_words(run.timeout)
         times = {
             _("Created"): run.created_at,
-            _("Scheduled for"): run.delay_until,
+            _("Scheduled for"): None if is_held(run) else run.delay_until,
             _("First started"): history.first_start,
             _("Finished"): run.completed_at,
             _("Deadline"): run.deadline,

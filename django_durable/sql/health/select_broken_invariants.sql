@@ -97,6 +97,33 @@ WITH asleep AS MATERIALIZED (
         WHEN w.status = 'PENDING' THEN w.claim_seq IS NULL
         ELSE w.claim_seq IS NOT NULL AND w.executor_id IS NULL
     END
+), lost_turn AS (
+    -- A held run is waiting, and its key has a current run, whose end is a change, or a change that is yet to be checked.
+    SELECT w.id
+    FROM durable_workflow_status AS w
+    WHERE w.delay_until = {{held_until}}
+        AND NOT EXISTS (SELECT FROM durable_turn AS t WHERE t.workflow_id = w.id AND t.state = 'waiting')
+    UNION ALL
+    SELECT unnest(array_agg(t.workflow_id))
+    FROM durable_turn AS t
+    GROUP BY t.key
+    HAVING bool_and(t.state <> 'current' AND t.change_seq IS NULL)
+), wrong_turn AS (
+    SELECT coalesce(w.id, t.workflow_id) AS id
+    FROM (
+        SELECT w.id, w.status
+        FROM durable_workflow_status AS w
+        WHERE w.headers ? 'turn' AND (w.completed_at IS NULL OR w.executor_id IS NOT NULL)
+    ) AS w
+    FULL JOIN (SELECT * FROM durable_turn AS t WHERE t.state <> 'left') AS t ON t.workflow_id = w.id
+    WHERE w.id IS NULL OR t.state IS NULL OR (t.state = 'waiting' AND w.status <> 'DELAYED')
+    UNION ALL
+    -- Under a deduplication id, a run that was enqueued without turns can become a second current one.
+    SELECT unnest(array_agg(t.workflow_id))
+    FROM durable_turn AS t
+    WHERE t.state = 'current' AND NOT starts_with(t.key, 'deduplication ')
+    GROUP BY t.key
+    HAVING count(*) > 1
 ), missing_run AS (
     SELECT kept.id
     FROM (
@@ -116,6 +143,8 @@ WITH asleep AS MATERIALIZED (
     UNION SELECT 'lost_message', id FROM lost_message
     UNION SELECT 'exceeded_limit', id FROM exceeded_limit
     UNION SELECT 'wrong_slot', id FROM wrong_slot
+    UNION SELECT 'lost_turn', id FROM lost_turn
+    UNION SELECT 'wrong_turn', id FROM wrong_turn
     UNION SELECT 'missing_run', id FROM missing_run
 )
 SELECT broken.invariant, count(*), (array_agg(broken.id ORDER BY broken.id))[:%(most)s::int]

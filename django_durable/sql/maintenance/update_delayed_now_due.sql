@@ -1,7 +1,7 @@
 -- Move the delayed runs that are due into their queues.
 --   rides on   durable_due
 --   locks      FOR UPDATE SKIP LOCKED, in delay_until order
---   returns    the ids, and the queues they joined
+--   returns    id, queue, status; a trigger keeps a run delayed if it has to wait for its turn
 WITH due AS MATERIALIZED (
     SELECT w.id, w.seq, w.delay_until
     FROM durable_workflow_status AS w
@@ -19,4 +19,4 @@ SET {{enqueued_columns}}, due_at = w.delay_until,
     deduplication_id = CASE WHEN w.headers @> '{"bounces": true}' THEN NULL ELSE w.deduplication_id END
 FROM place
 WHERE w.id = place.id AND w.status = 'DELAYED'
-RETURNING w.id, w.queue
+RETURNING w.id, w.queue, w.status

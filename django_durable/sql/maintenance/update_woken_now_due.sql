@@ -1,7 +1,7 @@
 -- Requeue suspended runs that are due, at their old positions. This applies to queues with waiting_holds_slot=False.
 --   rides on   durable_wake_into_line, one seek per queue; durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
---   returns    the ids, and the queues they joined
+--   returns    id, queue, status
 WITH due AS MATERIALIZED (
     SELECT w.id, w.seq
     FROM durable_queue AS q
@@ -23,4 +23,4 @@ UPDATE durable_workflow_status AS w
 SET {{enqueued_columns}}, wake_at = NULL, wait_topic = NULL, expires_at = NULL
 FROM place
 WHERE w.id = place.id AND w.status = 'WAITING'
-RETURNING w.id, w.queue
+RETURNING w.id, w.queue, w.status

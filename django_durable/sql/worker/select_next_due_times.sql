@@ -1,8 +1,9 @@
 -- Read the seconds until each kind of timer is next due; negative if it is overdue.
 --   rides on   durable_due, durable_deadline, durable_expiry, the first entry of each; durable_wake_into_line;
---              durable_schedule_due
+--              durable_schedule_due; durable_turn_changed
 --   locks      nothing
---   returns    seconds to the next delayed run, deadline, expiry, wake that requeues a run, and schedule; null if none
+--   returns    seconds to the next delayed run, deadline, expiry, wake that requeues a run, schedule, and check of
+--              turns; null if none
 SELECT
     (SELECT extract(epoch FROM w.delay_until - statement_timestamp())::float8
      FROM durable_workflow_status AS w
@@ -32,4 +33,5 @@ SELECT
      FROM durable_schedule AS s
      WHERE {{schedule_is_ours}}
      ORDER BY s.next_at NULLS FIRST
-     LIMIT 1)
+     LIMIT 1),
+    (SELECT 0::float8 FROM durable_turn AS t WHERE t.change_seq IS NOT NULL ORDER BY t.change_seq LIMIT 1)

@@ -8,13 +8,9 @@ SET delay_until = least(
         clock_timestamp() + make_interval(secs => extract(epoch FROM %(period)s::interval)::float8),
         coalesce((w.headers ->> 'bounces_until')::timestamptz, 'infinity')
     ),
-    input = %(input)s, serialization = %(serialization)s, priority = %(priority)s, partition_key = %(partition_key)s,
-    limit_key = %(limit_key)s, app_version = %(app_version)s, max_attempts = %(max_attempts)s,
-    timeout = %(timeout)s::interval, deadline = %(deadline)s::timestamptz, attributes = %(attributes)s::jsonb,
-    expires_at = coalesce(%(expires_at)s::timestamptz, statement_timestamp() + %(expires_in)s::interval),
+    {{replaced_call_columns}},
     headers = %(headers)s::jsonb
-        || jsonb_strip_nulls(jsonb_build_object('bounces', true, 'bounces_until', w.headers -> 'bounces_until')),
-    updated_at = clock_timestamp()
+        || jsonb_strip_nulls(jsonb_build_object('bounces', true, 'bounces_until', w.headers -> 'bounces_until'))
 WHERE w.queue = %(queue)s AND w.deduplication_id = ANY(%(deduplication_ids)s::text[]) AND w.status = 'DELAYED'
     AND w.name = %(name)s AND w.headers @> '{"bounces": true}'
 RETURNING w.id

@@ -13,7 +13,7 @@ from django_durable.database import statements
 from django_durable.instrumentation import Span, report
 from django_durable.maintenance.recovery import Recovery
 from django_durable.maintenance.retention import Pruner
-from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
+from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken, pass_turns
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
 from django_durable.worker.services.base import Job
@@ -31,10 +31,11 @@ class DueTimes(NamedTuple):
     expiry: float | None
     waking: float | None
     schedule: float | None
+    turn: float | None
 
 
 class MaintenanceTimer(Job):
-    """Enqueues delayed, woken and scheduled runs, and cancels overdue runs.
+    """Enqueues delayed, woken and scheduled runs, passes turns on, and cancels overdue runs.
 
     It is woken when something may be due earlier than planned.
     """
@@ -58,6 +59,8 @@ class MaintenanceTimer(Job):
         self._due_backoff = FleetBackoff()
         self._is_notified = False
         self._next_check_at = 0.0
+        self._wanted_poll = 0
+        self.last_idle_poll = 0  # the number of the latest requested poll that found nothing to do
 
     def set_worker_count(self, workers: int) -> None:
         """Scale the back-offs to the number of workers, including this one."""
@@ -75,6 +78,12 @@ class MaintenanceTimer(Job):
         """Wake the job if work that is due in `seconds` comes before its next poll."""
         if time.monotonic() + seconds < self._next_check_at:
             self.wake()
+
+    def request_poll(self) -> int:
+        """Request a poll. Return the number that `last_idle_poll` will have once nothing is left to do."""
+        self._wanted_poll += 1
+        self.wake()
+        return self._wanted_poll
 
     def tick(self) -> float:
         now = time.monotonic()
@@ -95,9 +104,10 @@ class MaintenanceTimer(Job):
         return min(self._notification_backoff.ends_at, self._next_check_at) - now
 
     def _poll(self) -> float:
-        due = self.next_due()
+        number, due = self._wanted_poll, self.next_due()
         overdue = [seconds for seconds in due if seconds is not None and seconds <= 0]
         if not overdue:
+            self.last_idle_poll = number
             return self._until_due(min((seconds for seconds in due if seconds is not None), default=math.inf))
         self._notification_backoff.misses = 0
         done = self._enqueue_due(due)
@@ -105,6 +115,8 @@ class MaintenanceTimer(Job):
             done += self._end_overdue()
         if done:
             self._due_backoff.misses = 0
+        else:
+            self.last_idle_poll = number
         return 0.0 if done else HELD_ELSEWHERE + self._due_backoff.between(0.0, self._due_backoff.length)
 
     def _until_due(self, seconds: float) -> float:
@@ -119,13 +131,14 @@ class MaintenanceTimer(Job):
         return DueTimes(*row)
 
     def _enqueue_due(self, due: DueTimes) -> int:
-        done = enqueue_delayed(self.using).total() if _is_past(due.promotion) else 0
+        passed = pass_turns(self.using) if _is_past(due.turn) else 0
+        done = enqueue_delayed(self.using).total() if passed or _is_past(due.promotion) else 0
         done += enqueue_woken(self.using).total() if _is_past(due.waking) else 0
         if self.scheduler is not None and _is_past(due.schedule):
             done += self.scheduler.run_once()
         if done:
             self.on_work()
-        return done
+        return passed + done
 
     def _end_overdue(self) -> int:
         ended = cancel_overdue(self.using)
@@ -168,7 +181,7 @@ class RecoverCrashedWorkers(Job):
                 "parked": done.parked,
             }
             report(Span("recovery", facts))
-        if done.returned:
+        if done.executors or done.runs:  # A run that was parked or had been cancelled may leave its turn.
             self.on_work()
         return 0.0 if done.is_cut_short else self.interval * random.uniform(1 - SPREAD, 1 + SPREAD)
 

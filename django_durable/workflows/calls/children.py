@@ -6,7 +6,7 @@ A run that a body enqueues is its child, and is committed together with the chec
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 from functools import partial
 from hashlib import sha256
@@ -23,8 +23,11 @@ from django_durable.core.validators import (
 )
 from django_durable.database import routing, statements
 from django_durable.exceptions import Deduplicated, InvalidOption, OutsideWorkflow
+from django_durable.models.queue import BY_LIMIT_KEY, TURN_HEADER
 from django_durable.registry import Call
 from django_durable.runs import enqueue as enqueue_runs
+from django_durable.runs.enqueue import NO_HEADERS, EnqueueResult
+from django_durable.runs.turns import resolve_duplicate
 from django_durable.workflows.calls.enqueues import (
     Enqueue,
     record_enqueue,
@@ -43,7 +46,7 @@ from django_durable.workflows.replay.records import (
     at_once,
     converted,
 )
-from django_durable.workflows.runtime.context import WorkflowContext, current, required
+from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.runtime.driver import is_plain_call, perform
 from django_durable.workflows.runtime.fencing import guarded
 
@@ -53,8 +56,7 @@ TRIES = 5
 def enqueue(name: str, options: Options, call: Call, *, title: str = "enqueue()") -> Handle:
     """Enqueue a run. Inside a body, the run is a child and the call is a recorded step."""
     if is_plain_call():
-        run = enqueue_runs.enqueue_one(name, options, enqueue_runs.encoded(name, call))
-        return Handle(run.id, routing.routed(options.queue))
+        return _enqueue(name, options, call)
     with unrecorded_in_task_transaction():
         return perform(title, lambda: _begin(name, options, call))
 
@@ -85,10 +87,43 @@ def _begin(name: str, options: Options, call: Call) -> DurableCall:
 
 
 def _enqueue(name: str, options: Options, call: Call) -> Handle:
-    given = enqueue_runs.encoded(name, call)
-    return Handle(
-        guarded(lambda: enqueue_runs.enqueue_one(name, options, given)).id, routing.routed(options.queue)
+    return Handle(enqueue_unrecorded(name, options, call).id, routing.routed(options.queue))
+
+
+def enqueue_unrecorded(
+    name: str, options: Options, call: Call, headers: Mapping[str, Any] = NO_HEADERS, **kept: Any
+) -> EnqueueResult:
+    """Enqueue a run that is not a child. `kept` is passed to `enqueue_one`."""
+    given, context = enqueue_runs.encoded(name, call), enclosing_workflow()
+    insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)
+    caller = None if context is None else context.run.id
+    return guarded(
+        lambda: resolve_duplicate(insert, name, options, given, headers=headers, caller=caller),
+        own_row_first=not options.follows_or_replaces,
     )
+
+
+def enqueue_from_body(
+    context: WorkflowContext,
+    number: int,
+    name: str,
+    options: Options,
+    call: Call,
+    headers: Mapping[str, Any] = NO_HEADERS,
+    **kept: Any,
+) -> EnqueueResult:
+    """Enqueue the run of the body's call `number`.
+
+    It is a child, unless it follows: such a run stands in for many callers, so it must not end with one.
+    """
+    given, run = enqueue_runs.encoded(name, call), context.run
+    if options.on_duplicate == "follow":
+        kept["using"] = routing.for_enqueue(options.queue, from_body=True)
+        insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)
+    else:
+        kept |= {"headers": headers, "restarts": run.restarts}
+        insert = partial(enqueue_runs.enqueue_child, name, options, given, (run.id, number), **kept)
+    return resolve_duplicate(insert, name, options, given, headers=headers, caller=run.id)
 
 
 def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
@@ -112,12 +147,23 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
 def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context = required(name)
     context.check_no_transaction(f"{name}()")
+    if options.takes_turns and _has_same_turn(context, options):
+        raise InvalidOption(
+            f"{name}() would wait forever, because its run cannot start before this one has ended. "
+            "Use enqueue() without waiting for the result, or give the run another key."
+        )
     start = _start(context, name, options, call, is_awaited=True)
     started, ended = context.numbering.last, context.take_number(waits=False)
     wait = _wait_for(context, start, ended)
     return (
         context.on_loop_if_recorded(wait, started, ended) if replays_without_blocking(context, call) else wait
     )
+
+
+def _has_same_turn(context: WorkflowContext, options: Options) -> bool:
+    key = enqueue_runs.build_turn_headers(options)[TURN_HEADER]
+    own = json.loads(context.run.headers).get(TURN_HEADER)
+    return bool(own == (f"{BY_LIMIT_KEY} {options.limit_key}" if options.ordered else key))
 
 
 def _wait_for(context: WorkflowContext, start: Operation, number: int) -> Operation:
@@ -133,15 +179,14 @@ def _start(
     inherited = _inherited(context, options)
 
     def insert(number: int, calls: Sequence[Call]) -> list[str]:
-        parent = context.run.id, number
-        return [enqueue_runs.enqueue_child(name, inherited, call, parent, restarts=context.run.restarts).id]
+        return [enqueue_from_body(context, number, name, inherited, call).id]
 
     return record_enqueue(context, Enqueue(ENQUEUE, name, [call], insert, inherited, is_awaited))
 
 
 def _inherited(context: WorkflowContext, options: Options) -> Options:
-    """Cap the child's deadline at the parent's, unless `timeout=None` opted out."""
-    if context.run.deadline is None or not options.inherits_deadline:
+    """Cap the child's deadline at the parent's, unless `timeout=None` opted out or it is no child."""
+    if context.run.deadline is None or not options.inherits_deadline or options.on_duplicate == "follow":
         return options
     own: datetime | None = options.deadline
     nearest = context.run.deadline if own is None else min(own, context.run.deadline)
@@ -166,6 +211,8 @@ def enqueue_debounced(debounce: Debounce, name: str, options: Options, call: Cal
     """Postpone the key's pending run, or enqueue one. Inside a body this is a recorded step."""
     if options.deduplication_id is not None or options.delay is not None or options.run_at is not None:
         raise InvalidOption("debounce() sets delay and deduplication_id itself, so do not pass them")
+    if options.takes_turns:
+        raise InvalidOption('debounce() cannot be combined with ordered=True, "follow" or "replace"')
     context = current()
     if context is None:
         return at_once(lambda: guarded(lambda: _bounce(debounce, name, options, call), own_row_first=False))

@@ -279,8 +279,9 @@ def _insert_alone(
         value, checkpoint = enqueue.record(context, number, insert())
         return value, to_write(checkpoint)
 
-    # A debounce locks the debounced run first.
-    return commit_alone(context, act, own_row_first=enqueue.step_name != DEBOUNCE)
+    # These calls lock the run that they change first.
+    takes_over = enqueue.options is not None and enqueue.options.follows_or_replaces
+    return commit_alone(context, act, own_row_first=enqueue.step_name != DEBOUNCE and not takes_over)
 
 
 def _enqueue_in_task(

@@ -1,0 +1,8 @@
+-- Let this transaction pass turns, unless another one is doing so. Two that see different runs could both pick one.
+-- This is a separate statement, so that update_turns takes its snapshot after the lock.
+--   rides on   nothing
+--   locks      an advisory lock, which nobody waits for
+--   returns    nothing that the caller uses
+SELECT
+    set_config('durable.passes_turns', pg_try_advisory_xact_lock(hashtext('django_durable passes turns'), 0)::text, true),
+    {{idle_timeout}}

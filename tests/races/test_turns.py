@@ -1,0 +1,151 @@
+"""No turn is lost or given twice while other transactions are open."""
+
+from __future__ import annotations
+
+import threading
+
+import pytest
+from django.core.management import call_command
+from django.db import connection, transaction
+
+from django_durable import Status, control, workflow
+from django_durable.diagnostics.invariants import violations
+from django_durable.maintenance.timers import enqueue_delayed, pass_turns
+from django_durable.models import Queue, Turn, WorkflowStatus
+from tests.races.executions import end
+from tests.runs.test_turns import claim, claim_only, follow, get_arguments, ordered, replace
+
+
+@pytest.fixture(autouse=True)
+def _no_broken_invariants(transactional_db):
+    Queue.objects.get_or_create(name="default")
+    yield
+    assert violations("default") == []
+
+
+def take_snapshot(level="REPEATABLE READ"):
+    with connection.cursor() as cursor:
+        cursor.execute(f"SET TRANSACTION ISOLATION LEVEL {level}")
+    WorkflowStatus.objects.count()
+
+
+@pytest.mark.parametrize("level", ["READ COMMITTED", "REPEATABLE READ"])
+@pytest.mark.parametrize("function", [ordered, follow])
+def test_a_run_starts_although_the_one_ahead_ended_before_its_enqueue_committed(race, level, function):
+    running, caller = claim_only(function.enqueue()), race.side()
+    caller.begin()
+    caller.do(take_snapshot, level)
+    second = caller.do(function.enqueue)
+    assert end(running, "complete")  # The open enqueue does not block this.
+    assert claim() == []
+    caller.commit()
+    claim_only(second)
+
+
+def test_a_cancel_passes_the_turn_to_a_run_that_its_snapshot_lacks(race):
+    first, canceller = ordered.using(delay=60).enqueue(), race.side()
+    assert claim() == []
+    canceller.begin()
+    canceller.do(take_snapshot)
+    second = ordered.enqueue()
+    assert claim() == []
+    canceller.do(first.cancel)
+    assert claim() == []
+    canceller.commit()
+    claim_only(second)
+
+
+def test_transactions_that_enqueue_keys_in_opposite_orders_do_not_wait(race):
+    one, other = race.side(), race.side()
+    one.begin()
+    other.begin()
+    for side, key in [(one, "a"), (other, "b"), (one, "b"), (other, "a")]:
+        side.do(ordered.using(limit_key=key).enqueue)
+    one.commit()
+    other.commit()
+    assert sorted(run.limit_key for run in claim()) == ["a", "b"]
+
+
+def test_an_earlier_enqueue_that_commits_late_gets_no_second_turn(race):
+    passer = race.side()
+    with race.holding(ordered.enqueue) as late:
+        early = ordered.enqueue()
+        passer.begin()
+        passer.do(pass_turns, "default")
+    assert claim() == []
+    passer.commit()
+    end(claim_only(early), "complete")
+    claim_only(late)
+
+
+def test_a_locked_run_gets_its_turn_later_and_holds_up_no_other_key(race):
+    first, *_ = ordered.enqueue_many([((), {})] * 5)
+    other = ordered.using(limit_key="other").enqueue()
+    with race.holding(control.set_priority, first, 1):
+        for _ in range(3):
+            pass_turns("default", batch=2)
+        assert Turn.objects.get(state="current").workflow_id == other.id
+        claim_only(other)
+    claim_only(first)
+
+
+def test_a_queued_run_does_not_start_before_the_caller_that_follows_it_commits(race):
+    queued = follow.enqueue(2)
+    pass_turns("default")
+    enqueue_delayed("default")
+    assert queued.status == Status.ENQUEUED
+    with race.holding(follow.enqueue, 3) as same:
+        assert same == queued
+        assert claim() == []
+    with race.holding(follow.enqueue, 4, commits=False):
+        pass
+    claim_only(queued)
+    assert get_arguments(queued) == [3]
+
+
+def test_following_a_run_that_started_after_the_snapshot_makes_a_new_run(race):
+    run, caller = follow.enqueue(1), race.side()
+    caller.begin()
+    caller.do(take_snapshot)
+    claim_only(run)
+    assert caller.do(follow.enqueue, 2) != run
+
+
+@pytest.mark.parametrize("function", [follow, replace])
+def test_callers_at_once_leave_one_waiting_run(race, function):
+    claim_only(function.enqueue())
+    gate = threading.Barrier(6)
+
+    def enqueue():
+        gate.wait(30)
+        with transaction.atomic():
+            return function.enqueue()
+
+    assert not [each for each in race.at_once([enqueue] * 6) if isinstance(each, Exception)]
+    assert WorkflowStatus.objects.filter(status=Status.DELAYED).count() == 1
+
+
+def test_a_burst_executes_all_runs_of_a_key_in_order():
+    applied = []
+
+    @workflow(name="test.apply", limit_key="customer:{customer}", ordered=True)
+    def apply(customer, event):
+        applied.append((customer, event))
+
+    calls = [(customer, event) for event in range(10) for customer in (1, 2)]
+    apply.enqueue_many([(call, {}) for call in calls])
+    call_command("run_queues", "--burst", "--slots=4", verbosity=0)
+    assert sorted(applied, key=lambda call: call[0]) == sorted(calls)
+
+
+def test_turns_survive_dumpdata_and_loaddata(tmp_path):
+    first, second = ordered.enqueue(), ordered.enqueue()
+    pass_turns("default")
+    enqueue_delayed("default")
+    dump = str(tmp_path / "runs.json")
+    call_command("dumpdata", "durable.WorkflowStatus", "durable.Turn", output=dump, verbosity=0)
+    WorkflowStatus.objects.all().delete()
+    Turn.objects.all().delete()
+    call_command("loaddata", dump, verbosity=0)
+    end(claim_only(first), "complete")
+    claim_only(second)

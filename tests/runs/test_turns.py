@@ -1,0 +1,496 @@
+"""Ordered runs, and runs that follow or replace another, start only when the runs ahead have stopped."""
+
+from __future__ import annotations
+
+import json
+from datetime import timedelta
+
+import pytest
+from django.db import connection
+
+from django_durable import Status, control, recv, send, sleep, sql, step, workflow
+from django_durable.diagnostics.invariants import violations
+from django_durable.exceptions import Deduplicated, InvalidOption, WorkflowCancelled
+from django_durable.maintenance.timers import enqueue_delayed, pass_turns
+from django_durable.models import Turn, WorkflowStatus
+from django_durable.signals import transition
+from django_durable.testing import drain, eager, shift
+from django_durable.worker.services.maintenance import MaintenanceTimer
+from tests.races.executions import end, owner, recover
+from tests.testapp.workflows import echo, two_steps
+from tests.worker_jobs import claim_ready, free_slot
+
+pytestmark = pytest.mark.django_db
+
+ordered = echo.using(limit_key="k", ordered=True)
+follow = echo.using(deduplication_id="d", on_duplicate="follow")
+replace = echo.using(deduplication_id="d", on_duplicate="replace")
+
+
+@pytest.fixture(autouse=True)
+def _no_broken_invariants(db):
+    yield
+    assert violations("default") == []
+
+
+def claim():
+    """Do a worker's maintenance, and claim all that is ready."""
+    pass_turns("default")
+    enqueue_delayed("default")
+    return claim_ready()
+
+
+def claim_only(run):
+    (claimed,) = claim()
+    assert claimed.id == run.id
+    return claimed
+
+
+def get_arguments(run):
+    return json.loads(run.record.input)["args"]
+
+
+@pytest.fixture
+def applied():
+    return []
+
+
+@pytest.fixture
+def apply(applied):
+    failed = set()
+
+    @workflow(name="test.apply", limit_key="customer:{customer}", ordered=True, max_attempts=2)
+    def apply(customer, event):
+        if event == "flaky" and event not in failed:
+            failed.add(event)
+            raise ConnectionError
+        if event == "sleeps":
+            sleep(60)
+        if event == "waits":
+            recv()
+        applied.append(event)
+
+    return apply
+
+
+# Ordered runs
+
+
+def test_the_order_holds_across_retries_sleeps_and_waits_and_blocks_no_other_key(apply, applied):
+    events = ["flaky", "sleeps", "waits", "last"]
+    runs = [apply.using(priority=priority).enqueue(1, event) for priority, event in enumerate(events)]
+    apply.enqueue(2, "other")
+    drain()
+    assert applied == ["other"]
+    for _ in range(3):
+        shift(61)
+        drain()
+    assert applied == ["other", "flaky", "sleeps"]
+    send(runs[2], None)
+    drain()
+    assert applied == ["other", *events]
+    assert not Turn.objects.exists()
+
+
+def test_enqueue_many_and_children_are_ordered_by_their_own_keys(apply, applied):
+    @workflow(name="test.parent")
+    def parent():
+        apply.enqueue_many([((1, "c"), {}), ((2, "y"), {})])
+        apply.enqueue(1, "d")
+
+    apply.enqueue_many([((1, "sleeps"), {}), ((2, "x"), {}), ((1, "b"), {})])
+    parent.enqueue()
+    drain()
+    assert applied == ["x", "y"]
+    shift(61)
+    drain()
+    assert applied[2:] == ["sleeps", "b", "c", "d"]
+
+
+def test_a_recovered_run_keeps_its_turn():
+    first, _ = ordered.enqueue(), ordered.enqueue()
+    recover(owner(claim_only(first)))
+    claim_only(first)
+
+
+@pytest.mark.parametrize("how", ["complete", "fail", "cancel", "park"])
+def test_every_end_lets_the_next_run_start(how):
+    first, second, _ = (ordered.enqueue() for _ in range(3))
+    end(claim_only(first), how)
+    claim_only(second)
+
+
+@pytest.mark.parametrize("stop", ["returns", "crashes", "is deleted"])
+def test_the_next_run_waits_for_the_body_of_a_cancelled_one(stop):
+    first, second = ordered.enqueue(), ordered.enqueue()
+    running = claim_only(first)
+    first.cancel()
+    assert claim() == []
+    if stop == "returns":
+        free_slot(running.fence)
+    elif stop == "crashes":
+        recover(owner(running))
+    else:
+        control.delete(first)
+    claim_only(second)
+
+
+def test_a_run_that_is_resumed_while_its_body_executes_keeps_its_turn():
+    first, _ = ordered.enqueue(), ordered.enqueue()
+    running = claim_only(first)
+    first.cancel()
+    control.resume(first)
+    assert claim() == []
+    free_slot(running.fence)
+    claim_only(first)
+
+
+@pytest.mark.parametrize(
+    ("how", "command"),
+    [
+        ("fail", control.retry),
+        ("cancel", control.resume),
+        ("complete", control.rewind),
+        ("fail", control.fork),
+    ],
+)
+def test_a_restarted_run_goes_to_the_back(how, command):
+    first, second = ordered.enqueue(), ordered.enqueue()
+    end(claim_only(first), how)
+    (again,) = command(first)
+    end(claim_only(second), "complete")
+    claim_only(control.handle(again))
+
+
+def test_starting_a_held_run_early_neither_queues_it_nor_announces_it():
+    first, second = ordered.enqueue(), ordered.enqueue()
+    control.set_priority(second, 100)
+    control.set_delay(second, delay=0)
+    promoted = []
+
+    def receiver(run, verb, **kwargs):
+        promoted.append((verb, run.id))
+
+    transition.connect(receiver, sender=WorkflowStatus)
+    try:
+        running = claim_only(first)
+    finally:
+        transition.disconnect(receiver, sender=WorkflowStatus)
+    assert promoted == [("promote", first.id)]
+    end(running, "complete")
+    claim_only(second)
+
+
+def test_a_delayed_run_keeps_its_delay_and_its_place_and_is_named_as_the_cause():
+    first, second, third = ordered.enqueue(), ordered.enqueue(), ordered.enqueue()
+    control.set_delay(second, delay=timedelta(days=365))
+    drain()
+    assert [run.status for run in (first, second, third)] == [Status.SUCCESS, Status.DELAYED, Status.DELAYED]
+    (reason,) = [each for each in control.why_waiting(third) if not each.needs_you]
+    assert (reason.cause, reason.runs, reason.limit_key) == ("turn", (second.id,), "k")
+    assert second.id in reason.text
+    assert reason.because[-1].until == second.record.delay_until
+    shift(timedelta(days=366))
+    assert drain() == 2
+
+
+def test_the_admin_links_to_the_run_ahead_and_keeps_the_order_when_it_runs_one_again(admin_client):
+    first, second = ordered.enqueue(), ordered.enqueue()
+    claim_only(first)
+    address = "/admin/durable/workflowstatus/"
+    page = admin_client.get(f"{address}{second.id}/change/").content.decode()
+    assert f"{address}{first.id}/change/" in page
+    assert "Scheduled for" not in page
+    assert "Start now" not in page
+    assert "Waiting for its turn" in admin_client.get(address).content.decode()
+    admin_client.post(f"{address}{first.id}/again/", {"arguments": '{"args": [], "kwargs": {}}'})
+    assert Turn.objects.filter(state="waiting").count() == 2
+
+
+def test_held_runs_expire_and_reach_their_deadlines_but_their_timeouts_do_not_run(apply):
+    first = apply.enqueue(1, "waits")
+    expires = apply.using(expires_in=10).enqueue(1, "a")
+    late = apply.using(deadline=first.record.created_at + timedelta(seconds=10)).enqueue(1, "b")
+    last = apply.using(timeout=10).enqueue(1, "c")
+    drain()
+    shift(60)
+    drain()
+    assert [run.status for run in (expires, late, last)] == [Status.CANCELLED] * 2 + [Status.DELAYED]
+    send(first, None)
+    drain()
+    assert last.status == Status.SUCCESS
+
+
+def test_held_runs_give_an_idle_worker_nothing_to_do():
+    first, _ = ordered.enqueue(), ordered.enqueue()
+    claim_only(first)
+    due = MaintenanceTimer("default").next_due()
+    assert due.turn is None
+    assert due.promotion > timedelta(days=365).total_seconds()
+
+
+def test_a_new_run_may_reuse_the_id_of_a_deleted_one_under_another_key():
+    first, second = ordered.using(id="same").enqueue(), ordered.enqueue()
+    end(claim_only(first), "complete")
+    control.delete(first)
+    ordered.using(id="same", limit_key="other").enqueue()
+    assert {run.id for run in claim()} == {"same", second.id}
+
+
+def test_a_run_that_cleans_up_goes_first_once_the_ended_run_has_stopped(execute):
+    ordered.using(id="first").enqueue()
+    ordered.using(id="second").enqueue()
+    echo.using(id="plain").enqueue()
+    running = claim()
+    for ended in ("first", "plain"):
+        control.cancel(ended)
+        execute(
+            "INSERT INTO durable_workflow_status (id, name, status, queue, priority, delay_until, attempt,"
+            " max_attempts, claims, awaited, created_at, updated_at, input, serialization, attributes,"
+            " headers) VALUES (%s, 'w', 'DELAYED', 'default', 0, now(), 0, 1, 0, false, now(), now(), '',"
+            " 'json', '{}', durable_turn_after(%s))",
+            f"after {ended}",
+            ended,
+        )
+    assert claim() == []
+    for run in running:
+        free_slot(run.fence)
+    assert {run.id for run in claim()} == {"after first", "after plain"}
+
+
+@pytest.mark.parametrize("keys", [1, 1000])
+def test_passing_a_turn_reads_few_rows_whatever_the_backlog(keys, apply, execute):
+    execute("ANALYZE durable_turn")  # The statistics now say that the table is empty.
+    runs = apply.enqueue_many([((number % keys, number), {}) for number in range(2000)])
+    while pass_turns("default"):
+        pass
+    runs[0].cancel()
+    with connection.cursor() as cursor:
+        for name in ("set_plans_and_timeouts", "set_sorts_forbidden", "lock_turns"):
+            cursor.execute(sql.load(name))
+        explain = f"EXPLAIN (ANALYZE, FORMAT JSON) {sql.load('update_turns')}"
+        cursor.execute(explain, {"batch": 500})
+        plan = cursor.fetchone()[0][0]["Plan"]
+    assert Turn.objects.get(workflow_id=runs[keys].id).state == "current"
+
+    def count_rows(node):
+        own = (node["Actual Rows"] + node.get("Rows Removed by Filter", 0)) * node["Actual Loops"]
+        return max([own, *map(count_rows, node.get("Plans", ()))])
+
+    assert count_rows(plan) <= 2
+
+
+# Following
+
+
+def test_calls_merge_into_the_waiting_run_with_the_newest_arguments_and_options():
+    first = follow.enqueue(1)
+    running = claim_only(first)
+    second = follow.enqueue(2)
+    assert follow.using(priority=7).enqueue(3) == second != first
+    assert (get_arguments(second), second.record.priority) == ([3], 7)
+    assert claim() == []
+    end(running, "complete")
+    pass_turns("default")
+    enqueue_delayed("default")
+    assert follow.enqueue(4) == second  # It is queued now.
+    assert drain() == 1
+    assert get_arguments(second) == [4]
+
+
+def test_a_later_call_does_not_postpone_the_waiting_run():
+    run = follow.using(delay=60).enqueue()
+    shift(50)
+    assert follow.using(delay=60).enqueue() == run
+    shift(11)
+    assert drain() == 1
+
+
+def test_retries_and_recoveries_do_not_collide_with_the_waiting_run():
+    first = follow.enqueue(1)
+    running = claim_only(first)
+    second = follow.enqueue(2)
+    recover(owner(running))
+    end(claim_only(first), "defer")
+    assert follow.enqueue(3) == second
+    shift(61)
+    end(claim_only(first), "fail")
+    control.retry(first)
+    end(claim_only(second), "complete")
+    claim_only(first)
+    assert get_arguments(first) == [1]
+
+
+def test_an_ordinary_run_with_the_id_is_merged_while_queued_and_followed_once_it_runs():
+    plain = echo.using(deduplication_id="d")
+    queued = plain.enqueue(1)
+    assert follow.enqueue(2) == queued
+    assert drain() == 1
+    running = claim_only(plain.enqueue(3))
+    follower = follow.enqueue(4)
+    assert claim() == []
+    end(running, "complete")
+    claim_only(follower)
+
+
+def test_the_id_stays_in_use_for_ordinary_enqueues_until_the_run_ends():
+    first = follow.enqueue()
+    running = claim_only(first)
+    with pytest.raises(Deduplicated, match=first.id):
+        follow.using(on_duplicate="reject").enqueue()
+    assert follow.using(on_duplicate="return_existing").enqueue() == first
+    end(running, "complete")
+    assert follow.using(on_duplicate="reject").enqueue() != first
+
+
+def test_the_waiting_run_of_another_workflow_is_not_overwritten():
+    first = follow.enqueue(1)
+    with pytest.raises(Deduplicated, match=first.id):
+        two_steps.using(deduplication_id="d", on_duplicate="follow").enqueue()
+    assert get_arguments(first) == [1]
+
+
+def test_a_body_follows_once_and_its_cancellation_spares_the_shared_run():
+    @workflow(name="test.caller")
+    def caller():
+        follow.using(delay=600).enqueue("body")
+        sleep(60)
+        recv()
+
+    parent = caller.using(timeout=120).enqueue()
+    drain()
+    shared = follow.enqueue("view")
+    shift(61)
+    drain()
+    assert get_arguments(shared) == ["view"]
+    parent.cancel(cascade=True)
+    shift(600)
+    drain()
+    assert shared.status == Status.SUCCESS
+
+
+def test_an_async_body_can_wait_for_the_run_that_it_follows():
+    @workflow(name="test.async_caller")
+    async def caller():
+        first = await follow.aenqueue(1)
+        await follow.acall(2)
+        return first.id
+
+    parent = caller.enqueue()
+    drain()
+    assert get_arguments(control.handle(parent.result())) == [2]
+
+
+# Replacing
+
+
+def test_replace_cancels_the_other_runs_and_starts_when_the_body_has_stopped():
+    first = replace.enqueue(1)
+    running = claim_only(first)
+    second, third = replace.enqueue(2), replace.enqueue(3)
+    with pytest.raises(WorkflowCancelled, match=f"replaced by run {second.id}"):
+        first.result()
+    assert second.status == Status.CANCELLED
+    assert claim() == []
+    free_slot(running.fence)
+    claim_only(third)
+
+
+def test_replace_waits_for_the_body_of_an_ordinary_run():
+    plain = echo.using(deduplication_id="d").enqueue()
+    running = claim_only(plain)
+    new = replace.enqueue()
+    assert plain.status == Status.CANCELLED
+    assert claim() == []
+    free_slot(running.fence)
+    claim_only(new)
+
+
+def test_repeating_an_enqueue_with_an_id_replaces_nothing():
+    run = replace.using(id="mine").enqueue()
+    assert replace.using(id="mine").enqueue() == run
+    assert drain() == 1
+
+
+@pytest.mark.parametrize("policy", ["follow", "replace"])
+@pytest.mark.parametrize("place", ["body", "step"])
+def test_a_run_that_enqueues_its_own_id_finishes_first(policy, place):
+    ended = []
+
+    def again():
+        own.enqueue(2)
+
+    @workflow(name="test.itself")
+    def itself(number):
+        if number == 1:
+            step(name="again")(again)() if place == "step" else again()
+            sleep(60)
+        ended.append(number)
+
+    own = itself.using(deduplication_id="d", on_duplicate=policy)
+    own.enqueue(1)
+    drain()
+    shift(61)
+    drain()
+    assert ended == [1, 2]
+
+
+# Bad use
+
+
+@pytest.mark.parametrize(
+    ("call", "message"),
+    [
+        (lambda: workflow(ordered=True), "limit key"),
+        (lambda: ordered.using(limit_key=None), "limit key"),
+        (lambda: echo.using(limit_key="k", ordered="yes"), "True or False"),
+        (lambda: follow.using(limit_key="k", ordered=True), "only one"),
+        (lambda: echo.using(on_duplicate="follow").enqueue(), "deduplication_id"),
+        (lambda: echo.using(on_duplicate="replace").enqueue_many([((), {})]), "deduplication_id"),
+        (lambda: ordered.debounce("key", 1).enqueue(), "debounce"),
+        (ordered.start, "enqueue"),
+        (follow.start, "enqueue"),
+    ],
+)
+def test_options_that_cannot_work_are_rejected(call, message):
+    with pytest.raises(InvalidOption, match=message):
+        call()
+    assert not WorkflowStatus.objects.exists()
+
+
+@pytest.mark.parametrize("child", [ordered, follow])
+def test_waiting_for_a_run_behind_oneself_is_an_error(child):
+    @workflow(name="test.blocks_itself")
+    def parent():
+        return child()
+
+    options = {name: getattr(child.options, name) for name in ("limit_key", "ordered", "deduplication_id")}
+    run = parent.using(**options, on_duplicate=child.options.on_duplicate).enqueue()
+    drain()
+    with pytest.raises(InvalidOption, match="forever"):
+        run.result()
+
+
+def test_eager_mode_executes_each_run_when_its_turn_comes(apply, applied):
+    with eager():
+        first = apply.enqueue(1, "waits")
+        apply.enqueue(1, "second")
+        assert applied == []
+        send(first, None)
+        assert applied == ["waits", "second"]
+        assert follow.enqueue().status == replace.enqueue().status == Status.SUCCESS
+
+
+@pytest.mark.parametrize(
+    ("damage", "invariant"),
+    [
+        ("UPDATE durable_turn SET change_seq = NULL", "lost_turn"),
+        ("UPDATE durable_turn SET state = 'current'", "wrong_turn"),
+        ("DELETE FROM durable_turn", "wrong_turn"),
+    ],
+)
+def test_damaged_turns_break_an_invariant(damage, invariant, execute):
+    ordered.enqueue_many([((), {})] * 2)
+    execute(damage)
+    assert invariant in [each.invariant for each in violations("default")]
+    WorkflowStatus.objects.all().delete()

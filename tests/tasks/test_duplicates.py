@@ -1,0 +1,59 @@
+"""A unique task can follow or replace its duplicate."""
+
+from __future__ import annotations
+
+import pytest
+
+from django_durable import workflow
+from django_durable.models import WorkflowStatus
+from django_durable.testing import drain
+from tests.races.executions import end
+from tests.runs.test_turns import claim, claim_only
+
+contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def jobs(settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.testapp import jobs
+
+    return jobs
+
+
+def test_a_task_that_follows_returns_the_waiting_result_with_the_newest_arguments(jobs):
+    bill = jobs.bill.using(on_duplicate="follow")
+    running = claim_only(bill.enqueue(7))
+    second, third = bill.enqueue(7), bill.enqueue(7, region="us")
+    assert (third.id, third.kwargs) == (second.id, {"region": "us"})
+    assert claim() == []
+    end(running, "complete")
+    claim_only(second)
+
+
+def test_equal_calls_take_turns_however_they_are_written(jobs):
+    bill = jobs.bill.using(unique=True, on_duplicate="follow")
+    claim_only(bill.enqueue(7))
+    assert bill.enqueue(7, region="eu").id == bill.enqueue(7, "eu").id
+    assert claim() == []
+
+
+def test_a_workflow_can_replace_a_task(jobs):
+    bill = jobs.bill.using(on_duplicate="replace")
+
+    @workflow(name="test.replaces")
+    def replaces():
+        bill.enqueue(7)
+        bill.enqueue(7)
+
+    replaces.enqueue()
+    drain()
+    runs = WorkflowStatus.objects.filter(name=bill.module_path).order_by("created_at")
+    assert [run.status for run in runs] == ["CANCELLED", "SUCCESS"]
+
+
+@pytest.mark.parametrize("options", [{"on_duplicate": "follow"}, {"on_duplicate": "skip", "unique": True}])
+def test_on_duplicate_needs_unique_and_a_known_value(jobs, options):
+    with pytest.raises(contract.InvalidTask, match="on_duplicate"):
+        jobs.add.using(**options)
