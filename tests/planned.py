@@ -302,6 +302,7 @@ SCHEDULES = {
 }
 ADMIN = {
     "select_recent_ends": Wanted({"whole": 3600, "seconds": 120, "most": 500}, 1000, sorts=True),
+    "select_failure_causes": Wanted({"most": 100}),
     "select_recent_failures": Wanted({"seconds": 3600, "most": 500}, 1000, sorts=True),
 }
 EXPECTED = {**CLAIM, **LINE, **EXECUTION, **WAITS, **MAILBOX, **CONTROL, **MAINTENANCE, **ADMIN, **SCHEDULES}

@@ -48,7 +48,6 @@ from django_durable.models import LostWorker, WorkflowStatus
 
 MOST_QUEUES = 100
 MOST_GROUPS = 12  # groups of failures shown
-MOST_GROUPED = 2_500  # Reading the cause is slow, so only this many of the newest failures are grouped.
 MOST_CHARTED = 50_000  # Each large chart counts only this many of the newest runs.
 PERIODS = {
     "hour": (timedelta(minutes=1), gettext_lazy("per minute")),
@@ -170,7 +169,7 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         "charts": page.draw_charts(span),
         "failures": failures,
         "hidden_groups": hidden_groups,
-        "most_grouped": Tally(MOST_GROUPED) if any(row.count.tally.is_partial for row in failures) else None,
+        "most_grouped": Tally(MOST_COUNTED) if any(row.count.tally.is_partial for row in failures) else None,
         "failures_url": links.runs(status=Status.ERROR, ended=span),
         "approvals": page.count_approvals(),
         "problems": page.list_problems(with_queues=may(request, "view_queue")),
@@ -199,7 +198,7 @@ class Overview:
 
     @cached_property
     def _failed(self) -> FailureSummary:
-        return recent_failures(self.using, MOST_GROUPED + 1)
+        return recent_failures(self.using, MOST_COUNTED + 1)
 
     @cached_property
     def _workers(self) -> AbleWorkers:
@@ -255,11 +254,11 @@ class Overview:
     def list_failures(self, span: str, *, with_messages: bool) -> tuple[list[FailureRow], int]:
         """Return the largest groups of failures, and the number of groups that were left out."""
         within, _words = SPANS[span]
-        found = self._failed if span == "hour" else recent_failures(self.using, MOST_GROUPED + 1, within)
+        found = self._failed if span == "hour" else recent_failures(self.using, MOST_COUNTED + 1, within)
         groups = sorted(found.groups, key=lambda group: -group.times)[:MOST_GROUPS]
         latest = WorkflowStatus.objects.using(self.using).filter(pk__in=[group.last for group in groups])
         errors = dict(latest.values_list("pk", Left("error", LONGEST_ERROR))) if with_messages else {}
-        is_partial = sum(found.in_queue.values()) > MOST_GROUPED
+        is_partial = sum(found.in_queue.values()) > MOST_COUNTED
         rows = [
             self._build_failure(each, errors.get(each.last), span, is_partial=is_partial) for each in groups
         ]
@@ -359,7 +358,7 @@ class Overview:
             ),
             failed=self._link(
                 self._failed.in_queue.get(name, 0),
-                is_partial=sum(self._failed.in_queue.values()) > MOST_GROUPED,
+                is_partial=sum(self._failed.in_queue.values()) > MOST_COUNTED,
                 alarms=True,
                 status=Status.ERROR,
                 queue=name,

@@ -27,9 +27,9 @@ from django.views.decorators.http import require_POST
 from django_durable import schedules
 from django_durable.admin.base import DurableAdmin, log, may, require
 from django_durable.admin.display import NOTHING, Links, ago, chip, moment, run_chip
-from django_durable.admin.runs.payloads import check_edited
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
+from django_durable.diagnostics.payloads import check_edited
 from django_durable.diagnostics.stats import select_last_outcome
 from django_durable.exceptions import DurableError
 from django_durable.models import WorkflowStatus

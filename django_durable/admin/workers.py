@@ -64,7 +64,7 @@ class ExecutorAdmin(ReadOnlyAdmin):
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         runs = WorkflowStatus.objects.filter(executor=OuterRef("pk"), status=Status.PENDING)
         facts = {"clock": ClockTimestamp(), "runs_now": counted(runs, "executor")}
-        executors: QuerySet[Any] = super().get_queryset(request).annotate(**facts)
+        executors: QuerySet[Any] = super().get_queryset(request).defer("steps").annotate(**facts)
         return executors
 
     def get_search_results(

@@ -160,7 +160,9 @@ class AbleWorkers:
 
     def __init__(self, using: str) -> None:
         self.using = using
-        workers: list[Any] = list(Executor.objects.using(using).annotate(clock=ClockTimestamp()))
+        workers: list[Any] = list(
+            Executor.objects.using(using).defer("steps").annotate(clock=ClockTimestamp())
+        )
         self.registered = {worker.pk: worker for worker in workers}
         self.with_lease = [worker for worker in workers if worker.lease_expires_at > worker.clock]
         self.alive = [worker for worker in self.with_lease if worker.is_worker]

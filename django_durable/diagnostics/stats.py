@@ -126,6 +126,11 @@ def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureS
     )
 
 
+def list_failure_causes(using: str, most: int) -> list[str]:
+    """Return the class names of the errors that made runs fail."""
+    return [cause for (cause,) in statements.fetch("select_failure_causes", {"most": most}, using)]
+
+
 def select_last_outcome(column: str) -> Subquery:
     """Build a subquery for a schedule, which selects a column of its newest finished run."""
     finished = WorkflowStatus.objects.filter(schedule_name=OuterRef("pk"), completed_at__isnull=False)

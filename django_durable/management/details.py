@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import json
+import re
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Any
@@ -12,6 +12,7 @@ from django_durable.core.durations import in_words
 from django_durable.core.states import LABELS, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
+from django_durable.diagnostics.payloads import Payload, Retries, parse_retries
 from django_durable.diagnostics.reasons import (
     AbleWorkers,
     Cause,
@@ -29,7 +30,7 @@ from django_durable.management.output import (
 )
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.payloads.errors import restore, root_cause, summary
-from django_durable.payloads.redaction import redacted, redacted_failure
+from django_durable.payloads.redaction import redacted_failure
 from django_durable.workflows.history import (
     GIVEN_UP,
     LAST_STEP,
@@ -71,7 +72,7 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
     yield f"{printable(run.name)}  {printable(run.pk)}"
     reasons = control.why_waiting(run.pk)
     history = History(run, run._state.db or routing.current(), around=LAST_STEP)
-    first_start = history.first_start
+    first_start = history.whole.first_start
     moments = {
         "enqueued": run.created_at,
         "started" if first_start else "last started": first_start or run.started_at,
@@ -87,10 +88,15 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         label = "worker" if run.executor_id else "last worker"
         yield printable(f"{label}: {worker or f'{worker_id} (no longer running)'}")
     yield from _format_reasons(reasons)
-    for what in ("input", "output"):
-        if getattr(run, what) is not None:
-            yield f"{what}: {_format_payload(run, what)}"
-    yield from _format_steps(history)
+    yield from _format_payloads(run)
+    retrying = _read_retries(history)
+    yield from _format_steps(history, retrying)
+    for number, retries in retrying.items() if run.completed_at is None else ():
+        for attempt, failure in retries.errors[:1]:
+            yield ""
+            yield printable(f"attempt {attempt} of step {retries.step or number} failed:")
+            text = failure.traceback or f"{failure.type}: {failure.message}"
+            yield from map(printable, text.rstrip().splitlines())
     if has_timed_out(run):
         yield describe_cancellation(run, None)
     elif run.error is not None and run.status == Status.CANCELLED:
@@ -135,7 +141,17 @@ def _format_occurrence(stored: Any) -> str | None:
         return f"{stored}"
 
 
-def _format_steps(history: History) -> Iterator[str]:
+def _read_retries(history: History) -> dict[int, Retries]:
+    """Return the failed attempts of each step that has no outcome yet, by its number."""
+    numbers = [-call.number for call in history.calls[-MOST_STEPS:] if call.name == RETRIES]
+    records = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=numbers)
+    return {
+        -step: parse_retries(Payload(text, len(text)) if text else None, failures, history.run.name)
+        for step, failures, text in records.order_by("-step").values_list("step", "attempts", "output")
+    }
+
+
+def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[str]:
     """Yield a table of the latest calls, with one row for each step, sleep, wait and child."""
     calls = history.calls[-MOST_STEPS:]
     failed = [call.record.step for call in calls if call.record and call.failed]
@@ -148,7 +164,7 @@ def _format_steps(history: History) -> Iterator[str]:
     rows = [
         _format_child(call, children[call.child], history)
         if call.child and call.child in children
-        else _format_call(call, errors.get(call.record.step) if call.record else None, history)
+        else _format_call(call, errors.get(call.record.step) if call.record else None, retrying, history)
         for call in calls
     ]
     if rows:
@@ -158,7 +174,9 @@ def _format_steps(history: History) -> Iterator[str]:
         yield "(earlier steps are not shown)"
 
 
-def _format_call(call: Call, error: str | None, history: History) -> tuple[object, ...]:
+def _format_call(
+    call: Call, error: str | None, retrying: dict[int, Retries], history: History
+) -> tuple[object, ...]:
     name = " ".join(filter(None, [*describe_call(call.name), call.topic]))
     took = (call.end or history.end) - call.begin
     if call.end is None:
@@ -167,8 +185,9 @@ def _format_call(call: Call, error: str | None, history: History) -> tuple[objec
         result = format_error_type(root_cause(error).type)
     else:
         result = "cancelled" if call.name == GIVEN_UP else "done"
-    if call.name == RETRIES and call.retries:
-        name, result = "(retried step)", f"{result}, {pluralize(call.retries.attempts, 'failed attempt')}"
+    if retries := retrying.get(call.number):
+        name = " ".join(filter(None, describe_call(retries.step or "(retried step)")))
+        result += f", {pluralize(retries.failures, 'failed attempt')}"
     elif call.record and call.record.attempts > 1:
         result += f", attempt {call.record.attempts}"
     return call.number, name, _format_duration(took), f"run {call.child}" if call.child else result
@@ -186,17 +205,17 @@ def _format_duration(span: timedelta) -> str:
     return in_words(max(round(round_wait(span) / MILLISECOND), 0) * MILLISECOND)
 
 
-def _format_payload(run: WorkflowStatus, what: str) -> str:
-    text = getattr(run, what)
-    try:
-        text = json.dumps(redacted(json.loads(text), run.name, what), ensure_ascii=False)
-    except (ValueError, RecursionError):
-        text = f"{redacted(text, run.name, what)}"
-    return printable(
-        text
-        if len(text) <= PAYLOAD_CHARACTERS
-        else f"{text[:PAYLOAD_CHARACTERS]}… {len(text) - PAYLOAD_CHARACTERS} more characters"
-    )
+def _format_payloads(run: WorkflowStatus) -> Iterator[str]:
+    arguments = Payload(run.input, len(run.input)).list_arguments(run.name)
+    given = ", ".join(f"{name} = {text}" if name else text for name, text in arguments)
+    yield f"input: {_shorten(given or 'no arguments')}"
+    if run.output is not None:
+        yield f"output: {_shorten(Payload(run.output, len(run.output)).text(run.name, 'output'))}"
+
+
+def _shorten(text: str) -> str:
+    line = re.sub(r"\n *", " ", text)
+    return printable(line if len(line) <= PAYLOAD_CHARACTERS else f"{line[:PAYLOAD_CHARACTERS]}…")
 
 
 def summarize_queues(

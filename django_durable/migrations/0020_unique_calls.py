@@ -1,8 +1,9 @@
+from django.contrib.postgres.operations import RemoveIndexConcurrently
 from django.db import migrations, models
 from django.db.models.fields.json import KeyTextTransform
 
 from django_durable.migrations._schema import AddIndexBesideWrites
-from django_durable.models.fields import UniqueIndex
+from django_durable.models.fields import ErrorCause, UniqueIndex
 
 
 class Migration(migrations.Migration):
@@ -22,4 +23,16 @@ class Migration(migrations.Migration):
                 name="durable_unique_call",
             ),
         ),
+        AddIndexBesideWrites(
+            model_name="workflowstatus",
+            index=models.Index(
+                ErrorCause("error"),
+                models.F("completed_at").desc(),
+                models.F("id").desc(),
+                "name",
+                condition=models.Q(status="ERROR"),
+                name="durable_failed_cause",
+            ),
+        ),
+        RemoveIndexConcurrently(model_name="workflowstatus", name="durable_failed_alike"),
     ]

@@ -51,6 +51,13 @@ class Migration(migrations.Migration):
             field=models.IntegerField(db_comment="How many async runs it can execute at once", null=True),
         ),
         migrations.AddField(
+            model_name="executor",
+            name="steps",
+            field=models.JSONField(
+                db_comment="Long steps at the last heartbeat: run id -> [[number, name, seconds]]", null=True
+            ),
+        ),
+        migrations.AddField(
             model_name="workflowstatus",
             name="activity",
             field=models.JSONField(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import timedelta
 from typing import Self
 from uuid import UUID
@@ -29,10 +30,10 @@ class ExecutorQuerySet(models.QuerySet["Executor"]):
         """Return the live workers whose release misreads what this one records."""
         return self.alive().filter(format__lt=formats.OLDEST_COMPATIBLE)
 
-    def renew(self, executor_id: UUID, lease: timedelta) -> bool:
+    def renew(self, executor_id: UUID, lease: timedelta, steps: Mapping[str, object] | None = None) -> bool:
         """Extend the lease from now. Return False if the executor was considered lost and was deleted."""
-        until = ClockTimestamp() + Seconds(lease)
-        return bool(self.filter(id=executor_id).update(heartbeat_at=ClockTimestamp(), lease_expires_at=until))
+        row, until = self.filter(id=executor_id), ClockTimestamp() + Seconds(lease)
+        return bool(row.update(heartbeat_at=ClockTimestamp(), lease_expires_at=until, steps=steps or None))
 
 
 class Executor(models.Model):
@@ -52,6 +53,9 @@ class Executor(models.Model):
     )
     slots = models.IntegerField(null=True, db_comment="How many sync runs it can execute at once")
     async_slots = models.IntegerField(null=True, db_comment="How many async runs it can execute at once")
+    steps = models.JSONField(
+        null=True, db_comment="Long steps at the last heartbeat: run id -> [[number, name, seconds]]"
+    )
     started_at = models.DateTimeField()
     heartbeat_at = models.DateTimeField()
     lease_expires_at = models.DateTimeField()

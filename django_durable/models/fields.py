@@ -87,15 +87,14 @@ class ErrorType(models.Func):
 
 
 class ErrorCause(models.Func):
-    """Extracts the class name of the error that made a run fail, as in sql/fragments/error_cause."""
+    """Extracts the class name of the error that made a run fail, as in sql/fragments/error_class."""
 
     output_field = models.TextField()
     arity = 1
 
     def as_sql(self, compiler: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
         column, params = compiler.compile(self.get_source_expressions()[0])
-        path = sql.load_fragment("error_cause").replace("w.error", column)
-        return f"split_part(split_part({path}, ':', -1), '.', -1)", params
+        return sql.load_fragment("error_class").replace("w.error", column), params
 
 
 class KeyField(TextColumn):

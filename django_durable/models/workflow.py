@@ -25,7 +25,7 @@ from django_durable.models.executor import Executor
 from django_durable.models.fields import (
     ContentsIndex,
     ElementsIndex,
-    ErrorType,
+    ErrorCause,
     Joined,
     KeyField,
     TextsField,
@@ -317,12 +317,12 @@ INDEXES = [
         name="durable_failed",
     ),
     models.Index(
-        "name",
-        ErrorType("error"),
+        ErrorCause("error"),
         models.F("completed_at").desc(),
         models.F("id").desc(),
+        "name",
         condition=Q(status=Status.ERROR),
-        name="durable_failed_alike",
+        name="durable_failed_cause",
     ),
     models.Index(
         fields=["partition_key", "-created_at", "-id"],

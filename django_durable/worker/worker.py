@@ -109,6 +109,7 @@ class WorkerThreads:
             on_change=self._wake_poller,
             on_worker_count=self._set_worker_count,
             is_stuck=lambda: self.ownership.stuck_since is not None,
+            list_steps=self.slots.list_long_steps,
         )
         self.served_queues = ServedQueues(
             using,

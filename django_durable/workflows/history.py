@@ -8,7 +8,7 @@ it begins and any other wait when it ends, so neither has its length in the colu
 from __future__ import annotations
 
 import re
-from bisect import bisect_left
+from bisect import bisect_left, insort
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -26,7 +26,7 @@ from django.utils.translation import gettext_lazy
 from django_durable.conf import settings
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import aware
-from django_durable.models import Message
+from django_durable.models import Executor, Message
 from django_durable.models.history import StepOutput
 from django_durable.workflows.replay import numbering
 from django_durable.workflows.replay.records import ENQUEUE_MANY, PATCH
@@ -39,6 +39,7 @@ TIMERS = frozenset(f"{name}.timer" for name in (RECV, GET_EVENT, RESULT))
 REQUEUES = frozenset({"retry", "resume", "rewind", "recover"})  # entries of the activity that queue the run
 
 RECORDS_READ = 500  # in each direction from the step that a page shows
+MOST_MEASURED = 10_000  # A run with more records than this has no working and waiting times.
 LAST_STEP = numbering.LAST
 UNIX_TIME = re.compile(r'(?:^|"until": ?)(\d{1,11}(?:\.\d+)?)(?![\d.e])')
 TIME_CHARACTERS = 2_000  # The time is near the start of an output, at most after the name of a step.
@@ -110,7 +111,7 @@ class Call:
     """One call that the workflow made. `end` is None if it never finished or is still in progress.
 
     `record` holds its outcome, which for a child is the record of its result. `name` is the recorded name,
-    and is RETRIES for a step that has only failed attempts so far.
+    and is RETRIES for a step that has only failed attempts so far. A step in its first attempt has no record.
     """
 
     number: int
@@ -122,6 +123,7 @@ class Call:
     until: datetime | None = None
     child: str | None = None
     topic: str | None = None
+    is_first_attempt: bool = False
 
     @property
     def last_number(self) -> int:
@@ -150,8 +152,8 @@ class Durations(NamedTuple):
 class History:
     """The calls of a run around one step number. Most histories are short enough to be read whole."""
 
-    def __init__(self, run: Any, using: str, *, around: int = 1) -> None:
-        self.run, self.using = run, using
+    def __init__(self, run: Any, using: str, *, around: int = 1, most: int | None = None) -> None:
+        self.run, self.using, self._most = run, using, most or RECORDS_READ
         self.now, self.created_at = to_utc(run.clock), to_utc(run.created_at)
         self.end = to_utc(run.completed_at or run.clock)
         self.claimed_at = run.started_at and to_utc(run.started_at)
@@ -160,7 +162,7 @@ class History:
         self.restarted_at = restarted_at if restarted_at and restarted_at > self.created_at else None
         before = self._read(Q(step__gt=0, step__lt=around), "-step") if around > 1 else []
         after = self._read(Q(step__gte=around), "step") if around < LAST_STEP else []
-        self.has_start, self.has_end = len(before) < RECORDS_READ, len(after) < RECORDS_READ
+        self.has_start, self.has_end = len(before) < self._most, len(after) < self._most
         first = 1 if self.has_start else before[-1].step
         last = LAST_STEP if self.has_end else after[-1].step
         retries = self._read(Q(step__range=(-last, -first)), "step")
@@ -170,6 +172,17 @@ class History:
         self._ready_at: list[datetime] = []  # when a wait ended, so that the run needed a worker again
         self._reached: dict[str, datetime] = {}  # when the last call of each branch ended
         self._build_calls()
+        if run.status == Status.PENDING and self.has_end:
+            self._add_running_steps()
+
+    @cached_property
+    def whole(self) -> History:
+        """The whole history, or just its start if it is too long."""
+        if self.has_start and self.has_end:
+            return self
+        records = StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk)
+        is_too_long = records[MOST_MEASURED:].exists()
+        return History(self.run, self.using, most=None if is_too_long else MOST_MEASURED + 1)
 
     def _read(self, wanted: Q, order: str) -> list[Record]:
         has_time = When(name__in=[SLEEP, RETRIES, *TIMERS], then=Left("output", TIME_CHARACTERS))
@@ -182,7 +195,7 @@ class History:
         )
         return [
             Record._make((*columns, to_utc(started), to_utc(completed), _parse_unix_time(until)))
-            for *columns, started, completed, until in rows[:RECORDS_READ]
+            for *columns, started, completed, until in rows[: self._most]
         ]
 
     def is_copied(self, call: Call | Record) -> bool:
@@ -212,6 +225,31 @@ class History:
                 call = self._add_step(record, by_number.get(-record.step))
                 if record.child:
                     children[record.child] = call
+
+    def _add_running_steps(self) -> None:
+        """Add the steps that the worker reported with its last heartbeat, unless they now have a record."""
+        worker = Executor.objects.using(self.using).filter(pk=self.run.executor_id)
+        heartbeat_at, steps = worker.values_list("heartbeat_at", "steps").first() or (self.now, None)
+        for number, name, seconds in (steps or {}).get(self.run.pk, ()):
+            begin = to_utc(heartbeat_at) - timedelta(seconds=seconds)
+            is_of_this_claim = to_utc(heartbeat_at) >= self.claimed_at
+            if is_of_this_claim and self.lacks_record(number):
+                call = Call(number=number, name=name, begin=begin, is_first_attempt=True)
+                insort(self.calls, call, key=lambda call: call.number)
+                self._periods.append(Period(begin, self.end, State.WORKING))
+
+    def lacks_record(self, number: int) -> bool:
+        """Return whether the step is in the part of the history that was read, and has no record there."""
+        numbers = [abs(record.step) for record in self.records]
+        return number not in numbers and (self.has_start or number > numbers[0])
+
+    @property
+    def fatal_step(self) -> str | None:
+        """The name of the step that a quarantined run was in at its worker's last heartbeat, if known."""
+        match self.activity[-1:]:
+            case [{"event": "park", "step": [int(number), str(name), _]}] if self.lacks_record(number):
+                return name
+        return None
 
     def _find_begin(self, record: Record) -> datetime:
         """Return when the workflow reached a call whose start is not recorded: after the call before it."""

@@ -154,7 +154,7 @@ def test_counts_that_were_cut_short_say_so(admin_client, mail, monkeypatch):
 def test_the_page_says_so_if_only_the_newest_failures_were_grouped(admin_client, mail, monkeypatch):
     failed(ValueError("no"), ago=timedelta(minutes=40))
     assert "were grouped" not in admin_client.get(FRONT).text
-    monkeypatch.setattr(overview, "MOST_GROUPED", 1)
+    monkeypatch.setattr(overview, "MOST_COUNTED", 1)
     assert "Only the newest 1 failures were grouped" in admin_client.get(FRONT).text
     assert all(str(row.count).endswith("+") for row in shown(admin_client)["failures"])
 
@@ -181,6 +181,19 @@ def test_each_status_and_label_has_a_count_that_leads_to_its_runs(admin_client):
     assert {tab.label: count_listed(admin_client, tab.url) for tab in tabs} == counts
     html = admin_client.get("/admin/durable/workflowstatus/").text
     assert (html.count('warn">Retrying<'), html.count('warn">Timed out<')) == (2, 1)
+
+
+@pytest.mark.parametrize("query", ["name=shop.a", "q=shop.a&status=SUCCESS", "name=shop.a&error=KeyError"])
+def test_the_tabs_of_a_filtered_list_count_the_runs_that_they_lead_to(admin_client, query):
+    for name in ("shop.a", "shop.a", "shop.b"):
+        run_in(Status.ERROR, name=name, raised=KeyError()), run_in(name=name)
+    run_in(Status.ERROR, name="shop.a")
+    address = "/admin/durable/workflowstatus/"
+    counts_url = admin_client.get(f"{address}?{query}").context["cl"].counts_url
+    tabs = admin_client.get(address + counts_url).context["cl"].tabs[1:]
+    counts = {tab.label: tab.runs.number for tab in tabs}
+    assert counts == dict.fromkeys(counts, 0) | {"Succeeded": 2, "Failed": 2 if "error" in query else 3}
+    assert {tab.label: count_listed(admin_client, address + tab.url) for tab in tabs} == counts
 
 
 def test_failures_are_grouped_by_the_last_error_of_a_step_whichever_release_stored_them(admin_client):

@@ -12,6 +12,8 @@ from django.utils import timezone
 
 from django_durable import Status, sql
 from django_durable.admin.runs import filters as filters_module
+from django_durable.exceptions import StepRetriesExhausted
+from django_durable.payloads.errors import describe
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -27,10 +29,10 @@ FROM generate_series(1, 20000) AS n, LATERAL (SELECT now() - n * interval '1 sec
 """
 
 
-def plans_of_page(client, status):
+def plans_of_page(client, status, **filters):
     """What the database does for the statements on the big table that the page sends."""
     with CaptureQueriesContext(connection) as asked:
-        assert client.get(LIST, {"status": status}).context["cl"].result_count == 1
+        assert client.get(LIST, {"status": status, **filters}).context["cl"].result_count == 1
     with connection.cursor() as cursor:
         for query in asked:
             if 'FROM "durable_workflow_status"' in query["sql"]:
@@ -78,6 +80,16 @@ def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
     for plan in plans:
         assert "Seq Scan on durable_workflow_status" not in plan, plan
         assert "durable_newest" not in plan, plan
+
+
+def test_the_cause_of_a_failure_is_found_through_its_index(admin_client):
+    for cause in (KeyError, ValueError, OSError):
+        WorkflowFactory.create_batch(30, status=Status.ERROR, error=describe(cause()))
+    WorkflowFactory(status=Status.ERROR, error=describe(StepRetriesExhausted("call", [TimeoutError()])))
+    with connection.cursor() as cursor:
+        cursor.execute(MANY_SUCCEEDED)
+        cursor.execute("ANALYZE durable_workflow_status")
+    assert "durable_failed_cause" in next(plans_of_page(admin_client, Status.ERROR, error="TimeoutError"))
 
 
 def test_a_run_that_has_not_failed_is_not_in_the_index_of_those_that_have():
@@ -131,6 +143,15 @@ class TestFewRunsOfAQueueOrWorkflow:
         html = admin_client.get(f"{LIST}ask/retry/", {"queue": "rare", "status": "ERROR"}).content.decode()
         assert "Retry 3 runs" in html
         assert "created since" in html
+
+    @pytest.mark.parametrize("query", ["error=KeyError", "q=KeyError", "error=KeyError&queue=default"])
+    def test_a_command_on_all_runs_with_one_error_covers_runs_of_any_age(
+        self, admin_client, monkeypatch, query
+    ):
+        monkeypatch.setattr(filters_module, "MOST_SEARCHED", 2)
+        for days in range(5):
+            self.old(30 * days, status=Status.ERROR, error=describe(KeyError()))
+        assert "Retry 5 runs" in admin_client.get(f"{LIST}ask/retry/?{query}").text
 
     @pytest.mark.parametrize("since", ["yesterday", "2026-13-40T99:00:00Z", "2026-01-01T00:00:00"])
     def test_an_invalid_since_parameter_finds_no_runs(self, admin_client, since):

@@ -37,12 +37,13 @@ from django_durable import (
 )
 from django_durable.admin.runs import steps
 from django_durable.admin.runs.timeline import FULL_WIDTH, TimeRange, TimeScale
-from django_durable.models import Message, Queue, WorkflowStatus
+from django_durable.models import Executor, Message, Queue, WorkflowStatus
 from django_durable.testing import drain, shift
 from django_durable.workflows import history
 from tests.admin.runs import altered, back_off, call_step, claim, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.testapp.workflows import echo
+from tests.worker_jobs import recover_all
 
 pytestmark = pytest.mark.django_db
 BEGIN = datetime(2026, 1, 1, tzinfo=UTC)
@@ -426,6 +427,32 @@ class TestSteps:
         assert re.fullmatch("for 22 min.* since load_invoice", found["headline"])
         assert (found["steps"].rows[-1].title, found["steps"].is_shortened) == ("Running", False)
         assert times(admin_client, run) == {"Working": 22, "Total so far": 22}
+
+    def test_the_step_of_the_last_heartbeat_is_named_until_it_has_a_record(self, admin_client):
+        worker = ExecutorFactory()
+        run = run_in(Status.WAITING, does=lambda: call_step("load"))
+        control.resume(control.cancel(run.pk))
+        claim(run, worker.pk)
+        shift(timedelta(minutes=22))
+        Executor.objects.renew(worker.pk, timedelta(hours=1), {run.pk: [(1, "load", 5), (2, "upload", 1300)]})
+        found = shown(admin_client, run)
+        assert found["headline"].startswith("step upload for 21 min")
+        assert [(row.title, row.is_in_progress) for row in found["steps"].rows] == [
+            ("load", False),
+            ("upload", True),
+        ]
+        altered(run, claims=1000)
+        Executor.objects.renew(worker.pk, timedelta(hours=1), {run.pk: [(2, "upload", 1300)]})
+        recover_all()
+        assert shown(admin_client, run)["problems"][0].title.endswith("died in step upload")
+
+    def test_the_times_cover_the_steps_that_the_page_did_not_read(self, admin_client, monkeypatch):
+        monkeypatch.setattr(history, "RECORDS_READ", 2)
+        run = run_in(Status.WAITING, does=three_steps)
+        shift(timedelta(minutes=20))
+        assert times(admin_client, run) == {"Waiting": 20, "Total so far": 20}
+        monkeypatch.setattr(history, "MOST_MEASURED", 2)
+        assert times(admin_client, run) == {"Total so far": 20}
 
     def test_a_delay_is_not_counted_as_time_in_the_queue(self, admin_client):
         run = echo.using(delay=timedelta(hours=1)).enqueue(1)

@@ -13,10 +13,11 @@ from django.core.management import CommandError, call_command
 from django.db.models import Value
 from django.utils import timezone
 
-from django_durable import control, recv, send, sleep, step, workflow
+from django_durable import Status, control, recv, send, sleep, step, workflow
 from django_durable.exceptions import TransitionRefused
 from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.testing import drain, shift
+from tests.admin.runs import back_off, run_in
 
 pytestmark = pytest.mark.django_db
 
@@ -61,9 +62,15 @@ def test_a_run_shows_its_steps_and_its_error(bill):
     assert "no worker" in command("show", run.id).lower()  # why it waits
     drain()
     told = command("show", run.id)
-    assert '{"args": [9], "kwargs": {}}' in told
+    assert "input: amount = 9" in told
     assert "price" in told
     assert told.rstrip().endswith("ValueError: too dear")
+
+
+def test_show_names_a_step_that_is_retrying_and_ends_with_its_last_error():
+    told = command("show", run_in(Status.WAITING, does=back_off).pk)
+    assert re.search(r"1  call_carrier .* in progress, 1 failed attempt", told)
+    assert told.rstrip().endswith("ConnectionError: no answer")
 
 
 def test_show_has_one_row_for_each_sleep_wait_and_child(bill):

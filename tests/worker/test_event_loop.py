@@ -15,9 +15,10 @@ from django.db import connection, transaction
 
 from django_durable import Status, control, step, workflow
 from django_durable.exceptions import TransactionLeftOpen
-from django_durable.models import WorkflowStatus
+from django_durable.models import Executor, WorkflowStatus
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.monitors import CheckOwnership, ReportBlockedLoop
 from django_durable.worker.services.writer import ResultWriter
 from tests.worker_jobs import claim_ready
@@ -239,6 +240,35 @@ def test_a_run_that_was_cancelled_is_stopped_where_it_awaits(worker):
     assert [run.id for run in worker.slots.owned] == [goes_on.id]
     control.cancel([goes_on.id])
     watch.tick()
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_the_heartbeat_reports_a_step_while_it_is_in_progress(worker, monkeypatch, is_async):
+    monkeypatch.setattr("django_durable.worker.pool.slots.LONG_STEP", 0)
+    begun, let_go = threading.Event(), threading.Event()
+
+    @step(name="upload")
+    async def upload():
+        begun.set()
+        await asyncio.to_thread(let_go.wait, LONGEST)
+
+    async def export():
+        await upload()
+
+    run = workflow(name="export")(export if is_async else lambda: upload()).enqueue()
+    heartbeat = Heartbeat(
+        Registration(using="default", lease=LONGEST), list_steps=worker.slots.list_long_steps
+    )
+    heartbeat.tick()
+    worker.start(run)
+    assert begun.wait(LONGEST)
+    heartbeat.tick()
+    row = Executor.objects.get(pk=heartbeat.executor)
+    let_go.set()
+    assert [reported[:2] for reported in row.steps[run.id]] == [[1, "upload"]]
+    worker.await_ends(1)
+    heartbeat.tick()
+    assert Executor.objects.get(pk=row.pk).steps is None
 
 
 def test_the_check_for_lost_runs_makes_no_query_for_runs_that_just_started(worker, django_assert_num_queries):

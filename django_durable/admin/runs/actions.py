@@ -23,7 +23,6 @@ from django_durable import api, control
 from django_durable.admin.base import log, require
 from django_durable.admin.display import WORDS, Links, status_chip, with_query
 from django_durable.admin.runs.filters import calls_to_approve
-from django_durable.admin.runs.payloads import check_edited
 from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps
 from django_durable.core.options import Options
 from django_durable.core.states import TRANSITIONS, Status
@@ -31,6 +30,7 @@ from django_durable.database import routing, statements
 from django_durable.database.errors import is_unavailable
 from django_durable.database.retry import is_conflict, is_locked, run_in_transaction
 from django_durable.database.statements import ClockTimestamp
+from django_durable.diagnostics.payloads import check_edited
 from django_durable.exceptions import DurableError, TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
 from django_durable.models.queue import BY_LIMIT_KEY, TURN_HEADER

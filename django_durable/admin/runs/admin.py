@@ -28,9 +28,9 @@ from django_durable.admin.runs.actions import (
 from django_durable.admin.runs.bulk import ConfirmPage
 from django_durable.admin.runs.changelist import RunListAdmin
 from django_durable.admin.runs.detail import RunPage
-from django_durable.admin.runs.payloads import LONGEST_RECORD, Payload
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
+from django_durable.diagnostics.payloads import LONGEST_RECORD, Payload
 from django_durable.models import WorkflowStatus
 
 HEAVY = ("input", "output", "error", "attributes", "headers", "activity", "failed_attempts")

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from django.contrib import admin
 from django.contrib.admin.options import IncorrectLookupParameters
-from django.contrib.admin.views.main import ORDER_VAR
+from django.contrib.admin.views.main import IS_FACETS_VAR, ORDER_VAR
 from django.core.paginator import Paginator
 from django.db.models import F, QuerySet
 from django.db.models.functions import Left
@@ -45,19 +45,18 @@ from django_durable.admin.runs.filters import (
     ChosenRuns,
     instant,
     is_sorted_by_end,
-    list_recent_errors,
     may_search_payloads,
 )
-from django_durable.admin.runs.payloads import Payload, format_value
 from django_durable.core.states import PARKED, Status
 from django_durable.database import routing
+from django_durable.diagnostics.payloads import Payload, format_value
 from django_durable.diagnostics.reasons import (
     Cause,
     describe_cancellation,
     describe_crashes,
     format_error_type,
 )
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_statuses
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_statuses, list_failure_causes
 from django_durable.exceptions.messages import legible
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.models.fields import ErrorCause
@@ -168,11 +167,30 @@ class BoundedList(RowLinks):
         return ChosenRuns(filters, self.chosen.at).in_words(self.queryset.db)
 
     @property
-    def tabs(self) -> list[StatusTab]:
-        """A tab for each status. They have numbers only without other filters, which are slow to count."""
-        current = self.chosen.filters.get("status")
+    def counts_url(self) -> str:
+        """The query string of this list with a count on each tab, or "" if it has the counts already.
+
+        With other filters, each count is a search of its own. The page's script therefore loads them later.
+        """
         is_filtered = self.chosen.filters.keys() - {"status"}
-        counts = {} if is_filtered else count_statuses(self.queryset.db, MOST_ROWS)
+        is_missing = is_filtered and IS_FACETS_VAR not in self.params
+        return str(self.get_query_string({IS_FACETS_VAR: True})) if is_missing else ""
+
+    def _count_tabs(self) -> dict[str, Tally]:
+        using, filters = self.queryset.db, self.chosen.filters
+        if filters.keys() <= {"status"}:
+            return count_statuses(using, MOST_ROWS)
+        counts = {}
+        for status in () if self.counts_url else TABS:
+            kept = {name: value for name, value in filters.items() if name not in _list_dropped(status)}
+            chosen = ChosenRuns.limit_scan(kept | {"status": status}, self.chosen.at, using)
+            rows = chosen.of_these(WorkflowStatus.objects.using(using))
+            counts[status] = Tally.capped(rows[: MOST_ROWS + 1].count(), MOST_ROWS)
+        return counts
+
+    @property
+    def tabs(self) -> list[StatusTab]:
+        current, counts = self.chosen.filters.get("status"), self._count_tabs()
         statuses = [*TABS, current] if current in STATUS_NAMES and current not in TABS else TABS
         tabs = [StatusTab(gettext("All"), "", None, self._link_to_status(None), current is None)]
         for status in statuses:
@@ -181,8 +199,7 @@ class BoundedList(RowLinks):
         return tabs
 
     def _link_to_status(self, status: str | None) -> str:
-        dropped = [ORDER_VAR, "since", *(["error"] if status != Status.ERROR else [])]
-        return str(self.get_query_string({"status": status, **dict.fromkeys(dropped)}))
+        return str(self.get_query_string({"status": status, **dict.fromkeys(_list_dropped(status))}))
 
     @property
     def time_range(self) -> dict[str, str]:
@@ -220,6 +237,11 @@ class BoundedList(RowLinks):
         return str(self.get_query_string({"since": since.isoformat()}))
 
 
+def _list_dropped(status: str | None) -> list[str]:
+    """Return the parameters that are not kept when the user chooses the tab of this status."""
+    return [ORDER_VAR, IS_FACETS_VAR, "since", *(["error"] if status != Status.ERROR else [])]
+
+
 class RunFilter(admin.SimpleListFilter):
     """Offers the choices of a filter. BoundedList applies the filter, and accepts other values too."""
 
@@ -246,7 +268,8 @@ def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
 
 def _list_errors(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     is_failed = request.GET.get("status") == Status.ERROR
-    return ((name, name) for name in (list_recent_errors(routing.current()) if is_failed else ()))
+    names = list_failure_causes(routing.current(), MOST_CHOICES) if is_failed else []
+    return ((name, name) for name in names)
 
 
 def _build_filter(name: str, title: Any, offered: Any = None) -> type[RunFilter]:

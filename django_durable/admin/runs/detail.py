@@ -23,7 +23,6 @@ from django_durable.admin.display import WORDS, Links, ReasonsOnPage, exact, len
 from django_durable.admin.runs.actions import COMMANDS, MessageForm, describe_event, explain_not_editable
 from django_durable.admin.runs.bulk import read_progress
 from django_durable.admin.runs.filters import calls_to_approve
-from django_durable.admin.runs.payloads import Payload, format_value, parse_failure, redact_failure
 from django_durable.admin.runs.steps import (
     StepPage,
     Steps,
@@ -32,6 +31,7 @@ from django_durable.admin.runs.steps import (
 )
 from django_durable.core.durations import in_words
 from django_durable.core.states import FINAL, PARKED, Status
+from django_durable.diagnostics.payloads import Payload, format_value, parse_failure, redact_failure
 from django_durable.diagnostics.reasons import (
     Cause,
     describe_cancellation,
@@ -265,6 +265,9 @@ class RunPage:
             return describe_crashes(run.claims, last.get("event"))
         if run.status in FINAL:
             return _("%(ago)s ago, at %(time)s") % {**words, "ago": length(history.now - history.end)}
+        if call := next((call for call in history.calls if call.is_first_attempt), None):
+            words = {"step": describe_call(call.name)[0], "duration": length(history.now - call.begin)}
+            return _("step %(step)s for %(duration)s") % words
         if run.status != Status.PENDING or any(call.end is None for call in history.calls):
             return ""
         since = max(history.last_progress, history.claimed_at or history.created_at)
@@ -284,7 +287,10 @@ class RunPage:
                 "The run may be killing them, for example by using too much memory. Fix that, then resume it."
             )
             title = _("Its workers died before it had finished a step")
-            if history.calls:
+            if history.fatal_step:
+                title = _("Its last worker died in step %(step)s")
+                title %= {"step": describe_call(history.fatal_step)[0]}
+            elif history.calls:
                 last = describe_call(history.calls[-1].name)[0]
                 title = _("Its workers died after step %(step)s") % {"step": last}
             yield Problem(title, None, outlook, is_final=True)
@@ -356,7 +362,7 @@ class RunPage:
         return self.links.to("workflowstatus", self.run.pk, name, page="do")
 
     def _list_times(self) -> list[tuple[str, str]]:
-        spent = self._current.measure()
+        spent = self._current.whole.measure()
         total = _("Total") if self.run.status in FINAL else _("Total so far")
         labels = (_("In queue"), _("Working"), _("Waiting"), _("Not recorded"), total)
         return [(label, length(time)) for label, time in zip(labels, spent, strict=True) if time is not None]
@@ -469,7 +475,7 @@ class RunPage:
         times = {
             _("Created"): run.created_at,
             _("Scheduled for"): None if is_held(run) else run.delay_until,
-            _("First started"): history.first_start,
+            _("First started"): history.whole.first_start,
             _("Finished"): run.completed_at,
             _("Deadline"): run.deadline,
             _("Expires"): run.expires_at,

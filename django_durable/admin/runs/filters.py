@@ -22,12 +22,12 @@ from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import may
 from django_durable.admin.display import LABELS, WORDS
-from django_durable.admin.runs.payloads import list_parameters
 from django_durable.core.options import EARLIEST, LATEST, Options
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database import statements
+from django_durable.diagnostics.payloads import list_parameters
 from django_durable.diagnostics.reasons import format_error_type, format_time
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, has_status, recent_failures
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, has_status
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause, ErrorType
@@ -41,6 +41,7 @@ MOST_QUEUES = 1000  # queues in which a deduplication id is searched
 INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
 IN_PAYLOADS = ("argument", "text")  # These reveal payloads, so they need the permission to view them.
 SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
+CHEAP = frozenset({"queue", "name", "version"})  # These filters only compare a column.
 KINDS = (*INDEXED, "attribute", *SCANNED)
 SEARCHED_CHARACTERS = 1000  # how much of the arguments and of the error a search reads
 UPPERCASE_UUID = re.compile(r"[0-9A-F][0-9A-F-]{7,35}")
@@ -82,8 +83,7 @@ NOT_ENDED = (
 )
 # The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
 MOST_SCANNED = 50_000
-MOST_SEARCHED = 5_000  # the same for text and errors, which cost more per row
-MOST_FAILURES = 1_000  # the number of recent failures from which the known errors are taken
+MOST_SEARCHED = 5_000  # the same for text, which costs more per row
 
 
 class SearchResult(NamedTuple):
@@ -124,18 +124,12 @@ def _first_match(text: str, kinds: tuple[str, ...], using: str) -> str | None:
 
 
 def _guess_filter(text: str, using: str) -> str | None:
-    """Recognize the name of a workflow, of a queue or of a recent error."""
+    """Recognize the name of a workflow, of a queue or of an error."""
     if any(text == each.name for each in workflows):
         return f"name:{text}"
     if Queue.objects.using(using).filter(pk=text).exists():
         return f"queue:{text}"
-    return f"error:{text}" if text.isidentifier() and text in list_recent_errors(using) else None
-
-
-def list_recent_errors(using: str) -> list[str]:
-    """Return the class names of the errors that made the newest runs fail."""
-    groups = recent_failures(using, MOST_FAILURES, SPANS["week"][0]).groups
-    return sorted({format_error_type(group.error) for group in groups} - {""})
+    return _first_match(text, ("error",), using) if text.isidentifier() else None
 
 
 def parse_search(term: str, using: str) -> SearchResult:
@@ -292,9 +286,8 @@ class ChosenRuns:
     def from_request(cls, request: HttpRequest, at: datetime, using: str) -> ChosenRuns:
         """Read the filters from URL parameters, ignoring empty ones.
 
-        If no index can serve the filters, a `since` filter is added so that only the newest ended runs are
-        scanned. A search term is prefixed with its kind and a time gets its zone, so that both mean the same
-        when a worker applies them later.
+        A search term is prefixed with its kind and a time gets its zone, so that both mean the same when a
+        worker applies them later.
         """
         filters = {name: request.GET[name] for name in FILTERS if request.GET.get(name)}
         if "q" in filters and statements.is_storable(filters["q"]):
@@ -302,6 +295,11 @@ class ChosenRuns:
         for name in filters.keys() & RANGE_FILTERS:
             if moment := instant(filters[name], assume_local=True):
                 filters[name] = moment.isoformat()
+        return cls.limit_scan(filters, at, using)
+
+    @classmethod
+    def limit_scan(cls, filters: dict[str, str], at: datetime, using: str) -> ChosenRuns:
+        """If no index can serve the filters, add `since` so that only the newest ended runs are scanned."""
         since = _find_scan_limit(filters, at, using)
         return cls(filters | {"since": since.isoformat()} if since else filters, at)
 
@@ -334,8 +332,11 @@ def is_sorted_by_end(filters: Mapping[str, str]) -> bool:
 
 def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> datetime | None:
     """Return a lower bound for `created_at` if these filters would otherwise scan too many ended runs."""
-    status, kind = filters.get("status"), filters.get("q", "").partition(":")[0]
+    status, (kind, _colon, text) = filters.get("status"), filters.get("q", "").partition(":")
+    error = text if kind == "error" else filters.get("error")
     slow = (filters.keys() | {kind, status}) & {*SCANNED, "version", TIMED_OUT}
+    if error and ":" not in error and slow <= {"error", *CHEAP}:
+        return None  # The cause has an index, so a retry of all runs with one error leaves none out.
     is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute")
     is_active = STATUSES_OF_LABELS.get(status or "", {status}) <= ACTIVE
     if not slow or is_indexed or is_active or (status == Status.ERROR and "name" in filters):
@@ -345,7 +346,7 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
         indexed["status"] = Status.CANCELLED if status == TIMED_OUT else status or Status.ERROR
     rows = ChosenRuns(indexed, at).of_these(WorkflowStatus.objects.using(using))
     rows = rows.order_by("-completed_at" if indexed.keys() & END_FILTERS else "-created_at")
-    most = MOST_SCANNED if slow <= {"queue", "name", "version"} else MOST_SEARCHED
+    most = MOST_SCANNED if slow <= CHEAP else MOST_SEARCHED
     created: QuerySet[Any, datetime] = rows.values_list("created_at", flat=True)
     return created[most : most + 1].first()
 

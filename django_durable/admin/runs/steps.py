@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import Any, NamedTuple
+from typing import Any
 
 from django.utils.safestring import SafeString
 from django.utils.timezone import localtime
@@ -13,10 +13,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from django_durable.admin.display import Links, explain, length, run_chip, second, short
-from django_durable.admin.runs.payloads import Payload, parse_failure
 from django_durable.admin.runs.timeline import TimelineBar, TimeRange, TimeScale, draw_timeline
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import ClockTimestamp
+from django_durable.diagnostics.payloads import Payload, Retries, parse_retries
 from django_durable.diagnostics.reasons import format_time
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import StepOutput
@@ -49,15 +49,6 @@ CHILD_COLUMNS = (
     *("id", "name", "status", "created_at", "started_at", "completed_at"),
     *("deadline", "timeout", "attempt"),
 )
-
-
-class Retries(NamedTuple):
-    """The failed attempts of a step. Records of earlier releases lack its name and `max_attempts`."""
-
-    step: str | None
-    failures: int
-    max_attempts: int | None
-    errors: list[tuple[int, Failure]]  # the latest errors with the numbers of their attempts, newest first
 
 
 @dataclass(slots=True, kw_only=True)
@@ -216,7 +207,8 @@ class Steps:
         elif is_wait:
             self._add_wait(row, call)
         elif not row.bars:
-            row.bars = [TimelineBar(row.begin, row.end or row.begin, "bad" if call.failed else "work")]
+            kind = "open" if call.is_first_attempt else "bad" if call.failed else "work"
+            row.bars = [TimelineBar(row.begin, row.end or row.begin, kind)]
         return row
 
     def _add_outcome(self, row: StepRow, call: Call, payloads: Any) -> None:
@@ -239,8 +231,8 @@ class Steps:
             row.result = output.text(self.run.name, "output", name)
 
     def _add_retries(self, row: StepRow, call: Call, record: Record, payloads: Any) -> None:
-        stored = payloads and Payload.of(payloads, "output")
-        row.retries = retries = self._parse_retries(stored, record.attempts, call)
+        stored, known = payloads and Payload.of(payloads, "output"), call.name if call.record else None
+        row.retries = retries = parse_retries(stored, record.attempts, self.run.name, known)
         end, first_failure = row.end or call.begin, max(record.started_at, call.begin)
         row.bars = [TimelineBar(call.begin, first_failure, "bad")]
         if call.record is not None:
@@ -258,16 +250,6 @@ class Steps:
         resumed = max(record.completed_at, self.history.claimed_at or end) if is_running else end
         row.bars += [TimelineBar(first_failure, resumed, "retry")]
         row.bars += [TimelineBar(resumed, end, "open")] if is_running else []
-
-    def _parse_retries(self, stored: Payload | None, failures: int, call: Call) -> Retries:
-        kept = stored.parse() if stored else None
-        kept = kept if isinstance(kept, dict) else {}
-        name, most, errors = kept.get("step"), kept.get("max_attempts"), kept.get("errors")
-        name = call.name if call.record else name if isinstance(name, str) else None
-        texts = [str(each) for each in errors] if isinstance(errors, list) else []
-        numbered = zip(range(failures, 0, -1), reversed(texts), strict=False)
-        parsed = [(number, parse_failure(text, self.run.name, name or RETRIES)) for number, text in numbered]
-        return Retries(name, failures, most if isinstance(most, int) else None, parsed)
 
     def _add_wait(self, row: StepRow, call: Call) -> None:
         if row.is_in_progress and call.name == RECV:
@@ -338,6 +320,8 @@ class Steps:
         elif status == PARKED:
             title, kind, bar = _("Never finished"), "step", "bad"
             note = _("The run lost its worker here, in the next step or in the workflow's own code.")
+            if history.fatal_step:
+                title, note = describe_call(history.fatal_step)[0], title
         elif status == Status.CANCELLED and rows and all(call.end for call in history.calls):
             title, kind, bar = _("Interrupted"), "wait", "wait"
             note = _("Nothing more had been recorded when the run was cancelled.")

@@ -12,7 +12,7 @@ WITH owned AS MATERIALIZED (
     LIMIT %(batch)s
     FOR NO KEY UPDATE SKIP LOCKED
 ), lost AS (
-    SELECT format(' (process %%s on %%s)', e.pid, e.hostname) AS place, e.hostname || ':' || e.pid AS name
+    SELECT format(' (process %%s on %%s)', e.pid, e.hostname) AS place, e.hostname || ':' || e.pid AS name, e.steps
     FROM durable_executor AS e
     WHERE e.id = %(executor)s
 ), parked AS (
@@ -20,7 +20,8 @@ WITH owned AS MATERIALIZED (
     SET status = 'MAX_RECOVERY_ATTEMPTS_EXCEEDED', completed_at = clock_timestamp(), updated_at = clock_timestamp(),
         claim_seq = NULL, deduplication_id = NULL, {{unclaimed_columns}},
         activity = {{earlier_activity}} || jsonb_build_object(
-            'event', 'park', 'at', clock_timestamp(), 'started_at', w.started_at, 'worker', (SELECT lost.name FROM lost)
+            'event', 'park', 'at', clock_timestamp(), 'started_at', w.started_at, 'worker', (SELECT lost.name FROM lost),
+            'step', (SELECT lost.steps -> w.id -> 0 FROM lost)
         ),
         error = json_build_object(
             'type', 'django_durable.exceptions.WorkflowParked',

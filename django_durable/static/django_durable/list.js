@@ -1,4 +1,5 @@
-/* Reloads a list at the chosen interval, and keeps its scroll position when a row's button is pressed. */
+/* Reloads a list at the chosen interval, loads the counts of its tabs, and keeps its scroll position when a
+   row's button is pressed. */
 "use strict";
 
 {
@@ -11,6 +12,14 @@
   if (seconds > 0) {
     setInterval(() => document.hidden || isInUse() || location.reload(), seconds * 1000);
   }
+
+  const loadCounts = async (link) => {
+    const answer = await fetch(link.href);
+    const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+    const tabs = page.getElementById(link.parentElement.id);
+    if (tabs) link.parentElement.replaceWith(tabs);
+  };
+  document.querySelectorAll("#durable-show-counts").forEach(loadCounts);
 
   const key = "durable-scroll";
   const saved = JSON.parse(sessionStorage.getItem(key));

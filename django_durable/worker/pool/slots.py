@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import heapq
 import logging
 import math
 import threading
@@ -50,6 +51,9 @@ BATCHES_AHEAD = 3  # One batch runs while the next is claimed, and batch sizes v
 STALLED = 0.1  # Runs that were claimed ahead are released if no run finishes for this many seconds.
 # If runs still finish, but slowly, those claimed ahead are released this many seconds after the last claim.
 LONGEST_AHEAD = 0.5
+
+LONG_STEP = 1.0  # A step that has been running for this many seconds is reported with the heartbeat.
+MOST_REPORTED = 1000
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -168,6 +172,20 @@ class Slots:
     def owned(self) -> list[Run]:
         """The runs whose outcome hasn't been written yet."""
         return [execution.run for execution in self.active.copy()]
+
+    def list_long_steps(self) -> dict[str, list[tuple[int, str, float]]]:
+        """Return the number, name and age in seconds of the longest steps in progress, by their run's id."""
+        now, found = time.monotonic(), defaultdict(list)
+        steps = [
+            (now - began, execution.run.id, number, name)
+            for execution in self.active.copy()
+            if (context := execution.context) is not None and not execution.is_stopped
+            for number, (name, began) in context.running_steps.copy().items()
+            if now - began >= LONG_STEP
+        ]
+        for seconds, run_id, number, name in heapq.nlargest(MOST_REPORTED, steps):
+            found[run_id].append((number, name, round(seconds, 3)))
+        return found
 
     def capacity(self, queue: str, written: int = 0) -> int:
         """Return how many runs of this queue can start, whether a claim returns sync or async ones.

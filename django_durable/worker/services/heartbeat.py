@@ -12,7 +12,7 @@ import logging
 import os
 import socket
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
@@ -54,12 +54,14 @@ class Heartbeat(Job):
         on_change: Callable[[], None] = lambda: None,
         on_worker_count: Callable[[int], None] = lambda workers: None,
         is_stuck: Callable[[], bool] = lambda: False,
+        list_steps: Callable[[], Mapping[str, object]] = dict,
     ) -> None:
         self.registration = registration
         self.beat_file = beat_file
         self.on_change = on_change
         self.on_worker_count = on_worker_count
         self.is_stuck = is_stuck
+        self.list_steps = list_steps
         self.trusted_until = 0.0
         self._executor: UUID | None = None
         self._logger = logger if registration.is_worker else start_logger
@@ -139,7 +141,7 @@ class Heartbeat(Job):
         # Blame an outage only if the lease was still valid. A paused process also finds its connection dead.
         is_in_time, lease = self.executor is not None, timedelta(seconds=self.registration.lease)
         try:
-            return bool(Executor.objects.using(self.registration.using).renew(executor, lease))
+            return Executor.objects.using(self.registration.using).renew(executor, lease, self.list_steps())
         except Error as error:
             self._met_outage |= is_in_time and is_unavailable(error)
             raise

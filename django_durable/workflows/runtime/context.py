@@ -114,7 +114,7 @@ around_steps: list[Callable[[StepContext], AbstractContextManager[None]]] = []
 class running_step:
     """A context manager for the body of a step."""
 
-    __slots__ = ("_around", "_step", "_token")
+    __slots__ = ("_around", "_context", "_step", "_token")
 
     def __init__(self, step: StepContext) -> None:
         self._step = step
@@ -123,7 +123,9 @@ class running_step:
     def __enter__(self) -> None:
         for interrupt in interruptions:
             interrupt(self._step, "before")
-        self._token = step_here.set(self._step)
+        self._token, self._context = step_here.set(self._step), _workflow.get()
+        if self._context is not None and self._step.number is not None:
+            self._context.running_steps[self._step.number] = self._step.name, time.monotonic()
         if self._around is not None:
             for surround in around_steps:
                 self._around.enter_context(surround(self._step))
@@ -131,6 +133,8 @@ class running_step:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
+        if self._context is not None and self._step.number is not None:
+            self._context.running_steps.pop(self._step.number, None)
         if self._around is not None:
             self._around.__exit__(kind, error, traceback)
         try:
@@ -201,6 +205,7 @@ class WorkflowContext:
     refusals: int = 0
     was_told_to_stop: bool = False  # whether cancelled() has returned True
     given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
+    running_steps: dict[int, tuple[str, float]] = field(default_factory=dict)  # number -> name and start
     began: float = field(default_factory=time.monotonic)
     is_over: bool = False  # whether an async body has returned or raised
     reported_at: float = -math.inf  # monotonic time of the last progress report

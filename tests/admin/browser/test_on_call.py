@@ -49,7 +49,7 @@ def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
     hands.click("link", "export-next", within="#result_list")
     hands.sees("No action needed")
     hands.click("link", "export-large")
-    hands.sees("since load_invoice")
+    hands.sees("step upload_invoice for 2")
     assert hands.clicks <= 3
 
 
@@ -132,6 +132,7 @@ def test_13_an_operator_forks_many_runs_from_an_earlier_step(hands):
 def test_14_an_operator_retries_runs_one_by_one_without_leaving_the_list(hands):
     hands.open().click("link", "6", within="#durable-failures", exact=True)
     hands.sees("6 runs")
+    hands.sees("Failed 6")  # The counts of a filtered list are loaded after the page.
     for left in (5, 4):
         hands.click("button", "Retry", within="#result_list")
         hands.sees(f"{left} runs")

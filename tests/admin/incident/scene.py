@@ -1,7 +1,7 @@
 """Fills the database with an incident. Worker processes execute every run.
 
 The only thing that is simulated is the passage of time: `move_back` shifts what the workers have recorded.
-At the end the workers are killed, which freezes the scene with its leases still valid.
+At the end the workers are killed, and their leases are extended, which freezes the scene.
 """
 
 from __future__ import annotations
@@ -63,12 +63,13 @@ def fill():
     with override_settings(DURABLE=settings.DURABLE), ExitStack() as workers:
         create_queues()
         crash_workers()
-        workers.enter_context(worker("web-1", "default", "orders", "billing", "images"))
+        workers.enter_context(worker("web-1", "default", "orders", "billing", "images", LEASE="12"))
         workers.enter_context(worker("web-2", "mail", "crm", "reports"))
         wait_until(lambda: Executor.objects.count() == 2)
         fulfil_orders()
         work_for_an_hour()
         leave_runs_waiting()
+    freeze_workers()
 
 
 def create_queues():
@@ -155,6 +156,15 @@ def leave_runs_waiting():
     moves = {**dict.fromkeys(bookings, 4 * MINUTE), running.id: 22 * MINUTE, blocked.id: 21 * MINUTE}
     moves |= {run.id: 41 * MINUTE for run in reports} | {waiting.id: 8 * MINUTE, question.id: 6 * MINUTE}
     move_back(moves | {unserved.id: 17 * MINUTE})
+    wait_until(Executor.objects.filter(steps__has_key=running.id).exists)
+
+
+def freeze_workers():
+    """Extend the leases, and move the step in progress back as far as its run."""
+    Executor.objects.update(lease_expires_at=Now() + timedelta(seconds=settings.DURABLE["LEASE"]))
+    reporter = Executor.objects.get(steps__has_key="export-large")
+    reporter.steps["export-large"][0][2] += 22 * MINUTE
+    reporter.save(update_fields=["steps"])
 
 
 @contextmanager

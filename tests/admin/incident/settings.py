@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import os
+
 from tests.settings import *  # noqa: F403
 from tests.settings import INSTALLED_APPS
 
 ALLOWED_HOSTS = ["localhost", "127.0.0.1"]
 # The scene is frozen by killing its workers. With this lease, they count as alive for a day afterwards.
-DURABLE = {"LEASE": 86_400, "MAX_RECOVERY_ATTEMPTS": 1, "SUSPEND_AFTER": 0.5}
+# One of them has a short lease, because the scene needs its heartbeat.
+DURABLE = {"LEASE": int(os.environ.get("LEASE", "86400")), "MAX_RECOVERY_ATTEMPTS": 1, "SUSPEND_AFTER": 0.5}
 INSTALLED_APPS = [*(app for app in INSTALLED_APPS if app != "tests.testapp"), "tests.admin.incident"]
 TIME_ZONE = "Europe/Berlin"

@@ -102,6 +102,27 @@ def parse_failure(record: str, workflow: str, step: str | None = None) -> Failur
     return redact_failure(root_cause(record), workflow, step)
 
 
+class Retries(NamedTuple):
+    """The failed attempts of a step. Records of earlier releases lack its name and `max_attempts`."""
+
+    step: str | None
+    failures: int
+    max_attempts: int | None
+    errors: list[tuple[int, Failure]]  # the latest errors with the numbers of their attempts, newest first
+
+
+def parse_retries(record: Payload | None, failures: int, workflow: str, step: str | None = None) -> Retries:
+    """Parse the record of a step's failed attempts. `step` is the name of the step, if that is known."""
+    kept = record.parse() if record else None
+    kept = kept if isinstance(kept, dict) else {}
+    name, most, errors = step or kept.get("step"), kept.get("max_attempts"), kept.get("errors")
+    name = name if isinstance(name, str) else None
+    texts = [str(each) for each in errors] if isinstance(errors, list) else []
+    numbered = zip(range(failures, 0, -1), reversed(texts), strict=False)
+    parsed = [(number, parse_failure(text, workflow, name or "durable.retries")) for number, text in numbered]
+    return Retries(name, failures, most if isinstance(most, int) else None, parsed)
+
+
 def redact_failure(failure: Failure, workflow: str, step: str | None = None) -> Failure:
     kind, message, traceback = redacted_failure(failure, workflow, step)
     return Failure(

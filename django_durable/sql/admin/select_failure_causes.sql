@@ -1,0 +1,6 @@
+-- List the class names of the errors that made runs fail, in alphabetical order.
+--   rides on   durable_failed_cause
+--   locks      nothing
+--   returns    class name
+WITH RECURSIVE {{failure_causes}}
+SELECT causes.cause FROM causes WHERE causes.cause <> '' LIMIT %(most)s
