@@ -15,6 +15,7 @@ from typing import (
     Literal,
     ParamSpec,
     Self,
+    TypeAlias,
     TypedDict,
     TypeVar,
     Unpack,
@@ -31,10 +32,13 @@ from django_durable.exceptions.messages import check_option_names, quoted
 from django_durable.registry import (
     StepDeclaration,
     WorkflowDeclaration,
+    check_handler,
     check_not_declared,
+    check_undo,
     get_function_path,
     get_workflow_path,
     several,
+    steps,
     workflows,
 )
 from django_durable.workflows.runtime.context import current
@@ -43,6 +47,8 @@ from django_durable.workflows.steps.attempts import call_unrecorded
 
 if TYPE_CHECKING:
     from django_durable.workflows.calls.handle import Handle
+
+    Handler: TypeAlias = "Workflow[[Handle[Any]], Any]"
 
 
 def _copy_metadata(wrapper: Any, function: Any) -> None:
@@ -400,6 +406,7 @@ def step(
     soft_timeout: timedelta | float | None = None,
     isolated: bool = False,
     max_memory: int | None = None,
+    undo: Step[..., Any] | None = None,
 ) -> Callable[[Callable[P, T]], Step[P, T]]: ...
 def step(
     function: Callable[..., Any] | None = None,
@@ -416,6 +423,7 @@ def step(
     soft_timeout: timedelta | float | None = None,
     isolated: bool = False,
     max_memory: int | None = None,
+    undo: Step[..., Any] | None = None,
     **unknown: Any,
 ) -> Any:
     """Turn a function into a step. Once its result is recorded, a replay does not execute it again.
@@ -426,6 +434,8 @@ def step(
 
     With `isolated=True`, the step runs in a separate process, which is killed if it exceeds `timeout` or
     `max_memory` (in MB). After `soft_timeout`, SoftTimeout is raised inside it, so that it can clean up.
+
+    `undo` is another step. If the run fails or is cancelled, it is called with this step's arguments.
     """
     check_option_names("step", unknown, STEP_OPTIONS)
     retries = RetryPolicy(
@@ -442,11 +452,14 @@ def step(
         "soft_timeout": soft_timeout,
         "isolated": isolated,
         "max_memory": max_memory,
+        "undo": check_undo(undo),
     }
 
     def declare(function: Callable[..., Any]) -> Step[..., Any]:
         step_name = _get_step_name(function, name)
-        return Step(StepDeclaration(name=step_name, function=function, retries=retries, **options))  # type: ignore[arg-type]
+        declaration = StepDeclaration(name=step_name, function=function, retries=retries, **options)  # type: ignore[arg-type]
+        steps[declaration.path] = declaration
+        return Step(declaration)
 
     return declare if function is None else declare(function)
 
@@ -475,6 +488,7 @@ def workflow(
     partition_key: str | None = None,
     ordered: bool = False,
     schedulable: bool = False,
+    on_failure: Handler | None = None,
 ) -> Callable[[Callable[P, T]], Workflow[P, T]]: ...
 def workflow(
     function: Callable[..., Any] | None = None,
@@ -492,6 +506,7 @@ def workflow(
     partition_key: str | None = None,
     ordered: bool = False,
     schedulable: bool = False,
+    on_failure: Handler | None = None,
     **unknown: Any,
 ) -> Any:
     """Register a function as a workflow. Raise DuplicateDeclaration if its name is already taken.
@@ -501,6 +516,8 @@ def workflow(
 
     `limit_key` and `partition_key` may refer to the function's arguments, as in "account:{account_id}".
     With `ordered=True`, the runs of a limit key execute one at a time, in the order of their enqueue.
+
+    `on_failure` is another workflow. It is enqueued with a run's handle when that run ends without success.
     """
     check_option_names("workflow", unknown, WORKFLOW_OPTIONS)
     options = Options(
@@ -519,6 +536,7 @@ def workflow(
         name=name,
         aliases=aliases,
         schedulable=schedulable,
+        on_failure=check_handler(on_failure),
         options=options,
         retries=retries,
     )

@@ -153,6 +153,7 @@ class StepDeclaration:
     soft_timeout: float | None = None
     isolated: bool = False
     max_memory: int | None = None
+    undo: StepDeclaration | None = None
     title: str = field(init=False)  # how messages refer to the step
     async_call: str = field(init=False)  # the call that messages suggest for an async body
     is_async: bool = field(init=False)
@@ -186,6 +187,29 @@ class StepDeclaration:
             raise InvalidOption(f"{self.title} is isolated, so it must be defined at module level")
 
     @property
+    def path(self) -> str:
+        """The name under which an undo is stored."""
+        return f"{getattr(self.function, '__module__', '')}:{self.name}"
+
+    @property
+    def parameters(self) -> tuple[str, ...]:
+        """The names of the positional parameters, in order."""
+        return _get_positional_names(self.function)
+
+    def check_undo(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> str:
+        """Return the path of this step's undo. Raise an error if it could not undo this call."""
+        undo = self.undo
+        assert undo is not None
+        names = (*kwargs, KEY) if undo.lacks_idempotency_key(args, kwargs) else tuple(kwargs)
+        if mismatch := _explain_mismatch(undo.function, len(args), names):
+            raise TypeError(f"{undo.title} must take the arguments of {self.title} to undo it: {mismatch}")
+        if steps.get(undo.path) is not undo:
+            raise DuplicateDeclaration(
+                f"the undo of {self.title} is one of two steps named {undo.path!r}. Rename one with name=."
+            )
+        return undo.path
+
+    @property
     def needs_idempotency_key(self) -> bool:
         """Whether the step has a parameter `idempotency_key` without a default."""
         wanted = self.wants_idempotency_key
@@ -196,6 +220,33 @@ class StepDeclaration:
         if not self.wants_idempotency_key or KEY in kwargs:
             return False
         return KEY not in _get_positional_names(self.function)[: len(args)]
+
+
+def check_undo(undo: object) -> StepDeclaration | None:
+    """Return the declaration of the step given as `undo`, or raise InvalidOption."""
+    declared = getattr(undo, "declaration", None)
+    if undo is not None and not isinstance(declared, StepDeclaration):
+        raise InvalidOption(f"undo must be a @step function, got {quoted(undo)}")
+    if declared is not None and declared.undo is not None:
+        raise InvalidOption(f"{declared.title} undoes another step, so it cannot have an undo itself")
+    return declared
+
+
+def check_handler(on_failure: object) -> WorkflowDeclaration | None:
+    """Return the declaration of the workflow given as `on_failure`, or raise InvalidOption."""
+    if on_failure is None:
+        return None
+    declared = getattr(on_failure, "declaration", None)
+    if not isinstance(declared, WorkflowDeclaration) or getattr(on_failure, "options", 0) != declared.options:
+        raise InvalidOption(
+            f"on_failure must be a @workflow function, without using(), got {quoted(on_failure)}"
+        )
+    title = f"the failure handler {declared.name!r}"
+    if mismatch := _explain_mismatch(declared.function, 1, ()):
+        raise InvalidOption(f"{title} must take one argument, the handle of the run: {mismatch}")
+    if declared.fills_keys or declared.options.ordered:
+        raise InvalidOption(f"{title} cannot be ordered, or have keys that refer to its arguments")
+    return declared
 
 
 def _seconds(name: str, given: timedelta | float | None) -> float | None:
@@ -216,6 +267,7 @@ class WorkflowDeclaration:
     options: Options
     retries: RetryPolicy
     schedulable: bool = False  # whether it can be scheduled at runtime, for example in the admin
+    on_failure: WorkflowDeclaration | None = None
     headers: Mapping[str, Any] = field(default_factory=dict)  # for runs that a schedule starts
     is_async: bool = field(init=False)
     fills_keys: bool = field(init=False)  # whether a key is a template
@@ -323,6 +375,8 @@ class Registry:
 
 
 workflows: Registry = Registry()
+# All steps by their path, so that a stored undo can be found.
+steps: dict[str, StepDeclaration] = {}
 # The names of the isolated steps and tasks. A worker needs database connections for their processes.
 isolated_steps: set[str] = set()
 # The dotted paths of the schedulable tasks. `workflows` resolves them once the models are loaded.

@@ -211,6 +211,16 @@ EXECUTION = {
     "select_claim_tokens": Wanted({"ids": IDS}),
     "select_step": Wanted({"id": "ended7", "step": 1}, 20),
     "select_topics_of_messages": Wanted({"id": IDS[0]}, 20, sorts=True),
+    "insert_undo": Wanted(
+        {
+            **dict.fromkeys(("step_name", "name", "key", "input", "serialization"), "text"),
+            "id": IDS[0],
+            "step": 1,
+            "headers": "{}",
+        },
+        200,
+    ),
+    "update_added_headers": Wanted({"id": IDS[0], "headers": "{}"}, 200),
     "update_continued_as_new": Wanted(
         {"id": IDS[0], "token": TOKEN, "input": "{}", "serialization": "json"}, 200, sorts=True
     ),

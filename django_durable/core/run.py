@@ -56,6 +56,11 @@ class Run(NamedTuple):
         return int(json.loads(self.headers).get("restarts", 0)) if "restarts" in self.headers else 0
 
     @property
+    def follows(self) -> str | None:
+        """For a failure handler or an undo, the id of the run that ended."""
+        return json.loads(self.headers).get("follows") if "follows" in self.headers else None
+
+    @property
     def created_at(self) -> datetime:
         return from_microseconds(self.created_us)
 

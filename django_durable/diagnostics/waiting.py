@@ -31,7 +31,7 @@ from django_durable.models.queue import HELD_UNTIL, Turn
 from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
 
-NO_CODE = ("UnknownWorkflow", "UnknownSerialization")
+NO_CODE = ("UnknownWorkflow", "UnknownSerialization", "UnknownUndo")
 MISSED_HEARTBEATS = 2  # A worker that has missed this many heartbeats is reported as silent.
 MOST_RUNS = 5  # the maximum number of awaited runs that a reason lists
 # A run id may contain spaces. This limits how many are tried when the id is parsed from a topic.

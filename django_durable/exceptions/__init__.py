@@ -167,10 +167,10 @@ class Deduplicated(DurableError):
 
 
 class TransitionRefused(DurableError):
-    """The run's status does not allow the requested change."""
+    """The run's status does not allow the requested change, or its steps are undone."""
 
-    def __init__(self, verb: str, workflow_id: str, status: str) -> None:
-        super().__init__(f"cannot {verb} run {shown(workflow_id)}: its status is {status}")
+    def __init__(self, verb: str, workflow_id: str, status: str, reason: str = "") -> None:
+        super().__init__(f"cannot {verb} run {shown(workflow_id)}: {reason or f'its status is {status}'}")
         self.verb = verb
         self.workflow_id = workflow_id
         self.status = status
@@ -505,6 +505,16 @@ class UnknownPatch(ControlFlow):
             f"patch({name!r}), or replace it with deprecate_patch({name!r})."
         )
         self.name = name
+
+
+class UnknownUndo(ControlFlow):
+    """This code lacks a step that is stored as an undo, so the run is left for workers that have it."""
+
+    def __init__(self, path: str) -> None:
+        super().__init__(
+            f"this process has no step {shown(path)} to undo a run with. If the step was moved, import it in "
+            "its old module. If it was renamed, restore its old name."
+        )
 
 
 class GivenUp(ControlFlow):

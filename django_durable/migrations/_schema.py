@@ -21,6 +21,7 @@ CURRENT_SCHEMA = (
     "create_format_triggers",
     "create_schedule_change_trigger",
     "create_turn_triggers",
+    "create_follow_up_triggers",
 )
 
 

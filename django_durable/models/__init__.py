@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from django_durable.models.executor import AppVersion, Executor, LostWorker
-from django_durable.models.history import Event, EventHistory, Message, StepOutput, StreamEntry
+from django_durable.models.history import Event, EventHistory, Message, StepOutput, StreamEntry, Undo
 from django_durable.models.limit import Limit, RateStart
 from django_durable.models.queue import DEFAULT_QUEUE, Queue, Turn
 from django_durable.models.schedule import Schedule
@@ -24,5 +24,6 @@ __all__ = [
     "StepOutput",
     "StreamEntry",
     "Turn",
+    "Undo",
     "WorkflowStatus",
 ]

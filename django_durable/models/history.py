@@ -1,4 +1,4 @@
-"""The records of a run: its checkpoints, events, messages and streams."""
+"""The records of a run: its checkpoints, undos, events, messages and streams."""
 
 from __future__ import annotations
 
@@ -34,6 +34,29 @@ class StepOutput(models.Model):
 
     class Meta(OnPostgreSQL):
         db_table = "durable_step_output"
+
+    def __str__(self) -> str:
+        return f"{self.workflow_id} {self.step} {self.name}"
+
+
+class Undo(models.Model):
+    """How to undo one call of a step: call the step `name` with `input`. Later calls have a higher `id`."""
+
+    id = models.BigAutoField(primary_key=True)
+    workflow = models.ForeignKey(
+        WorkflowStatus, on_delete=models.CASCADE, db_constraint=False, db_index=False, related_name="undos"
+    )
+    step = models.IntegerField(db_comment="Number of the call to undo")
+    step_name = models.TextField()
+    name = models.TextField(db_comment="Module and name of the step that undoes it")
+    key = models.TextField(null=True, db_comment="The same for all attempts of one call")
+    input = models.TextField()
+    serialization = models.TextField(default="json")
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_undo"
+        default_permissions = ()
+        indexes = [models.Index(fields=["workflow", "key"], name="durable_undo_of_run")]
 
     def __str__(self) -> str:
         return f"{self.workflow_id} {self.step} {self.name}"

@@ -5,6 +5,7 @@ doesn't allow the change. It raises an exception for such a run only if that was
 
 If a retry or a rewind drops the checkpoint of a child's failure, the child is retried from its own failed
 step, and so are its children. Cancelled and parked children are not, because a person should decide that.
+A trigger makes every restart skip a run whose steps are undone.
 """
 
 from __future__ import annotations
@@ -36,6 +37,7 @@ from django_durable.exceptions import (
     WorkflowNotFound,
 )
 from django_durable.exceptions.messages import excerpt, legible
+from django_durable.models.history import Undo
 from django_durable.models.transitions import announce, together
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.errors import beside, describe, root_cause
@@ -54,8 +56,12 @@ RUNS_PER_STATEMENT = 1000
 DROPPED_STEPS = (
     "The retry of run %s discards steps that succeeded after the failure: %s. Their effects remain, and the "
     "steps before the failure are not repeated. If the discarded steps undid an earlier one, the run "
-    "continues without its effect. Instead, retry the failing step itself, and raise Fail after compensating"
+    "continues without its effect. Use @step(undo=...) instead"
 )
+
+UNDONE = "its steps are undone after it ended. To start over, fork it from step 1 once the undo has ended"
+BEING_UNDONE = "its steps are being undone. Wait for the undo to end, or cancel it"
+COPIES_UNDO = "the copy would keep step %d, which has an undo. Fork the run from that step or an earlier one"
 
 logger = logging.getLogger("django_durable.outcomes")
 
@@ -135,8 +141,29 @@ def change_runs(
 
 def explain_refusal(verb: str, workflow_id: str, using: str) -> Exception:
     rows = WorkflowStatus.objects.using(using).filter(pk=workflow_id)
-    status = rows.values_list("status", flat=True).first() if statements.is_storable(workflow_id) else None
-    return WorkflowNotFound(workflow_id) if status is None else TransitionRefused(verb, workflow_id, status)
+    run = rows.only("status", "headers").first() if statements.is_storable(workflow_id) else None
+    if run is None:
+        return WorkflowNotFound(workflow_id)
+    if run.status in sources(verb) and is_undone(run):
+        return TransitionRefused(verb, workflow_id, run.status, BEING_UNDONE if verb == "delete" else UNDONE)
+    return TransitionRefused(verb, workflow_id, run.status)
+
+
+def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:
+    """Return the undo and the failure handlers that were enqueued for a run, oldest first."""
+    ids = run.headers.get("follow_ups")
+    if not isinstance(ids, list):
+        return []
+    runs = WorkflowStatus.objects.using(run._state.db).defer("input", "output", "error")
+    found = runs.filter(headers__follows=run.pk).in_bulk(ids)
+    return [found[each] for each in ids if each in found]
+
+
+def is_undone(run: WorkflowStatus) -> bool:
+    """Return whether an undo of the run's steps has been enqueued. Such a run cannot be restarted."""
+    undo = run.headers.get("undo")
+    is_marked = isinstance(undo, dict) and undo.get("run") == run.pk
+    return is_marked and run.status in (Status.ERROR, Status.CANCELLED)
 
 
 def cancel(
@@ -206,7 +233,7 @@ def fork(
 
     created = run_in_transaction(write, using)
     if len(ids) == 1 and not created:
-        raise _explain_failed_fork(ids[0], new_id, using)
+        raise _explain_failed_fork(ids[0], first, new_id, using)
     notify_workers(using)
     return created
 
@@ -256,11 +283,15 @@ def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, us
     return changed
 
 
-def _explain_failed_fork(original: str, new_id: str | None, using: str) -> Exception:
-    exists = (
-        statements.is_storable(original) and WorkflowStatus.objects.using(using).filter(pk=original).exists()
-    )
-    return WorkflowIDInUse(new_id or "") if exists else WorkflowNotFound(original)
+def _explain_failed_fork(original: str, from_step: int, new_id: str | None, using: str) -> Exception:
+    runs = WorkflowStatus.objects.using(using).only("status")
+    run = runs.filter(pk=original).first() if statements.is_storable(original) else None
+    if run is None:
+        return WorkflowNotFound(original)
+    if new_id is not None and runs.filter(pk=new_id).exists():
+        return WorkflowIDInUse(new_id)
+    kept = Undo.objects.using(using).filter(workflow=run, step__lt=from_step).order_by("step").first()
+    return TransitionRefused("fork", original, run.status, COPIES_UNDO % kept.step if kept else BEING_UNDONE)
 
 
 def read_origin(error: str | None) -> FailureOrigin | None:

@@ -35,7 +35,7 @@ from django_durable.models.sync import create_missing_queues
 from django_durable.models.workflow import CALL_HEADER, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
-from django_durable.runs.headers import capture
+from django_durable.runs.headers import build_handler_headers, capture
 from django_durable.runs.ids import build_child_id, find_free_ids, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
 
@@ -397,6 +397,8 @@ def run_params(
     name: str, options: Options, parent: Parent, headers: Mapping[str, Any] = NO_HEADERS
 ) -> dict[str, Any]:
     """Build the parameters that all runs of one enqueue share, including the caller's context."""
+    if name in workflows and (handler := workflows.get(name).on_failure):
+        headers = {**build_handler_headers(handler, options.queue), **headers}
     return {
         "name": name,
         "queue": options.queue or DEFAULT_QUEUE,

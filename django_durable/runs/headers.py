@@ -1,4 +1,4 @@
-"""Captures the language, time zone and custom context at enqueue, and restores them for the run."""
+"""Builds the headers of a run: its follow-ups, and the context that is captured at enqueue and restored."""
 
 from __future__ import annotations
 
@@ -20,9 +20,13 @@ from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
 from django_durable.database import tenants
-from django_durable.database.routing import DatabaseScope
+from django_durable.database.routing import DatabaseScope, require_queue_in, routed
 from django_durable.exceptions.messages import quoted
+from django_durable.payloads import serializer
+from django_durable.registry import WorkflowDeclaration
 
+FOLLOW_UP_FORMAT = 3  # Older workers would neither store undos nor pass a handler its argument.
+SAME_DATABASE = "A failure handler is enqueued in the database of its run, so give it a queue in that one."
 UNCHANGED = nullcontext()
 LANGUAGE_CODE = re.compile(r"[A-Za-z0-9_@-]{1,100}")
 UNKNOWN_ZONE = (
@@ -63,6 +67,34 @@ def capture() -> dict[str, Any]:
         if value is not None:
             headers[path] = value
     return headers
+
+
+def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:
+    """Build the headers that make a bad end enqueue the workflow `name`. See `workflows.follow_ups`."""
+    # A follow-up gets its argument from its own headers. Its input only selects the project's serializer.
+    empty = {"input": serializer.encode_call((), {}), "serialization": serializer.own().tag}
+    given = {column: value for column, value in columns.items() if value}
+    return {header: {"name": name, **empty, **given}, "min_format": FOLLOW_UP_FORMAT}
+
+
+def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None) -> dict[str, Any]:
+    """Build the headers that give a run in `queue` its failure handler, if it has one."""
+    if handler is None:
+        return {}
+    options = handler.options
+    if options.queue is not None and (using := routed(queue)) is not None:
+        require_queue_in(using, options.queue, SAME_DATABASE)
+    return build_follow_up(
+        "on_failure",
+        handler.name,
+        queue=options.queue,
+        priority=options.priority,
+        partition_key=options.partition_key,
+        limit_key=options.limit_key,
+        max_attempts=options.max_attempts,
+        timeout=options.timeout.total_seconds() if isinstance(options.timeout, timedelta) else None,
+        headers=build_handler_headers(handler.on_failure, options.queue or queue),
+    )
 
 
 def default_context(using: str) -> Context:

@@ -28,8 +28,18 @@ from django_durable.core.validators import MAX_BYTES, check_boolean, check_templ
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import suggestion
 from django_durable.payloads.imports import find_loaded
-from django_durable.registry import Limits, WorkflowDeclaration, get_signature, schedulable_tasks, workflows
+from django_durable.registry import (
+    Limits,
+    WorkflowDeclaration,
+    check_handler,
+    get_signature,
+    schedulable_tasks,
+    workflows,
+)
 from django_durable.tasks.contract import AnyTask, GenericTask, TaskResult, task_backends
+
+if TYPE_CHECKING:
+    from django_durable.decorators import Handler
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -64,6 +74,7 @@ class DecoratorOptions(TaskOptions, total=False):
     priority: int
     queue_name: str
     schedulable: bool
+    on_failure: Handler | None
 
 
 class UsingOptions(TaskOptions, total=False):
@@ -120,6 +131,7 @@ class TaskFields(GenericTask[P, R]):
     unique: bool | str | None = None
     on_duplicate: OnDuplicate | None = None
     schedulable: bool = False
+    on_failure: Handler | None = None
 
 
 class DurableTask(TaskFields[P, R]):
@@ -138,6 +150,8 @@ class DurableTask(TaskFields[P, R]):
     result, unless `on_duplicate` is "follow", "replace" or "reject".
 
     A `schedulable` task can be given schedules while workers are running, for example in the admin.
+
+    `on_failure` is a workflow that is enqueued when the task ends without success, as for `@workflow`.
     """
 
     do_not_call_in_templates = True
@@ -235,9 +249,15 @@ def get_isolation_changes(task: AnyTask) -> dict[str, Any]:
     }
 
 
+def get_handler(task: AnyTask) -> WorkflowDeclaration | None:
+    """Return the task's failure handler, or raise InvalidOption."""
+    return check_handler(getattr(task, "on_failure", None))
+
+
 def check_options(task: AnyTask) -> None:
     """Raise InvalidOption or InvalidIdentifier if a backend-specific option is invalid."""
     check_values({name: getattr(task, name, None) for name in OWN_OPTIONS})
+    get_handler(task)
     for name in KEYS:
         template = getattr(task, name, None)
         if isinstance(template, str):

@@ -6,7 +6,7 @@ import asyncio
 import logging
 import sys
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from functools import partial
@@ -44,7 +44,7 @@ from django_durable.tasks.contract import (
     task_finished,
     task_started,
 )
-from django_durable.tasks.declaration import ScheduledTask, build_retry_policy, get_limits
+from django_durable.tasks.declaration import ScheduledTask, build_retry_policy, get_handler, get_limits
 from django_durable.tasks.storage import (
     TaskNotFound,
     build_first_result,
@@ -84,8 +84,13 @@ class TaskDeclaration(BaseTaskDeclaration):
         return ScheduledTask(self.task, args, kwargs)
 
     def check_task_call(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
-        context = [None] if self.task.takes_context else []
-        get_signature(self.task.func).bind(*context, *args, **kwargs)
+        self.arguments(args, kwargs)
+
+    def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
+        context = [None] * self.task.takes_context
+        bound = get_signature(self.task.func).bind(*context, *args, **kwargs)
+        bound.apply_defaults()
+        return dict(list(bound.arguments.items())[len(context) :])
 
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
         # Each entry begins with a lookup key, which holds the id() of the receiver and of its sender.
@@ -153,6 +158,7 @@ def declare_task(task: AnyTask) -> TaskDeclaration:
         options=Options(),
         retries=TaskRetries(),
         schedulable=getattr(task, "schedulable", False),
+        on_failure=get_handler(task),
         headers=build_headers(task),
         task=task,
     )

@@ -22,6 +22,7 @@ from django_durable.payloads.errors import summary
 from django_durable.payloads.imports import find_stored
 from django_durable.registry import Call
 from django_durable.runs.enqueue import EnqueueResult
+from django_durable.runs.headers import build_handler_headers
 from django_durable.runs.tasks import HEADER, find_task
 from django_durable.tasks.contract import (
     AnyTask,
@@ -32,7 +33,7 @@ from django_durable.tasks.contract import (
     TaskResultStatus,
     task_enqueued,
 )
-from django_durable.tasks.declaration import get_isolation_changes, get_limits, hash_call
+from django_durable.tasks.declaration import get_handler, get_isolation_changes, get_limits, hash_call
 from django_durable.workflows.calls.children import enqueue_from_body, enqueue_unrecorded
 from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
 from django_durable.workflows.replay.records import Operation, at_once, converted
@@ -121,7 +122,8 @@ def build_headers(task: AnyTask) -> dict[str, Any]:
     stored: dict[str, Any] = {"backend": task.backend, "run_after": run_after}
     if changes := get_isolation_changes(task):
         stored["isolation"] = changes
-    return {HEADER: stored} if get_limits(task) is None else {HEADER: stored, "min_format": ISOLATION_FORMAT}
+    headers = {HEADER: stored, **build_handler_headers(get_handler(task), task.queue_name)}
+    return headers if get_limits(task) is None else {**headers, "min_format": ISOLATION_FORMAT}
 
 
 def build_result(run: WorkflowStatus) -> TaskResult[..., Any]:

@@ -21,6 +21,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.headers import restored
+from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
 from django_durable.workflows.runtime.guards import check_skipped_calls, sync_bodies, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
@@ -110,6 +111,8 @@ class Body:
         run = self.context.run
         try:
             args, kwargs = serializer.decode_call(run.input, run.serialization)
+            if not args and run.follows is not None:
+                args = (Handle(run.follows, self.context.using),)
             if not self.context.is_dry_run:
                 self.declaration.check_call(args, kwargs)
         except BaseException as error:

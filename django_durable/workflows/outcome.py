@@ -43,6 +43,7 @@ from django_durable.exceptions import (
     UnexpectedStep,
     UnknownPatch,
     UnknownSerialization,
+    UnknownUndo,
     UnknownWorkflow,
     WorkflowCancelled,
 )
@@ -90,7 +91,7 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
             error = unserializable
     if error is body.argument_error:
         return _reject_arguments(context, error)
-    if isinstance(error, UnknownPatch):
+    if isinstance(error, UnknownPatch | UnknownUndo):
         raise error
     if isinstance(error, ChildrenRejected):
         return None

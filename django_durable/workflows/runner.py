@@ -36,6 +36,7 @@ from django_durable.exceptions import (
     Superseded,
     UnknownPatch,
     UnknownSerialization,
+    UnknownUndo,
     UnknownWorkflow,
     WorkflowParked,
 )
@@ -49,6 +50,7 @@ from django_durable.runs.writer import Writer
 from django_durable.runs.writes import ChildrenRejected, Ending
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
+from django_durable.workflows.follow_ups import add_handler, lacks_handler
 from django_durable.workflows.outcome import Deferrals, conclude
 from django_durable.workflows.replay.history import HistoryCache, read_topics
 from django_durable.workflows.runtime.context import AwaitOnLoop, WorkflowContext
@@ -57,7 +59,7 @@ from django_durable.workflows.steps.call import call_step
 
 DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed without an outcome
 DELAY_AFTER_REFUSAL = 5.0  # seconds to defer a run whose transition a signal receiver rejected
-MISSING_CODE = (UnknownPatch, UnknownWorkflow, UnknownSerialization)
+MISSING_CODE = (UnknownPatch, UnknownUndo, UnknownWorkflow, UnknownSerialization)
 FINAL = (Completed, Failed, Cancelled, Parked)
 
 History = dict[int, StoredCheckpoint]
@@ -222,6 +224,8 @@ class Runner:
             context.await_on_loop, context.atomic_depth = self._await_on_loop, open_blocks
             body = Body(context, declaration)
             try:
+                if lacks_handler(context, declaration):
+                    add_handler(context, declaration)
                 with execution:
                     value = body.call()
             except BaseException as error:
@@ -244,6 +248,8 @@ class Runner:
             context.is_async, context.topics = True, topics
             body, value, error = Body(context, declaration), None, None
             try:
+                if lacks_handler(context, declaration):
+                    await in_thread(partial(add_handler, context, declaration))
                 with execution:
                     value = await body.acall()
             except BaseException as raised:

@@ -156,6 +156,18 @@ def wrong_arguments() -> None:
     total.delay([])  # type: ignore[attr-defined]
 
 
+@workflow
+async def apologize(run: Handle[int]) -> None:
+    assert_type(await run.aarguments(), dict[str, Any])
+
+
+def follow_ups() -> None:
+    workflow(on_failure=apologize)
+    step(undo=price)
+    workflow(on_failure=total)  # type: ignore[arg-type]
+    step(undo=apologize)  # type: ignore[call-overload]
+
+
 def wrong_options() -> None:
     total.using(countdown=60)  # type: ignore[call-arg]
     total.using(priority="high")  # type: ignore[arg-type]

@@ -177,7 +177,7 @@ COMMANDS = {
             label=gettext_lazy("Cancel"),
             done=gettext_lazy("cancelled"),
             effect=gettext_lazy(
-                "Each run is cancelled with its unfinished descendants. Completed steps are not undone."
+                "Each run is cancelled with its unfinished descendants. Only steps with an undo are undone."
             ),
             button=ngettext_lazy("Cancel %(count)s run", "Cancel %(count)s runs", "number"),
             sources=TRANSITIONS["cancel"][0],
@@ -244,9 +244,12 @@ def _apply_to_batch(
                 extra={"event": "command_failed"},
             )
         else:
-            is_fork, changed = command.name == "fork", set(returned)
-            result.copies.extend(returned if is_fork else ())
-            result.ids.extend(each for each in part if is_fork or each in changed)
+            if command.name == "fork":
+                result.copies.extend(returned)
+                copies = WorkflowStatus.objects.using(using).filter(pk__in=returned)
+                returned = list(copies.values_list("forked_from", flat=True))
+            changed = set(returned)
+            result.ids.extend(each for each in part if each in changed)
 
 
 def report_result(request: HttpRequest, command: RunCommand, result: CommandResult) -> None:
@@ -361,6 +364,9 @@ class RunCommands:
             return self._confirm_fork(from_step) if name == "fork" else self._confirm_cancel(form)
         given = CommandInput(by=str(self.request.user), from_step=from_step, **form.cleaned_data)
         result = self.admin.apply_command(self.request, COMMANDS[name], [self.run.pk], given)
+        if result.skipped and name == "fork":
+            text = _("A fork cannot keep a step that has an undo, or start while the run is being undone.")
+            messages.error(self.request, text)
         return redirect(self.links.run(result.copies[0]) if result.copies else self._build_return_url())
 
     def _confirm_cancel(self, form: ReasonForm) -> HttpResponse:

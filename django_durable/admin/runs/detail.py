@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from django.contrib.admin.models import LogEntry
 from django.contrib.contenttypes.models import ContentType
+from django.db.models import Q
 from django.http import HttpRequest
 from django.utils.html import format_html, strip_tags
 from django.utils.safestring import SafeString
@@ -19,7 +20,17 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from django_durable.admin.base import may
-from django_durable.admin.display import WORDS, Links, ReasonsOnPage, exact, length, moment, run_chip, short
+from django_durable.admin.display import (
+    WORDS,
+    Links,
+    ReasonsOnPage,
+    exact,
+    length,
+    moment,
+    run_chip,
+    short,
+    status_chip,
+)
 from django_durable.admin.runs.actions import COMMANDS, MessageForm, describe_event, explain_not_editable
 from django_durable.admin.runs.bulk import read_progress
 from django_durable.admin.runs.filters import calls_to_approve
@@ -41,14 +52,15 @@ from django_durable.diagnostics.reasons import (
 )
 from django_durable.diagnostics.waiting import is_held, why_waiting
 from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
-from django_durable.models.history import Event, StepOutput, StreamEntry
+from django_durable.models.history import Event, StepOutput, StreamEntry, Undo
 from django_durable.payloads.errors import Failure
 from django_durable.registry import workflows
 from django_durable.runs import enqueue
-from django_durable.runs.commands import read_origin
+from django_durable.runs.commands import is_undone, list_follow_ups, read_origin
 from django_durable.workflows.calls.events import SET_EVENT
 from django_durable.workflows.calls.messages import RECV
 from django_durable.workflows.calls.streams import WRITE
+from django_durable.workflows.follow_ups import UNDO_WORKFLOW
 from django_durable.workflows.history import LAST_STEP, RETRIES, History, describe_call, parse_time, to_utc
 
 MOST_SHOWN = 20  # events, streams, messages and entries of the admin's log
@@ -188,6 +200,7 @@ class RunPage:
             "progress": read_progress(run, self.using),
             "refresh": 0 if run.status in FINAL else REFRESH,
             "times": self._list_times(),
+            "follow_ups": self._list_follow_ups(),
             "children": self._count_children(steps),
             "may_see_payloads": may_see,
             "arguments": given.list_arguments(run.name) if given and may_see else [],
@@ -356,6 +369,8 @@ class RunPage:
         return buttons
 
     def _offers(self, name: str) -> bool:
+        if name in ("retry", "resume") and is_undone(self.run):
+            return False
         return COMMANDS[name].allows(self.run.status) and may(self.request, COMMANDS[name].permission)
 
     def _link_to_command(self, name: str) -> str:
@@ -366,6 +381,35 @@ class RunPage:
         total = _("Total") if self.run.status in FINAL else _("Total so far")
         labels = (_("In queue"), _("Working"), _("Waiting"), _("Not recorded"), total)
         return [(label, length(time)) for label, time in zip(labels, spent, strict=True) if time is not None]
+
+    def _list_follow_ups(self) -> list[dict[str, Any]]:
+        return [
+            {
+                "name": run.name,
+                "link": self._link(run.pk),
+                "status": status_chip(run.status),
+                "undos": self._list_undos(run) if run.name == UNDO_WORKFLOW else None,
+            }
+            for run in list_follow_ups(self.run)[-MOST_SHOWN:]
+        ]
+
+    def _list_undos(self, undo_run: WorkflowStatus) -> list[str]:
+        """Describe the first steps to undo. The undo run records one step for each, in the same order."""
+        undos = Undo.objects.using(self.using).filter(workflow_id=self.run.pk).order_by("-id")
+        records = StepOutput.objects.using(self.using).filter(workflow=undo_run, step__range=(1, MOST_SHOWN))
+        succeeded = dict(records.annotate(is_ok=Q(error=None)).values_list("step", "is_ok"))
+        texts = {
+            True: _("Step %(number)s (%(step)s) was undone by %(undo)s."),
+            False: _("Step %(number)s (%(step)s) was not undone, because %(undo)s failed."),
+            None: _("Step %(number)s (%(step)s) has not been undone yet."),
+        }
+        rows = undos.values_list("step", "step_name", "name")[: MOST_SHOWN + 1]
+        return [
+            texts[succeeded.get(position)] % {"number": number, "step": step, "undo": path.partition(":")[2]}
+            if position <= MOST_SHOWN
+            else _("The page of the undo run shows the remaining steps.")
+            for position, (number, step, path) in enumerate(rows, 1)
+        ]
 
     def _count_children(self, page: StepPage) -> dict[str, Any] | None:
         children = WorkflowStatus.objects.using(self.using).filter(parent=self.run.pk)
@@ -450,6 +494,8 @@ class RunPage:
         yield _("Queue"), _link(links.to("queue", run.queue), run.queue)
         yield _("Worker"), self._describe_worker()
         yield _("Parent"), run.parent_id and links.link("workflowstatus", run.parent_id)
+        follows = run.headers.get("follows")
+        yield _("Follow-up of"), follows and links.link("workflowstatus", str(follows))
         yield _("Forked from"), run.forked_from and links.link("workflowstatus", run.forked_from)
         yield (
             _("Schedule"),

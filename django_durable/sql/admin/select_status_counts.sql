@@ -31,7 +31,7 @@ WITH begun AS MATERIALIZED (
 ), of_delayed AS (
     SELECT count(*) AS total, count(*) FILTER (WHERE w.attempt > 0) AS retrying,
         count(*) FILTER (
-            WHERE w.seq IS NOT NULL AND {{error_class}} IN ('UnknownWorkflow', 'UnknownSerialization')
+            WHERE w.seq IS NOT NULL AND {{error_class}} IN ('UnknownWorkflow', 'UnknownSerialization', 'UnknownUndo')
         ) AS no_code
     FROM (
         SELECT w.attempt, w.seq, w.error FROM durable_workflow_status AS w

@@ -2,6 +2,8 @@
 -- Children are kept while their parent has not succeeded: it may need their results when it continues or is retried.
 -- The exception is a child that ended before its parent last continued as new, unless the new round has started it
 -- again or has its id in its arguments, messages or events. A payload that is not plain JSON may hide the id.
+-- A run is also kept while one of its follow-ups has not succeeded, or if it is quarantined and has steps to undo.
+-- The run of a StartBackfill is kept unless it succeeded, because RequireBackfill passes if it is missing.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_settled, durable_workflow_status_pkey, durable_mailbox, durable_event_pkey,
 --              durable_step_output_pkey
@@ -12,6 +14,9 @@ FROM durable_workflow_status AS w
 WHERE w.completed_at IS NOT NULL AND w.status = %(status)s AND w.executor_id IS NULL
     AND w.completed_at >= coalesce(%(after)s::timestamptz, '-infinity')
     AND w.completed_at < statement_timestamp() - make_interval(secs => extract(epoch FROM %(age)s::interval)::float8)
+    AND NOT (w.headers ? 'follow_ups' AND (SELECT true {{follow_ups}} AND f.status <> 'SUCCESS' LIMIT 1) IS NOT NULL)
+    AND NOT (w.headers ? 'undo' AND w.status = 'MAX_RECOVERY_ATTEMPTS_EXCEEDED')
+    AND (w.status = 'SUCCESS' OR NOT w.headers ? 'is_backfill')
     AND NOT EXISTS (
         SELECT FROM durable_workflow_status AS starter
         WHERE starter.id = w.parent_id AND starter.status <> 'SUCCESS' AND CASE

@@ -21,6 +21,8 @@ from django_durable.exceptions import (
 from django_durable.exceptions.messages import quoted
 from django_durable.models.history import StepOutput
 from django_durable.models.workflow import WorkflowStatus
+from django_durable.payloads import serializer
+from django_durable.registry import workflows
 from django_durable.runs import commands
 from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls import results
@@ -166,6 +168,14 @@ class Handle(Generic[R]):
     async def astatus(self) -> Status:
         return Status(await twin(self._observe)())
 
+    def arguments(self) -> dict[str, Any]:
+        """Return the run's arguments by parameter name, including defaults. This is not a recorded step."""
+        return perform("arguments()", lambda: at_once(self._read_arguments))
+
+    def _read_arguments(self) -> dict[str, Any]:
+        run = self.record
+        return workflows.get(run.name).arguments(*serializer.decode_call(run.input, run.serialization))
+
     def result(self, timeout: float | timedelta | None = None) -> R:
         """Wait for the run to end, and return its body's value or raise its error.
 
@@ -215,6 +225,14 @@ class Handle(Generic[R]):
         check_outside_workflow("steps()")
         return perform("steps()", lambda: at_once(lambda: read_steps(self.record.id, self.using)))
 
+    def follow_ups(self) -> list[Handle]:
+        """Return the runs that were enqueued because this one ended badly: its undo and failure handlers."""
+        check_outside_workflow("follow_ups()")
+        return perform("follow_ups()", lambda: at_once(self._read_follow_ups))
+
+    def _read_follow_ups(self) -> list[Handle]:
+        return [Handle(run.pk, self.using) for run in commands.list_follow_ups(self.record)]
+
     def rewind(self, to_step: int | None = None) -> None:
         """Enqueue an ended run again, and delete its history from `to_step` on.
 
@@ -235,7 +253,9 @@ class Handle(Generic[R]):
         """Delete an ended run and its related rows."""
         return self._do("delete", lambda ids: commands.delete(ids, using=self.using))
 
+    aarguments = twin(arguments)
     asteps = twin(steps)
+    afollow_ups = twin(follow_ups)
     aresult = twin(result)
     acancel = twin(cancel)
     aresume = twin(resume)

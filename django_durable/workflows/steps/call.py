@@ -26,6 +26,7 @@ from django_durable.runs.checkpoints import Checkpoint, StepNumber
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt
 from django_durable.workflows.calls.sleep import RETRIES, database_time, sleep_until
+from django_durable.workflows.follow_ups import build_owner_mark, build_undo, check_not_copied
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import (
     Commit,
@@ -57,7 +58,7 @@ def call_step(
     context: WorkflowContext, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> Any:
     """Return the step's recorded result, or run the step and record its result."""
-    if context.is_async or step.is_async or step.isolated or wants_coroutine.get():
+    if context.is_async or step.is_async or step.isolated or step.undo or wants_coroutine.get():
         begin = partial(_begin, context, step, args, kwargs)
         return perform(step.title, begin, is_async=step.is_async, instead=step.async_call)
     number, recorded = context.begin_call(step.name, step.title)
@@ -73,9 +74,11 @@ def _begin(
 ) -> DurableCall:
     number, recorded = context.begin_call(step.name, step.title)
     if recorded is not None:
+        if step.undo:
+            check_not_copied(context, recorded)
         return FromRecord(recorded) if is_light(recorded) else at_once(lambda: replayed(recorded))
     call = (AtomicStepCall if step.atomic else RecordedStepCall)(context, number, step, args, kwargs)
-    if context.is_async and step.is_async and -number not in context.history:
+    if context.is_async and step.is_async and not step.undo and -number not in context.history:
         return OnLoop(call.execute_on_loop)
     return call.execute()
 
@@ -95,6 +98,7 @@ class RecordedStepCall(StepCall):
         args: tuple[Any, ...],
         kwargs: dict[str, Any],
     ) -> None:
+        self.call = args, kwargs
         if step.lacks_idempotency_key(args, kwargs):
             kwargs = {**kwargs, "idempotency_key": idempotency_key(context.run, number, step.name)}
         super().__init__(step, args, kwargs)
@@ -105,6 +109,8 @@ class RecordedStepCall(StepCall):
         """Run the step, continuing after the attempts of earlier executions, and record its result."""
         if first is None:
             self.restart_clock()
+            if self.step.undo:
+                self.prepare_undo(build_undo(self.context, self.number, self.step, self.call))
             if row := self.context.history.get(-self.number):
                 yield from self._resume(json.loads(row.output or "{}"))
         result = yield from self.run(first)
@@ -142,6 +148,10 @@ class RecordedStepCall(StepCall):
             await wait_for_commit(self.receipt, on_cancel)
             context.await_commit(self.receipt)
         return result
+
+    def prepare_undo(self, undo: Change) -> None:
+        """Store the undo before the first attempt, because a crash can lose the record of an effect."""
+        self.context.commit(undo)
 
     def get_position(self) -> tuple[str, int]:
         return self.context.run.id, int(self.number)
@@ -235,13 +245,16 @@ class RecordedStepCall(StepCall):
     def build_checkpoint(
         self, output: str | None, error: str | None, attempts: int, seconds: float
     ) -> Checkpoint:
-        return Checkpoint.of(
+        checkpoint = Checkpoint.of(
             self.context.run, self.number, self.step.name, output, error, attempts=attempts, seconds=seconds
         )
+        if self.step.undo and not (self.step.atomic and error):
+            return checkpoint._replace(fingerprints=build_owner_mark(self.context))
+        return checkpoint
 
 
 @contextmanager
-def _step_transaction(step: StepContext, using: str) -> Iterator[None]:
+def step_transaction(step: StepContext, using: str) -> Iterator[None]:
     """Open a transaction whose `on_commit()` callbacks count as part of the step.
 
     Otherwise their durable calls would be recorded as calls of the body, and a replay would not make them.
@@ -262,6 +275,11 @@ class AtomicStepCall(RecordedStepCall):
     _unstorable: BaseException | None = None  # the error from serializing the result
     _reached_commit = False
     _is_committed = False
+    _undo: Change | None = None
+
+    def prepare_undo(self, undo: Change) -> None:
+        """Store the undo in the step's transaction, because a rollback leaves nothing to undo."""
+        self._undo = undo
 
     def invoke(self) -> Any:
         context = self.context
@@ -269,12 +287,14 @@ class AtomicStepCall(RecordedStepCall):
             return self._read_result()
         step = self.build_context()
         try:
-            with context.writer.joining() as write, _step_transaction(step, context.using):
+            with context.writer.joining() as write, step_transaction(step, context.using):
                 with running_step(step):
                     value = self.function()
                 context.check_result_wanted(self.number)
                 seconds, output = self.seconds, self.encode(value)
                 write(self.build_checkpoint(output, None, self.failures + 1, seconds))
+                if self._undo is not None:
+                    write(self._undo._replace(evidence=Evidence.NONE))  # The checkpoint is its evidence.
                 self._reached_commit = True
         except CommittedBefore:
             return self._read_result()

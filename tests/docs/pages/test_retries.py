@@ -94,16 +94,6 @@ def test_a_retry_starts_a_new_child_and_keeps_the_old_one(page):
     assert page.payments.charge.call_count == 2
 
 
-def test_a_compensated_run_fails_and_a_rewind_reserves_again(page):
-    with fail_step(page.charge, ConnectionError, times=4):
-        run = page.buy.enqueue(7)
-        drain_after(10, 20, 40)
-    assert (run.status, page.warehouse.release.call_count) == ("ERROR", 1)
-    run.rewind(to_step=1)
-    drain()
-    assert (run.result(), page.warehouse.reserve.call_count) == ("shipped", 2)
-
-
 def test_a_step_that_snoozes_is_called_again(page):
     @workflow
     def track():

@@ -1,0 +1,6 @@
+-- Add headers to a run.
+--   rides on   durable_workflow_status_pkey
+--   locks      nothing new
+--   returns    nothing
+WITH {{own_run}}
+UPDATE durable_workflow_status AS w SET headers = w.headers || %(headers)s::jsonb FROM owned WHERE w.id = owned.id

@@ -1,0 +1,53 @@
+"""A run's end, its undo and other commands meet: nothing is left out, and nothing continues after an undo."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from django_durable import control
+from django_durable.exceptions import TransitionRefused
+from django_durable.models import Undo
+from django_durable.runs.headers import build_follow_up
+from django_durable.runs.writes import Change
+from django_durable.testing import drain
+from django_durable.workflows.calls.handle import Handle
+from django_durable.workflows.follow_ups import UNDO_WORKFLOW
+from tests.races.executions import cancel, end, owner, recover, running, write
+
+
+def store_undo(run):
+    headers = json.dumps(build_follow_up("undo", UNDO_WORKFLOW, run=run.id))
+    texts = dict.fromkeys(("step_name", "name", "key", "input", "serialization"), "lost:step")
+    write(Change(run.fence, "insert_undo", {**texts, "step": 1, "headers": headers}))
+
+
+def test_a_cancel_that_waits_for_the_first_undo_enqueues_the_undo_run(race):
+    run = running()
+    with race.holding(store_undo, run):
+        late = race.blocked(cancel)
+    late.result(30)
+    (undo,) = Handle("w").follow_ups()
+    assert undo.status == "DELAYED"
+    recover(owner(run))
+    drain()
+    assert "UnknownUndo" in undo.record.error
+
+
+def test_an_undo_that_waits_for_a_cancel_is_not_stored(race):
+    run = running()
+    with race.holding(cancel):
+        late = race.blocked(store_undo, run)
+    late.result(30)
+    assert (Undo.objects.count(), Handle("w").follow_ups()) == (0, [])
+
+
+@pytest.mark.parametrize(("how", "verb"), [("fail", control.retry), ("cancel", control.resume)])
+def test_a_restart_that_waits_for_the_end_is_refused(race, how, verb):
+    run = running()
+    store_undo(run)
+    with race.holding(end, run, how):
+        late = race.blocked(verb, "w")
+    with pytest.raises(TransitionRefused, match="undone"):
+        late.result(30)

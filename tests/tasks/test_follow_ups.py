@@ -1,0 +1,43 @@
+"""Tasks have failure handlers, and their steps can be undone."""
+
+from __future__ import annotations
+
+import pytest
+from django.core.management import call_command
+
+from django_durable import schedules
+from django_durable.registry import workflows
+from django_durable.testing import drain
+from django_durable.workflows.calls.handle import Handle
+
+contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+
+
+@pytest.fixture
+def overbook(settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.tasks import undone
+
+    workflows.add(undone.report.declaration)  # Each test forgets what it has imported.
+    return undone.overbook
+
+
+def test_a_worker_undoes_and_handles_a_failed_task(overbook, transactional_db):
+    run = Handle(overbook.enqueue("3A").id)
+    call_command("run_queues", "--burst", verbosity=0)
+    undo, handler = run.follow_ups()
+    assert undo.steps()[0].value() == "3A is free"
+    assert handler.result_now == {"seat": "3A", "row": 1}
+
+
+def test_a_scheduled_task_that_is_cancelled_before_it_starts_is_handled(overbook, db):
+    schedules.set("hourly", overbook, cron="0 * * * *", args=["3A"])
+    run = schedules.run_now("hourly")
+    run.cancel()
+    drain()
+    assert run.follow_ups()[0].result() == {"seat": "3A", "row": 1}
+
+
+def test_a_handler_must_be_a_workflow(overbook):
+    with pytest.raises(contract.InvalidTask, match="on_failure"):
+        overbook.using(on_failure=overbook)

@@ -1,0 +1,476 @@
+"""What follows a bad end: the undo of a run's steps, and its failure handler."""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import suppress
+from types import SimpleNamespace
+
+import pytest
+from django.db import transaction
+from django.utils import translation
+
+from django_durable import Status, continue_as_new, control, recv, registry, step, workflow
+from django_durable.core.states import FINAL, PARKED
+from django_durable.exceptions import (
+    DuplicateDeclaration,
+    Fail,
+    InvalidOption,
+    NotSerializable,
+    TransitionRefused,
+)
+from django_durable.maintenance.retention import Pruner
+from django_durable.models import StepOutput, Undo, WorkflowStatus
+from django_durable.testing import crash_at, drain, eager, fail_step, shift
+from django_durable.workflows.calls.handle import Handle
+from tests.testapp.models import Ledger
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def shop():
+    """Steps that write to `log`, a handler, and `buy`, which reserves, charges, and then fails or waits."""
+    log = []
+
+    @step(atomic=True)
+    def release(item):
+        log.append(f"release {item}")
+
+    @step(atomic=True, undo=release)
+    def reserve(item):
+        log.append(f"reserve {item}")
+
+    @step
+    def refund(item, idempotency_key):
+        log.append(f"refund {item}")
+
+    @step(undo=refund)
+    def charge(item, idempotency_key):
+        log.append(f"charge {item}")
+
+    @step
+    def close(status):
+        log.append(f"close {status}")
+
+    @workflow
+    def handler(run):
+        close(run.status)
+        return run.id, run.arguments()
+
+    @workflow(on_failure=handler)
+    def buy(item, then="fail"):
+        reserve(item)
+        charge(item=item)
+        if then == "wait":
+            recv()
+        elif then == "fail":
+            raise ValueError("no luck")
+
+    @workflow(on_failure=handler)
+    def fails():
+        raise ValueError("no luck")
+
+    return SimpleNamespace(**locals())
+
+
+BOUGHT, UNDONE = ["reserve 7", "charge 7"], ["refund 7", "release 7"]
+
+
+def quarantine(run, settings):
+    settings.DURABLE = {**getattr(settings, "DURABLE", {}), "MAX_RECOVERY_ATTEMPTS": 1}
+    with crash_at("shop.charge", times=2):
+        drain()
+    assert run.status == PARKED
+
+
+def prune():
+    Pruner("default", dict.fromkeys(FINAL, 0)).run_once()
+
+
+# The handler
+
+
+def test_a_failed_run_is_undone_in_reverse_order_and_then_handled(shop):
+    run = shop.buy.enqueue(7)
+    drain()
+    assert shop.log == [*BOUGHT, *UNDONE, "close ERROR"]
+    undo, handler = run.follow_ups()
+    assert (undo.status, handler.result()) == (Status.SUCCESS, (run.id, {"item": 7, "then": "fail"}))
+    assert all(control.replay(each.id).fits for each in (run, undo, handler))
+
+
+def test_nothing_follows_a_success(shop):
+    run = shop.buy.enqueue(7, "succeed")
+    drain()
+    assert (shop.log, run.follow_ups()) == (BOUGHT, [])
+
+
+@pytest.mark.parametrize("options", [{}, {"timeout": 60}], ids=["cancel", "timeout"])
+def test_a_run_that_is_ended_from_outside_is_undone_and_handled(shop, options):
+    run = shop.buy.using(**options).enqueue(7, "wait")
+    drain()
+    shift(61) if options else run.cancel()
+    drain()
+    assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED"]
+
+
+def test_a_run_that_expires_has_nothing_to_undo(shop):
+    shop.buy.using(expires_in=60).enqueue(7)
+    shift(61)
+    drain()
+    assert shop.log == ["close CANCELLED"]
+
+
+def test_the_handler_is_enqueued_in_the_transaction_of_the_end(shop):
+    run = shop.fails.enqueue()
+    with transaction.atomic():
+        run.cancel()
+        assert [each.record.name for each in run.follow_ups()] == [shop.handler.name]
+        transaction.set_rollback(True)
+    assert WorkflowStatus.objects.count() == 1
+
+
+def test_nothing_follows_an_attempt_that_is_retried_and_each_effect_is_undone_once(shop):
+    with fail_step(shop.charge, OSError, times=2):
+        shop.buy.using(max_attempts=2).enqueue(7)
+        drain()
+        assert shop.log == ["reserve 7"]
+        shift(60)
+        drain()
+    assert shop.log == ["reserve 7", *UNDONE, "close ERROR"]
+
+
+def test_each_bad_end_has_its_own_handler(shop):
+    run = shop.fails.enqueue()
+    drain()
+    run.retry()
+    run.cancel()
+    drain()
+    assert (shop.log, len(run.follow_ups())) == (["close ERROR", "close CANCELLED"], 2)
+
+
+def test_children_forks_and_many_runs_have_the_handler(shop):
+    @workflow
+    def parent():
+        shop.fails.enqueue()
+        shop.fails.enqueue_many([((), {})] * 2)
+
+    parent.enqueue()
+    first, _ = shop.fails.enqueue_many([((), {})] * 2)
+    drain()
+    fork = first.fork()
+    fork.cancel()
+    drain()
+    assert shop.log == ["close ERROR"] * 5 + ["close CANCELLED"]
+    assert len(fork.follow_ups()) == 1
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_a_run_from_sql_gets_its_handler_when_it_starts(shop, execute, is_async):
+    @workflow(on_failure=shop.handler)
+    async def afails():
+        raise ValueError
+
+    execute("SELECT durable_enqueue(%s)", afails.name if is_async else shop.fails.name)
+    drain()
+    assert shop.log == ["close ERROR"]
+
+
+def test_a_handler_has_its_own_options_and_the_context_of_the_run(shop):
+    @workflow(priority=3, max_attempts=2, timeout=90, limit_key="mail", on_failure=shop.handler)
+    async def handler(run):
+        raise Fail(f"{translation.get_language()} {await run.aarguments()}")
+
+    @workflow(on_failure=handler)
+    def fails(number):
+        raise ValueError
+
+    with translation.override("de"):
+        run = fails.enqueue(1)
+    drain()
+    row = run.follow_ups()[0].record
+    assert (row.priority, row.max_attempts, row.timeout.seconds, row.limit_key) == (3, 2, 90, "mail")
+    assert "de {'number': 1}" in row.error
+    assert shop.log == ["close ERROR"]
+
+
+def test_a_cascade_does_not_cancel_the_follow_ups(shop):
+    @workflow(on_failure=shop.handler)
+    def parent():
+        shop.buy(7, "wait")
+
+    run = parent.enqueue()
+    drain()
+    run.cancel(cascade=True)
+    with suppress(TransitionRefused):
+        run.cancel(cascade=True)
+    drain()
+    assert sorted(shop.log) == sorted([*BOUGHT, *UNDONE, "close CANCELLED", "close CANCELLED"])
+
+
+def test_eager_mode_executes_the_follow_ups(shop):
+    with eager(raise_errors=False):
+        shop.buy.enqueue(7)
+    assert shop.log == [*BOUGHT, *UNDONE, "close ERROR"]
+
+
+# What is undone
+
+
+def test_an_atomic_step_that_rolled_back_is_not_undone(shop):
+    @step(atomic=True, undo=shop.release)
+    def reserve(item):
+        Ledger.objects.create()
+        raise ValueError
+
+    @workflow
+    def buy():
+        reserve(7)
+
+    run = buy.enqueue()
+    drain()
+    assert (shop.log, run.follow_ups()) == ([], [])
+    run.retry()
+
+
+def test_a_step_is_undone_although_its_record_was_lost_and_the_undo_waits_for_it(shop):
+    @step(undo=shop.refund)
+    def charge(item):
+        run.cancel()
+        shop.log.append(f"{run.follow_ups()[0].status} while charging")
+
+    @workflow
+    def buy():
+        charge(7)
+
+    run = buy.enqueue()
+    drain()
+    assert (shop.log, run.steps()) == (["DELAYED while charging", "refund 7"], [])
+
+
+@pytest.mark.parametrize("name", ["reserve", "charge", "refund", "release"])
+def test_a_crash_repeats_only_the_step_that_it_interrupts(shop, name):
+    with crash_at(f"shop.{name}", when="after"):
+        shop.buy.enqueue(7)
+        drain()
+    expected = [*BOUGHT, *UNDONE, "close ERROR"]
+    expected.insert(expected.index(f"{name} 7"), f"{name} 7")
+    assert shop.log == expected
+
+
+def test_the_undo_gets_the_arguments_from_before_the_step(shop):
+    @step(undo=shop.release)
+    def reserve(items):
+        items.clear()
+        raise ValueError
+
+    workflow(name="buy")(lambda: reserve([1, 2])).enqueue()
+    drain()
+    assert shop.log == ["release [1, 2]"]
+
+
+def test_async_steps_in_branches_are_undone(shop):
+    @step
+    async def unbook(what):
+        shop.log.append(what)
+
+    @step(undo=unbook)
+    async def book(what):
+        if what == "car":
+            raise ValueError
+
+    @workflow
+    async def trip():
+        await shop.reserve.acall(7)
+        await asyncio.gather(book("hotel"), book("flight"))
+        await book("car")
+
+    trip.enqueue()
+    drain()
+    assert shop.log == ["reserve 7", "car", "flight", "hotel", "release 7"]
+
+
+def test_a_quarantined_run_is_handled_and_kept_but_undone_only_by_a_cancel(shop, settings):
+    run = shop.buy.enqueue(7)
+    quarantine(run, settings)
+    prune()
+    assert shop.log == ["reserve 7", f"close {PARKED}"]
+    run.cancel()
+    drain()
+    assert shop.log[2:] == [*UNDONE, "close CANCELLED"]
+
+
+def test_a_quarantined_run_can_be_resumed(shop, settings):
+    run = shop.buy.enqueue(7, "succeed")
+    quarantine(run, settings)
+    run.resume()
+    drain()
+    assert (run.status, shop.log[2:]) == (Status.SUCCESS, ["charge 7"])
+
+
+@pytest.mark.parametrize("reserves", [True, False])
+def test_only_the_last_round_is_undone(shop, reserves):
+    @workflow
+    def rounds(number):
+        if number == 1 or reserves:
+            shop.reserve(number)
+        if number == 2:
+            raise ValueError
+        continue_as_new(2)
+
+    run = rounds.enqueue(1)
+    drain()
+    assert shop.log[1:] == (["reserve 2", "release 2"] if reserves else [])
+    assert len(run.follow_ups()) == reserves
+
+
+def test_an_atomic_step_that_a_rewind_repeats_is_undone_twice(shop):
+    run = shop.buy.enqueue(7, "succeed")
+    drain()
+    run.rewind(1)
+    with fail_step(shop.charge, OSError):
+        drain()
+    assert shop.log[3:] == ["release 7", *UNDONE, "close ERROR"]
+
+
+def test_a_failed_undo_stops_there_and_can_be_retried(shop):
+    with fail_step(shop.refund, OSError):
+        run = shop.buy.enqueue(7)
+        drain()
+    assert shop.log == [*BOUGHT, "close ERROR"]
+    Pruner("default", {Status.SUCCESS: 0}).run_once()
+    (undo,) = run.follow_ups()
+    undo.retry()
+    drain()
+    assert shop.log[3:] == UNDONE
+
+
+def test_a_worker_without_the_undo_leaves_it_to_others(shop, monkeypatch):
+    run = shop.buy.enqueue(7, "wait")
+    drain()
+    run.cancel()
+    with monkeypatch.context() as patch:
+        patch.delitem(registry.steps, shop.refund.declaration.path)
+        drain()
+    assert run.follow_ups()[0].status == Status.DELAYED
+    shift(60)
+    drain()
+    assert shop.log[2:] == [*UNDONE, "close CANCELLED"]
+
+
+def test_the_undos_of_an_earlier_run_with_the_same_id_are_ignored(shop, execute):
+    shop.buy.using(id="order").enqueue(1, "succeed")
+    drain()
+    execute("DELETE FROM durable_step_output; DELETE FROM durable_workflow_status")  # as 0.2.0 does
+    shop.buy.using(id="order").enqueue(7)
+    drain()
+    assert shop.log[2:] == [*BOUGHT, *UNDONE, "close ERROR"]
+
+
+# After the undo
+
+
+@pytest.mark.parametrize(("verb", "then"), [("retry", "fail"), ("rewind", "fail"), ("resume", "wait")])
+def test_an_undone_run_cannot_be_restarted(shop, verb, then):
+    run = shop.buy.enqueue(7, then)
+    drain()
+    if then == "wait":
+        run.cancel()
+    with pytest.raises(TransitionRefused, match="undone"):
+        getattr(run, verb)()
+    assert getattr(control, verb)([run.id, "another"]) == []
+    assert len(run.steps()) >= 2
+
+
+def test_the_retry_of_a_parent_leaves_an_undone_child_alone(shop):
+    run = workflow(name="parent")(lambda: shop.buy(7)).enqueue()
+    drain()
+    run.retry()
+    drain()
+    assert (run.status, shop.log) == (Status.ERROR, [*BOUGHT, *UNDONE, "close ERROR"])
+
+
+def test_a_fork_starts_from_the_beginning_after_the_undo(shop):
+    run = shop.buy.enqueue(7, "wait")
+    drain()
+    with pytest.raises(TransitionRefused, match="step 1"):
+        run.fork(3)
+    run.cancel()
+    with pytest.raises(TransitionRefused, match="being undone"):
+        run.fork()
+    drain()
+    shop.log.clear()
+    fork = run.fork()
+    drain()
+    fork.cancel()
+    drain()
+    assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED"]
+
+
+def test_a_copy_made_by_an_older_release_does_not_continue(shop):
+    run = shop.buy.enqueue(7, "wait")
+    drain()
+    copy = shop.buy.enqueue(7, "succeed")
+    WorkflowStatus.objects.filter(pk=copy.id).update(headers=run.record.headers)
+    for row in StepOutput.objects.filter(workflow_id=run.id, step=1):
+        row.workflow_id = copy.id
+        row.save(force_insert=True)
+    drain()
+    assert "copied from another run" in copy.record.error
+    assert shop.log == [*BOUGHT, "close ERROR"]
+
+
+def test_a_run_is_kept_until_its_follow_ups_have_succeeded(shop):
+    run, plain = shop.buy.enqueue(7, "wait"), shop.fails.using(delay=60).enqueue()
+    drain()
+    control.cancel([run.id, plain.id])
+    prune()
+    with pytest.raises(TransitionRefused, match="being undone"):
+        run.delete()
+    assert plain.status == Status.CANCELLED
+    drain()
+    prune()
+    prune()
+    assert (WorkflowStatus.objects.count(), Undo.objects.count()) == (0, 0)
+
+
+def test_the_undo_of_a_deleted_run_fails(shop):
+    run = shop.buy.enqueue(7, "wait")
+    drain()
+    run.cancel()
+    undo = Handle(run.follow_ups()[0])
+    undo.cancel()
+    run.delete()
+    undo.resume()
+    drain()
+    assert "has been deleted" in undo.record.error
+
+
+# Bad use
+
+
+def test_bad_declarations_are_rejected(shop):
+    for undo in (print, shop.handler, shop.reserve):
+        with pytest.raises(InvalidOption, match="undo"):
+            step(undo=undo)
+    keyed = workflow(name="keyed", limit_key="{run}")(lambda run: None)
+    for handler in (print, shop.close, shop.fails, shop.handler.using(priority=1), keyed):
+        with pytest.raises(InvalidOption, match="failure"):
+            workflow(on_failure=handler)
+
+
+@pytest.mark.parametrize(
+    ("args", "error"), [((1, 2), TypeError), ((object(),), NotSerializable), ((1,), DuplicateDeclaration)]
+)
+def test_a_step_that_could_not_be_undone_does_not_start(shop, args, error):
+    @step(undo=shop.release)
+    def reserve(*args):
+        shop.log.append("reserve")
+
+    if error is DuplicateDeclaration:
+        step(name=shop.release.name)(lambda item: None)
+    run = workflow(name="buy")(lambda: reserve(*args)).enqueue()
+    with pytest.raises(error):
+        drain(raise_errors=True)
+    assert (shop.log, run.follow_ups()) == ([], [])
