@@ -34,6 +34,10 @@ def charge(order_number: str, amount: Decimal, card: str, *, idempotency_key: st
     return payment.reference
 
 
+def has_charged(order_number: str) -> bool:
+    return Payment.objects.using("outside").filter(order_number=order_number).exists()
+
+
 def refund(order_number: str, amount: Decimal) -> str:
     """Give the money back, once an order, and return the provider's reference."""
     time.sleep(settings.SHOP_GATEWAY_SECONDS)

@@ -8,6 +8,7 @@ from dataclasses import asdict, dataclass
 from django.http import HttpRequest
 
 from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.workflows.calls.handle import Handle
 from shop.models import Order
 
 ENDED = frozenset({"SUCCESS", "ERROR", "CANCELLED", "MAX_RECOVERY_ATTEMPTS_EXCEEDED"})
@@ -17,7 +18,8 @@ TITLES = {
     "reserve": "Take the prints off the shelf",
     "charge": "Charge the card",
     "ship": "Hand the parcel to the carrier",
-    "decline": "Put everything back",
+    "release": "Put everything back",
+    "decline": "Close the order",
     "confirm": "Write to you",
 }
 
@@ -50,7 +52,10 @@ def of_order(order: Order) -> Progress:
     workflow = WorkflowStatus.objects.filter(pk=order.workflow_id).first()
     if workflow is None:
         return Progress("Unknown", "failed", True, [])
-    outputs = {output.name: output for output in StepOutput.objects.filter(workflow=workflow)}
+    # After a failure, the order continues in the runs that undo and close it.
+    runs = [workflow, *(run.record for run in Handle(workflow.pk).follow_ups())]
+    outputs = {output.name: output for output in StepOutput.objects.filter(workflow__in=runs)}
+    workflow = next((run for run in runs if run.status not in ENDED), runs[-1])
     names = _stage_names(outputs)
     running = next((name for name in names if name not in outputs), None)
     if workflow.status not in UNDER_WAY:
@@ -71,7 +76,7 @@ def _stage_names(outputs: Mapping[str, StepOutput]) -> list[str]:
     refused = "decline" in outputs or any(output.error is not None for output in outputs.values())
     if not refused:
         return ["reserve", "charge", "ship", "confirm"]
-    charged = ["charge"] if "charge" in outputs else []
+    charged = ["charge", "release"] if "charge" in outputs or "release" in outputs else []
     return ["reserve", *charged, "decline", "confirm"]
 
 

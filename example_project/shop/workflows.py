@@ -12,25 +12,54 @@ from importlib import import_module
 
 from django.utils import timezone
 
-from django_durable import awrite_stream, progress, schedule, schedules, step, workflow
+from django_durable import Status, awrite_stream, progress, schedule, schedules, step, workflow
+from django_durable.workflows.calls.handle import Handle
 from shop import gateway, journal, post, shelving, warehouse
 from shop.models import CatalogueImport, Order
 
 
-@workflow(name="shop.fulfil", queue="orders")
-def fulfil(order_id: int) -> str:
-    """Carry an order from placed to shipped, or to declined with everything put back."""
+@workflow(name="shop.close_order", queue="orders")
+def close_order(run: Handle[str]) -> None:
+    """Tell the customer that an order was not filled. This starts after the order's steps are undone."""
+    if run.status not in (Status.ERROR, Status.CANCELLED):
+        return  # It is quarantined, or somebody has restarted it.
+    order_id = run.arguments()["order_id"]
     try:
-        reserve(order_id)
-        payment_reference = charge(order_id)
+        run.result()
     except (warehouse.OutOfStock, gateway.CardDeclined) as refusal:
         decline(order_id, str(refusal))
-    else:
-        ship(order_id, payment_reference)
+    except Exception:
+        decline(order_id, "we were unable to complete it")
+    confirm(order_id)
+
+
+@workflow(name="shop.fulfil", queue="orders", on_failure=close_order)
+def fulfil(order_id: int) -> str:
+    """Carry an order from placed to shipped. If that fails, `refund` and `release` undo it."""
+    reserve(order_id)
+    payment_reference = charge(order_id)
+    ship(order_id, payment_reference)
     return confirm(order_id)
 
 
-@step(name="reserve", atomic=True)
+@step(name="release", atomic=True)
+def release(order_id: int) -> None:
+    order = Order.objects.get(pk=order_id)
+    journal.began(order.workflow_id, "release")
+    if order.state != Order.State.SHIPPED:  # The run can still fail after the parcel has left.
+        warehouse.release(order)
+
+
+@step(name="refund", max_attempts=5)
+def refund(order_id: int) -> None:
+    """This also follows a charge that failed, because the provider's answer may have been lost."""
+    order = Order.objects.get(pk=order_id)
+    journal.began(order.workflow_id, "refund")
+    if order.state != Order.State.SHIPPED and gateway.has_charged(order.number):
+        gateway.refund(order.number, order.total)
+
+
+@step(name="reserve", atomic=True, undo=release)
 def reserve(order_id: int) -> None:
     """Atomic: the shelf, the warehouse's book and the record of the step change together or not at all."""
     order = Order.objects.get(pk=order_id)
@@ -38,7 +67,7 @@ def reserve(order_id: int) -> None:
     warehouse.reserve(order)
 
 
-@step(name="charge", max_attempts=5, interval=0.5, retry_on=gateway.GatewayTimeout)
+@step(name="charge", max_attempts=5, interval=0.5, retry_on=gateway.GatewayTimeout, undo=refund)
 def charge(order_id: int, *, idempotency_key: str | None = None) -> str:
     """Not atomic: the provider's ledger is not ours. The key makes asking again harmless."""
     order = Order.objects.get(pk=order_id)
@@ -56,11 +85,10 @@ def ship(order_id: int, payment_reference: str) -> str:
 
 @step(name="decline", atomic=True)
 def decline(order_id: int, reason: str) -> None:
-    """The way back: what was reserved returns to the shelf, and the order says why."""
     order = Order.objects.get(pk=order_id)
     journal.began(order.workflow_id, "decline")
-    warehouse.release(order)
-    Order.objects.filter(pk=order_id).update(state=Order.State.DECLINED, note=reason)
+    unshipped = Order.objects.filter(pk=order_id, state=Order.State.PLACED)
+    unshipped.update(state=Order.State.DECLINED, note=reason)
 
 
 @step(name="confirm", max_attempts=5)

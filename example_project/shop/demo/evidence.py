@@ -55,12 +55,16 @@ class Evidence:
         return found
 
     def _records(self) -> dict[StepKey, list[StepOutput]]:
-        """Step outputs in the order of their numbers; the parts of one name are counted from 0."""
+        """Step outputs in the order of their numbers; the parts of one name are counted from 0.
+
+        The steps that undo and close an order are listed under the order's own workflow.
+        """
         found: dict[StepKey, list[StepOutput]] = defaultdict(list)
         parts = Counter[tuple[str, str]]()
-        steps = StepOutput.objects.filter(workflow__in=self.work.workflow_ids)
+        steps = StepOutput.objects.filter(workflow__in=self.workflows)
         for output in steps.exclude(name__startswith="durable.").order_by("workflow_id", "step"):
-            name = (output.workflow_id, output.name)
+            run = self.workflows[output.workflow_id]
+            name = (run.headers.get("follows", run.pk), output.name)
             found[StepKey(*name, parts[name])].append(output)
             parts[name] += 1
         return found

@@ -59,14 +59,14 @@ def _orders(evidence: Evidence) -> Finding:
     problems = [
         f"{order.number} is {order.state}, its workflow {_status(evidence, order.workflow_id)}"
         for order in orders
-        if order.state != _due(order) or _status(evidence, order.workflow_id) != "SUCCESS"
+        if (order.state, _status(evidence, order.workflow_id)) != _due(order)
     ]
     words = f"{shipped + declined} of {len(orders)} done: {shipped} shipped, {declined} declined and put back"
     return Finding("orders", words, problems)
 
 
 def _shelf(evidence: Evidence) -> Finding:
-    """Rows of the atomic steps `reserve` and `decline`."""
+    """Rows of the atomic steps `reserve` and `release`."""
     problems = [*_not_once("reserved", evidence.ordered, evidence.reserved)]
     declined = {key for key in evidence.ordered if evidence.orders[key[0]].card == Card.DECLINED}
     problems += _not_once("put back", declined, evidence.released)
@@ -128,7 +128,7 @@ def _bodies(evidence: Evidence) -> Finding:
     problems = [
         f"{key.workflow_id} began {key.step} {count} time(s) more than it tried"
         for key, count in cut_off.items()
-        if count < 0 or evidence.workflows[key.workflow_id].claims < 2
+        if count < 0 or evidence.workflows[evidence.records[key][0].workflow_id].claims < 2
     ]
     words = f"{begun:,} begun: {retried} tried again, {sum(cut_off.values())} cut off by the kill"
     return Finding("bodies", words, problems)
@@ -146,14 +146,15 @@ def _letters(evidence: Evidence) -> Finding:
     return Finding("e-mails", f"{sent} for {len(evidence.orders)} orders", problems)
 
 
-def _due(order: Order) -> str:
-    return State.DECLINED if order.card == Card.DECLINED else State.SHIPPED
+def _due(order: Order) -> tuple[str, str]:
+    """The state of the order, and the status of its workflow."""
+    return (State.DECLINED, "ERROR") if order.card == Card.DECLINED else (State.SHIPPED, "SUCCESS")
 
 
 def _due_steps(evidence: Evidence) -> Iterator[StepKey]:
     for order in evidence.orders.values():
-        end = "decline" if order.card == Card.DECLINED else "ship"
-        for step in ("reserve", "charge", end, "confirm"):
+        end = ("refund", "release", "decline") if order.card == Card.DECLINED else ("ship",)
+        for step in ("reserve", "charge", *end, "confirm"):
             yield StepKey(order.workflow_id, step, 0)
     catalogue_import = evidence.work.catalogue_import
     for part in range(len(catalogue_import.chunks)):

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from django.db.models import Q, QuerySet
+
 from django_durable.models import WorkflowStatus
 from shop.models import CatalogueImport, Order
 from shop.progress import ENDED
@@ -31,14 +33,17 @@ class Work:
         return [*(order.workflow_id for order in self.orders), self.catalogue_import.workflow_id]
 
     def workflows(self) -> dict[str, WorkflowStatus]:
-        return {workflow.pk: workflow for workflow in WorkflowStatus.objects.filter(pk__in=self.workflow_ids)}
+        """The runs of the orders and the import, and those that undo and close declined orders."""
+        return {workflow.pk: workflow for workflow in self._runs()}
+
+    def _runs(self) -> QuerySet[WorkflowStatus]:
+        ids = self.workflow_ids
+        runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.all()
+        return runs.filter(Q(pk__in=ids) | Q(headers__follows__in=ids))
 
     def look(self) -> Done:
-        ended = set(
-            WorkflowStatus.objects.filter(pk__in=self.workflow_ids, status__in=ENDED).values_list(
-                "pk", flat=True
-            )
-        )
+        unfinished = self._runs().exclude(status__in=ENDED).values_list("pk", "headers__follows")
+        ended = set(self.workflow_ids) - {follows or pk for pk, follows in unfinished}
         rows = CatalogueImport.objects.values_list("rows_done", flat=True).get(pk=self.catalogue_import.pk)
         import_id = self.catalogue_import.workflow_id
         return Done(len(ended - {import_id}), rows, import_id in ended)

@@ -1,4 +1,4 @@
-"""The workflows' bodies, called plainly: what the shop does, without what makes it durable."""
+"""The shop's workflows, executed without a worker."""
 
 from __future__ import annotations
 
@@ -8,11 +8,12 @@ from django.core import mail
 from django.db.models import Sum
 from django.test import TestCase, override_settings
 
-from django_durable.testing import drain
-from shop import catalogue, shelving
+from django_durable.exceptions import Fail
+from django_durable.testing import drain, fail_step
+from shop import catalogue, progress, shelving
 from shop.models import CatalogueImport, ImportedRow, Order, Payment, Product, Stock
 from shop.tests.shelves import order_of, window
-from shop.workflows import fulfil, import_catalogue
+from shop.workflows import confirm, fulfil, import_catalogue, ship
 
 
 @override_settings(SHOP_GATEWAY_SECONDS=0)
@@ -26,7 +27,8 @@ class FulfilTests(TestCase):
 
     def fulfil(self, quantity: int = 1, card: str = Order.Card.WORKS) -> Order:
         order = order_of(self.heathrow, quantity, card)
-        fulfil.call(order.pk)
+        fulfil.using(id=order.workflow_id).enqueue(order.pk)
+        drain()
         order.refresh_from_db()
         return order
 
@@ -50,6 +52,22 @@ class FulfilTests(TestCase):
         assert order.movements.aggregate(sum=Sum("quantity"))["sum"] == 0
         assert not order.shipments.exists()
         assert "You have not been charged" in mail.outbox[0].body
+        shown = progress.of_order(order)
+        assert (shown.state, shown.ended) == ("Declined", True)
+        assert [stage.state for stage in shown.stages] == ["done", "failed", "done", "done", "done"]
+
+    def test_an_order_that_cannot_be_shipped_is_refunded(self) -> None:
+        with fail_step(ship, OSError):
+            order = self.fulfil(quantity=3)
+        assert (order.state, self.on_hand()) == (Order.State.DECLINED, 10)
+        payments = Payment.objects.using("outside").order_by("pk")
+        assert [payment.amount for payment in payments] == [order.total, -order.total]
+
+    def test_a_shipped_order_is_not_undone(self) -> None:
+        with fail_step(confirm, Fail):
+            order = self.fulfil(quantity=3)
+        assert (order.state, self.on_hand()) == (Order.State.SHIPPED, 7)
+        assert Payment.objects.using("outside").get().amount == order.total
 
     def test_an_order_for_more_than_there_is_takes_nothing(self) -> None:
         order = self.fulfil(quantity=11)
