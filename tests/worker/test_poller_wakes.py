@@ -120,3 +120,13 @@ def test_a_woken_run_that_a_peer_suspended_is_found_within_an_interval_despite_a
         watch.tick()
         took += 1
     assert took < 10
+
+
+def test_a_worker_that_finds_a_woken_run_does_not_back_off_from_the_next_one():
+    sleeper()
+    sleeper(60)
+    watch = Watch(slots=5, interval=100.0)
+    watch.poller.backoff.misses = 1
+    watch.poller.backoff.between = lambda shortest, longest: pytest.fail("drew a delay")
+    watch.tick()
+    assert len(watch.taken) == 1
