@@ -25,12 +25,16 @@ from django_durable.workflows.runtime.context import current, enclosing_workflow
 from django_durable.workflows.runtime.driver import perform, twin
 
 if TYPE_CHECKING:
+    from django.db.models import QuerySet
+
+    from django_durable.payloads.model_references import Selection
     from django_durable.workflows.calls.handle import Handle
 
 T = TypeVar("T")
 T2 = TypeVar("T2")
 T3 = TypeVar("T3")
 T4 = TypeVar("T4")
+Rows = TypeVar("Rows", bound="QuerySet[Any]")
 
 # The implementations need the models, which may not be loaded yet when this module is imported. Each function
 # therefore imports its implementation when it is called.
@@ -211,6 +215,26 @@ def wait_first(*runs: str | Handle) -> Handle:
     return perform("wait_first()", lambda: gathering.wait_first(runs))
 
 
+def in_batches(
+    queryset: Rows | Selection,
+    step: Callable[[Rows], object],
+    *,
+    size: int = 1000,
+    pause: timedelta | float = 0,
+    pause_while: Callable[[], object] | None = None,
+) -> int:
+    """Call a step with one batch of rows at a time, by primary key, and return the number of rows.
+
+    An atomic step commits together with the cursor, so it changes each row exactly once. Any other step may
+    get a row again after a crash. If a batch fails, its error is raised, and a retry continues at that batch.
+
+    The run waits for `pause` between batches, and for as long as `pause_while()` returns True.
+    """
+    from django_durable.workflows.steps import batches
+
+    return perform("in_batches()", lambda: batches.in_batches(queryset, step, size, pause, pause_while))
+
+
 def continue_as_new(*args: Any, **kwargs: Any) -> NoReturn:
     """Restart the current run with these arguments and an empty history, keeping its id.
 
@@ -272,6 +296,7 @@ def cancelled() -> bool:
     return is_cancelled()
 
 
+ain_batches = twin(in_batches)
 aprogress = twin(progress)
 apatch = twin(patch)
 adeprecate_patch = twin(deprecate_patch)
@@ -352,6 +377,7 @@ __all__ = [
     "aenqueue_by_name",
     "agather",
     "aget_event",
+    "ain_batches",
     "anow",
     "apatch",
     "aprogress",
@@ -373,6 +399,7 @@ __all__ = [
     "enqueue_by_name",
     "gather",
     "get_event",
+    "in_batches",
     "keyed",
     "now",
     "patch",

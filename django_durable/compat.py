@@ -17,10 +17,10 @@ from contextvars import Context, Token
 from itertools import islice
 from pathlib import Path
 from types import FrameType
-from typing import Any
+from typing import Any, NamedTuple
 
 from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
-from django.db import connections, transaction
+from django.db import connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.autoreload import StatReloader
 
@@ -189,6 +189,33 @@ def is_busy(raw: Any) -> bool:
 def get_explicit_database(queryset: Any) -> str | None:
     """Return the alias that was passed to `using()`, if any."""
     return queryset._db  # type: ignore[no-any-return]
+
+
+class QueryFeatures(NamedTuple):
+    """What a queryset does besides filtering."""
+
+    is_sliced: bool
+    is_reversed: bool
+    is_combined: bool
+    has_values: bool
+    locks_rows: bool
+    compares_rows: bool  # whether a row's result depends on which other rows match
+    may_repeat_rows: bool  # whether it joins a relation that can have several rows
+
+
+def inspect_query(queryset: Any) -> QueryFeatures:
+    query = queryset.query
+    joins = [join.join_field for join in query.alias_map.values() if join.join_type is not None]
+    expressions = [query.where, *query.annotations.values()]
+    return QueryFeatures(
+        is_sliced=query.is_sliced,
+        is_reversed=not query.standard_ordering,
+        is_combined=query.combinator is not None,
+        has_values=queryset._fields is not None,
+        locks_rows=query.select_for_update,
+        compares_rows=bool(query.distinct_fields) or any(each.contains_over_clause for each in expressions),
+        may_repeat_rows=not all(isinstance(field, models.ForeignKey) or field.one_to_one for field in joins),
+    )
 
 
 def get_stream(output: Any) -> Any:

@@ -190,6 +190,15 @@ EXECUTION = {
         {**CALL, **dict.fromkeys(("error", "child", "fingerprints")), "serialization": "json"}
     ),
     "update_suspended_step": Wanted({**CALL, "seq": 1}),
+    "insert_cursor": Wanted(
+        {
+            **CALL,
+            "key": None,
+            "attempts_step": -2,
+            "used_selection": "durable.selection:1",
+            "queue": "default",
+        }
+    ),
     "insert_failed_attempts": Wanted(
         {
             "id": IDS[0],

@@ -15,8 +15,11 @@ from io import StringIO
 
 import pytest
 from asgiref.sync import async_to_sync, sync_to_async
+from django.contrib.auth.models import Permission
 from django.core.management.base import BaseCommand
 from django.db import ProgrammingError, connection, connections, transaction
+from django.db.models import Window
+from django.db.models.functions import RowNumber
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import compat
@@ -196,6 +199,25 @@ def test_atomic_blocks_and_their_commit_hooks_are_seen_until_the_connection_is_f
 def test_only_using_sets_an_explicit_database():
     assert compat.get_explicit_database(Ledger.objects.all()) is None
     assert compat.get_explicit_database(Ledger.objects.using("other")) == "other"
+
+
+@pytest.mark.parametrize(
+    ("queryset", "features"),
+    [
+        (Permission.objects.filter(content_type__model="user").distinct(), set()),
+        (Permission.objects.all()[:5], {"is_sliced"}),
+        (Permission.objects.reverse(), {"is_reversed"}),
+        (Ledger.objects.union(Ledger.objects.all()), {"is_combined"}),
+        (Permission.objects.values(), {"has_values"}),
+        (Permission.objects.select_for_update(), {"locks_rows"}),
+        (Permission.objects.distinct("name"), {"compares_rows"}),
+        (Permission.objects.alias(n=Window(RowNumber())).filter(n=1), {"compares_rows"}),
+        (Permission.objects.filter(group__name="staff"), {"may_repeat_rows"}),
+    ],
+    ids=lambda value: "+".join(value) if isinstance(value, set) else "",
+)
+def test_the_features_of_a_queryset_are_found(queryset, features):
+    assert {name for name, is_used in compat.inspect_query(queryset)._asdict().items() if is_used} == features
 
 
 def test_the_stream_of_a_command_is_the_one_that_it_was_given():

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from typing import Any
@@ -30,6 +31,7 @@ from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.models.queue import HELD_UNTIL, Turn
 from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
+from django_durable.runs.checkpoints import CURSOR, Cursor
 
 NO_CODE = ("UnknownWorkflow", "UnknownSerialization", "UnknownUndo")
 MISSED_HEARTBEATS = 2  # A worker that has missed this many heartbeats is reported as silent.
@@ -120,6 +122,23 @@ def why_suspended(run: Any, using: str) -> Reason:
     if kind == "event":
         return _explain_event(rest, run, using)
     return _explain_runs(kind, rest, run, using)
+
+
+def _add_cursor(sleep: Reason, run: Any, using: str) -> Reason:
+    """Say how far in_batches() has got, if that is where the run sleeps."""
+    records = StepOutput.objects.using(using).filter(workflow_id=run.pk, name__startswith=CURSOR)
+    outcome = StepOutput.objects.filter(workflow_id=run.pk, step=OuterRef("step") + 1)
+    if (record := records.exclude(Exists(outcome)).first()) is None:
+        return sleep
+    progress = describe_cursor(Cursor.loads(record.output))
+    text = _("Pausing between batches: %(progress)s.") % {"progress": progress}
+    return replace(sleep, text=f"{text} {sleep.text}")
+
+
+def describe_cursor(cursor: Cursor) -> str:
+    total = cursor.rows if cursor.is_done else max(cursor.total, cursor.rows)
+    text = ngettext("%(done)s of %(total)s row done", "%(done)s of %(total)s rows done", total)
+    return text % {"done": f"{cursor.rows:,}", "total": f"{total:,}"}
 
 
 def has_missed_heartbeats(worker: Any, now: datetime) -> bool:
@@ -274,6 +293,8 @@ class WhyWaiting:
         else:
             yield from retry
             wait = self._add_cause(why_suspended(run, self.using))
+            if wait.cause == Cause.SLEEPING and not (retry or self.in_brief):
+                wait = _add_cursor(wait, run, self.using)
             if not (retry and wait.cause == Cause.SLEEPING):  # A step's back-off is stored like a sleep.
                 yield wait
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, NoReturn
 
@@ -28,6 +29,19 @@ LookUp = Callable[[], object]
 MARK = '"model'  # The tag of every model reference starts with this, even inside a recorded error.
 
 _pending: ContextVar[list[LookUp] | None] = ContextVar("durable_late_values", default=None)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Selection:
+    """A reference to `count` rows of a model, whose keys are stored with a run. Pass it to `in_batches()`."""
+
+    model: str  # the model's label
+    count: int
+    using: str
+    stream: str  # the key of the run's stream that lists the primary keys
+
+
+Selection.__module__ = "django_durable"  # Stored values use this path, so it must never change.
 
 
 def may_hold(text: str | None) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
@@ -10,6 +11,8 @@ from uuid import UUID
 
 from django_durable.core.run import Fence, Run
 from django_durable.database.statements import plain_array, text_array
+
+CURSOR = "durable.batches:"  # followed by the step's name, this names the cursor of in_batches()
 
 
 class StepNumber(int):
@@ -104,6 +107,29 @@ def build_step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
 def _sparse_array(values: Sequence[str | None]) -> str:
     """Return an empty array if all values are None, which unnest() then fills in."""
     return "{}" if values.count(None) == len(values) else text_array(values)
+
+
+class Cursor(NamedTuple):
+    """How far in_batches() has got. `total` rows matched at the start, and `rows` of them are done.
+
+    Keys that JSON lacks, such as UUIDs, are stored as strings, which Django's lookups accept too.
+    """
+
+    total: int
+    rows: int = 0
+    is_done: bool = False
+    after: Any = None  # the last primary key that is done
+    last: Any = None  # the highest primary key at the start
+
+    @classmethod
+    def loads(cls, text: str | None) -> Cursor:
+        return cls(**json.loads(text or "{}"))
+
+    def dumps(self) -> str:
+        return json.dumps(self._asdict(), default=str)
+
+    def advance(self, keys: Sequence[Any], *, is_done: bool) -> Cursor:
+        return self._replace(rows=self.rows + len(keys), after=keys[-1] if keys else None, is_done=is_done)
 
 
 class FailureOrigin(NamedTuple):

@@ -28,6 +28,7 @@ from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import aware
 from django_durable.models import Executor, Message
 from django_durable.models.history import StepOutput
+from django_durable.runs.checkpoints import CURSOR
 from django_durable.workflows.replay import numbering
 from django_durable.workflows.replay.records import ENQUEUE_MANY, PATCH
 
@@ -463,6 +464,8 @@ def describe_call(name: str) -> tuple[str, str]:
         return str(TITLES[name]), ""
     if name.startswith(PATCH):
         return _("Patch"), name.removeprefix(PATCH)
+    if name.startswith(CURSOR):
+        return _("Batches"), name.removeprefix(CURSOR)
     if found := TOOL_CALL.fullmatch(name):
         return _("Tool %(tool)s") % {"tool": found["tool"]}, found["agent"]
     if found := MODEL_REQUEST.fullmatch(name):

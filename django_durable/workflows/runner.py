@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -157,6 +158,7 @@ class Runner:
         self.writer = writer
         self.using = using
         self.deferrals = Deferrals()
+        self.stopping = threading.Event()  # asks long calls to suspend their runs at the next opportunity
         self._await_on_loop = await_on_loop
         self._histories = HistoryCache(using)
 
@@ -286,6 +288,7 @@ class Runner:
             context.lost_connections = previous.lost_connections
             is_rejected = isinstance(previous.broken_by, ChildrenRejected)
             context.batches_children = previous.batches_children and not is_rejected
+        context.stopping = self.stopping
         execution.context = context
         return context
 

@@ -252,6 +252,7 @@ class Slots:
         """Stop accepting runs. Remove and return the runs that no slot has started."""
         with self._lock:
             self._is_open = False
+            self.runner.stopping.set()
             unstarted = self._threads.take_back()
             self._threads.close()
         return self._forget(unstarted)

@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 
 from django_durable.core.run import Wait
 from django_durable.exceptions import AsyncBodyNeeded
-from django_durable.runs.checkpoints import StoredCheckpoint
+from django_durable.runs.checkpoints import CURSOR, StoredCheckpoint
 from django_durable.workflows.replay.numbering import Numbering, TaskScope
 
 WHY = "several concurrent tasks make durable calls"
@@ -264,7 +264,7 @@ class ResultOrder:
 
 def _has_ended(row: StoredCheckpoint) -> bool:
     """Return whether the recorded call has ended. A sleep is recorded at its start and updated at its end."""
-    if row.step < 0 or row.name in TIMERS:
+    if row.step < 0 or row.name in TIMERS or row.name.startswith(CURSOR):
         return False
     if row.name != SLEEP:
         return True

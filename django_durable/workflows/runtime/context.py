@@ -212,6 +212,7 @@ class WorkflowContext:
     cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
     threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
     _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
+    stopping: threading.Event | None = None  # is set once the worker shuts down
     batches_children: bool = True  # False once a batch has rejected children of this run
 
     @cached_property

@@ -1,0 +1,21 @@
+-- Save the cursor of in_batches(), and forget the failed attempts of the batch that it has passed.
+-- The last batch also deletes the run's selection, if it has one.
+--   rides on   durable_step_output_pkey, durable_stream_entry_pkey, durable_queue_pkey
+--   locks      the rows it writes
+--   returns    one row, which says whether the run's queue is paused
+WITH {{own_run}}, saved AS (
+    INSERT INTO durable_step_output AS s (
+        workflow_id, step, name, output, serialization, key, attempts, started_at, completed_at
+    )
+    SELECT owned.id, %(step)s::int, %(name)s::text, %(output)s::text, 'json', %(key)s::text, 1, clock_timestamp(),
+        clock_timestamp()
+    FROM owned
+    ON CONFLICT (workflow_id, step) DO UPDATE SET output = excluded.output, completed_at = excluded.completed_at
+), attempts AS (
+    DELETE FROM durable_step_output AS s
+    WHERE s.workflow_id = (SELECT owned.id FROM owned) AND s.step = %(attempts_step)s::int
+), selection AS (
+    DELETE FROM durable_stream_entry AS t
+    WHERE t.workflow_id = (SELECT owned.id FROM owned) AND t.key = %(used_selection)s::text
+)
+SELECT (SELECT q.paused_at FROM durable_queue AS q WHERE q.name = %(queue)s::text) IS NOT NULL FROM owned

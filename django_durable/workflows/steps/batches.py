@@ -1,0 +1,315 @@
+"""in_batches(), which calls a step with the rows of a queryset or a selection, one batch at a time.
+
+A call takes two step numbers. The first holds the cursor, which every batch overwrites. The second belongs to
+the step: it holds the final count or the error of a batch, and its negation the failed attempts of the
+current batch. A retry therefore drops the failure and keeps the cursor.
+
+The cursor's row exists even if a failover has lost its latest value, so it can't be its own witness. Its
+writes are witnessed by the server instead (see `runs.ownership`).
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Callable
+from datetime import timedelta
+from functools import partial
+from hashlib import sha256
+from typing import Any, NamedTuple
+
+from asgiref.sync import iscoroutinefunction
+from django.apps import apps
+from django.db.models import BinaryField, QuerySet
+
+from django_durable import compat
+from django_durable.core.run import Wait, from_microseconds
+from django_durable.core.validators import check_integer
+from django_durable.database.retry import retry_on_outage
+from django_durable.exceptions import DeadlinePassed, Fail, InvalidOption
+from django_durable.exceptions.messages import quoted
+from django_durable.models import Queue, StreamEntry
+from django_durable.payloads.model_references import Selection
+from django_durable.registry import KEY, StepDeclaration
+from django_durable.runs.checkpoints import CURSOR, Cursor, StepNumber
+from django_durable.runs.writes import Change, Evidence
+from django_durable.workflows.calls.base import outside_body, record_value
+from django_durable.workflows.calls.events import progress
+from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
+from django_durable.workflows.replay.records import (
+    Operation,
+    Pause,
+    Raised,
+    at_once,
+    idempotency_key,
+    replayed,
+)
+from django_durable.workflows.runtime.context import WorkflowContext, required, running_step
+from django_durable.workflows.steps.call import RecordedStepCall, step_transaction
+
+FORMAT_HEADER = {"min_format": 3}  # Older workers can't read a cursor or a selection.
+KEYS_PER_ENTRY = 1000  # A selection is stored as a stream of lists with this many keys.
+LONGEST_TURN = 30.0  # seconds after which the run gives its slot back
+BREAK = 1.0  # seconds for which it then stays away, because a run that is due goes ahead of queued runs
+RECHECK_AFTER = 10.0  # seconds between calls of `pause_while`, as long as it returns True
+OTHER_DATABASE = (
+    "{} is atomic, but the rows are in the database {!r} and the run is in {!r}, so a batch cannot commit "
+    "together with its cursor. Use a queue in the database of the rows, or a step without atomic=True that "
+    "is safe to repeat."
+)
+SELECTION_IS_GONE = (
+    "This run does not have the selection of {} rows. A selection belongs to the run that was enqueued with "
+    "it, and is deleted once in_batches() has gone through it. Select the rows again."
+)
+
+
+def sort_by_key(queryset: QuerySet[Any]) -> QuerySet[Any]:
+    """Return each row of a queryset once, by primary key. Raise InvalidOption if it can't be split up.
+
+    The result reads from the database that takes the writes, because a replica may lack rows.
+    """
+    if not isinstance(queryset, QuerySet):
+        raise InvalidOption(f"expected a queryset, such as Model.objects.all(), got {quoted(queryset)}")
+    query = compat.inspect_query(queryset)
+    has_binary_key = any(isinstance(field, BinaryField) for field in queryset.model._meta.pk_fields)
+    for is_used, feature, advice in (
+        (query.is_sliced, "a slice", "Use a filter instead."),
+        (query.has_values, "values() or values_list()", "Call that in the step."),
+        (query.locks_rows, "select_for_update()", "Call that in the step."),
+        (query.is_combined, "union(), intersection() or difference()", "Combine the filters with Q objects."),
+        (query.compares_rows, "distinct(*fields) or a window function", "Move that into a pk__in subquery."),
+        (has_binary_key, "a binary primary key", "Keys must be numbers, strings, UUIDs or dates."),
+    ):
+        if is_used:
+            raise InvalidOption(f"A queryset with {feature} cannot be split into batches. {advice}")
+    rows = queryset.using(queryset.select_for_update().db).order_by("pk")
+    rows = rows.reverse() if query.is_reversed else rows
+    return rows.distinct() if query.may_repeat_rows else rows
+
+
+class MatchingRows:
+    """The rows that match a queryset when their batch begins, up to the highest key at the start."""
+
+    stream = None
+
+    def __init__(self, queryset: QuerySet[Any]) -> None:
+        self.queryset = sort_by_key(queryset)
+        self._keys = self.queryset.values_list("pk", flat=True)
+
+    def start(self) -> Cursor:
+        last = self._keys.last()
+        total = 0 if last is None else self._keys.filter(pk__lte=last).count()
+        return Cursor(total=total, last=last, is_done=last is None)
+
+    def read_keys(self, cursor: Cursor, count: int) -> list[Any]:
+        after = {"pk__gt": cursor.after} if cursor.rows else {}
+        return list(self._keys.filter(pk__lte=cursor.last, **after)[:count])
+
+
+class SelectedRows:
+    """The rows whose keys `enqueue_selection()` has stored with the run."""
+
+    def __init__(self, selection: Selection, context: WorkflowContext) -> None:
+        self.selection, self.stream = selection, selection.stream
+        self.queryset = apps.get_model(selection.model)._base_manager.using(selection.using).order_by("pk")
+        entries = StreamEntry.objects.using(context.using).filter(workflow_id=context.run.id, key=self.stream)
+        self._entries = entries.order_by("position").values_list("value", flat=True)
+
+    def start(self) -> Cursor:
+        return Cursor(total=self.selection.count)
+
+    def read_keys(self, cursor: Cursor, count: int) -> list[Any]:
+        first, skipped = divmod(cursor.rows, KEYS_PER_ENTRY)
+        entries = self._entries.filter(position__range=(first, (cursor.rows + count - 1) // KEYS_PER_ENTRY))
+        keys = [key for entry in entries for key in json.loads(entry or "[]")][skipped : skipped + count]
+        if len(keys) < min(count, cursor.total - cursor.rows):
+            raise Fail(SELECTION_IS_GONE.format(self.selection.model))
+        return keys
+
+
+class BoundArguments(NamedTuple):
+    """A step, with the arguments that `functools.partial` or an instance has added to it."""
+
+    step: StepDeclaration
+    args: tuple[Any, ...]
+    kwargs: dict[str, Any]
+
+    @classmethod
+    def unwrap(cls, given: Any) -> BoundArguments:
+        if isinstance(given, partial):
+            inner = cls.unwrap(given.func)
+            return cls(inner.step, inner.args + given.args, inner.kwargs | given.keywords)
+        step = getattr(given, "declaration", None)
+        if not isinstance(step, StepDeclaration):
+            raise InvalidOption(f"in_batches() expected a @step function, got {quoted(given)}")
+        if step.isolated or step.undo is not None:
+            raise InvalidOption(
+                f"in_batches() cannot call {step.title}, because isolated=True and undo= need arguments that "
+                "can be stored, and a queryset can't be. Use a step without them."
+            )
+        return cls(step, (), {})
+
+
+def in_batches(
+    given: QuerySet[Any] | Selection,
+    function: Callable[..., object],
+    size: int,
+    pause: timedelta | float,
+    pause_while: Callable[[], object] | None,
+) -> Operation:
+    context, bound = required("in_batches()"), BoundArguments.unwrap(function)
+    size, seconds = check_integer("size", size), to_seconds("pause", pause)
+    if not (pause_while is None or (callable(pause_while) and not iscoroutinefunction(pause_while))):
+        raise InvalidOption(f"pause_while must be a sync function, got {quoted(pause_while)}")
+    rows = SelectedRows(given, context) if isinstance(given, Selection) else MatchingRows(given)
+    if bound.step.atomic and rows.queryset.db != context.using:
+        raise InvalidOption(OTHER_DATABASE.format(bound.step.title, rows.queryset.db, context.using))
+
+    context.check_no_transaction("in_batches()")
+    cursor_number = context.take_number()
+    if cursor_number in context.history:
+        context.find(cursor_number, CURSOR + bound.step.name)
+    if context.numbering.noted:
+        # If an async body cancels the call, that is recorded under the call's first number. It must not
+        # replace the cursor.
+        context.numbering.noted.clear()
+    number, recorded = context.begin_call(bound.step.name, "in_batches()")
+    if recorded is not None:
+        return at_once(lambda: replayed(recorded))
+    return BatchLoop(context, cursor_number, number, rows, bound).run(size, seconds, pause_while)
+
+
+class BatchLoop:
+    """The part of one in_batches() call that takes place in one execution."""
+
+    def __init__(
+        self,
+        context: WorkflowContext,
+        cursor_number: StepNumber,
+        number: StepNumber,
+        rows: MatchingRows | SelectedRows,
+        bound: BoundArguments,
+    ) -> None:
+        self.context, self.rows, self.bound = context, rows, bound
+        self.cursor_number, self.number = cursor_number, number
+        self.is_queue_paused = False
+        self._turn_ends = context.began + LONGEST_TURN
+
+    def run(self, size: int, pause: float, pause_while: Callable[[], object] | None) -> Operation:
+        context = self.context
+        if recorded := context.history.get(self.cursor_number):
+            cursor = Cursor.loads(recorded.output)
+            if pause and cursor.rows and not cursor.is_done:
+                yield from sleep_until(context, recorded.completed_at + pause)
+        else:
+            params = {"headers": json.dumps(FORMAT_HEADER)}
+            context.commit(Change(context.fence, "update_added_headers", params))
+            cursor = retry_on_outage(self.rows.start, context.using)
+            self.save(cursor, context.commit)
+        while not cursor.is_done:
+            while pause_while is not None and self._ask(pause_while):
+                yield from sleep_until(context, database_time(context) + RECHECK_AFTER)
+            self._check_run()
+            # The extra key shows whether another batch follows.
+            found = retry_on_outage(partial(self.rows.read_keys, cursor, size + 1), context.using)
+            keys = found[:size]
+            cursor = cursor.advance(keys, is_done=len(found) <= size)
+            if not keys:
+                self.save(cursor, context.commit)
+            elif isinstance(result := (yield from BatchCall(self, keys, cursor).execute()), Raised):
+                return result
+            context.history.pop(-self.number, None)  # Each batch has all of the step's attempts.
+            if not cursor.is_done:
+                yield from progress(cursor.rows / max(cursor.total, cursor.rows + 1))
+                yield from self._wait_between_batches(pause)
+        yield from progress(1)
+        context.check_result_wanted(self.number)
+        return record_value(context, self.number, self.bound.step.name, cursor.rows)
+
+    def save(self, cursor: Cursor, write: Callable[[Change], Any], *, had_failures: bool = False) -> None:
+        params = {
+            "step": self.cursor_number,
+            "key": self.cursor_number.key,
+            "name": CURSOR + self.bound.step.name,
+            "output": cursor.dumps(),
+            "attempts_step": -self.number,
+            "used_selection": self.rows.stream if cursor.is_done else None,
+            "queue": self.context.run.queue,
+        }
+        had_failures = had_failures or -self.number in self.context.history
+        evidence = Evidence.DELETION if had_failures else Evidence.SERVER
+        ((self.is_queue_paused,),) = write(Change(self.context.fence, "insert_cursor", params, evidence))
+
+    def _ask(self, pause_while: Callable[[], object]) -> object:
+        with outside_body(self.context):  # A replay doesn't repeat it, so its calls must not be recorded.
+            return retry_on_outage(pause_while, self.context.using)
+
+    def _check_run(self) -> None:
+        if self.context.broken_by is not None:
+            raise self.context.broken_by
+        if self.context.is_due:
+            raise DeadlinePassed(self.context.run.id)
+
+    def _wait_between_batches(self, pause: float) -> Operation:
+        """Pause, and give the slot back if necessary. A `Wait` returns only while other branches are busy."""
+        context = self.context
+        if pause:
+            yield from sleep_until(context, database_time(context) + pause)
+        elif context.is_async:
+            yield Pause(0)  # Async runs share their threads.
+        paused = Queue.objects.using(context.using).filter(pk=context.run.queue, paused_at__isnull=False)
+        while self.is_queue_paused or (context.stopping is not None and context.stopping.is_set()):
+            yield Wait(until=context.run.started_at)
+            self.is_queue_paused = retry_on_outage(paused.exists, context.using)
+        if time.monotonic() >= self._turn_ends:
+            # Without a worker, nothing would continue the run after a break.
+            until = database_time(context) + (0 if context.writer.blocks else BREAK)
+            yield Wait(until=from_microseconds(int(until * 1_000_000)))
+            self._turn_ends = time.monotonic() + LONGEST_TURN
+
+
+class BatchCall(RecordedStepCall):
+    """The attempts of a step at one batch. A success saves `cursor` instead of a checkpoint."""
+
+    _reached_commit = False
+
+    def __init__(self, loop: BatchLoop, keys: list[Any], cursor: Cursor) -> None:
+        step, args, kwargs = loop.bound
+        if step.lacks_idempotency_key((*args, None), kwargs):
+            # After a crash, the batch at this position may have other rows, so the key depends on the rows.
+            digest = sha256(json.dumps(keys, default=str).encode()).hexdigest()[:16]
+            kwargs = {**kwargs, KEY: f"{idempotency_key(loop.context.run, loop.number, step.name)}-{digest}"}
+        batch = loop.rows.queryset.filter(pk__in=keys)
+        super().__init__(loop.context, loop.number, step, (*args, batch), kwargs)
+        # Each attempt gets a copy, because the one before may have cached and changed instances.
+        self.function = partial(lambda: step.function(*args, batch.all(), **kwargs))
+        self.loop, self.cursor = loop, cursor
+
+    def invoke(self) -> Any:
+        if not self.step.atomic:
+            return super().invoke()
+        if self.has_committed():
+            return None
+        context, step = self.context, self.build_context()
+        with context.writer.joining() as write, step_transaction(step, context.using):
+            with running_step(step):
+                self.function()
+            self._save(write)
+            self._reached_commit = True
+        return None
+
+    def has_committed(self) -> bool:
+        # The write locks the run's row first, and so waits for a commit that is still in progress.
+        lookup = Change(self.context.fence, "select_step", {"step": self.loop.cursor_number})
+        return self._reached_commit and self.context.commit(lookup)[0][2] == self.cursor.dumps()
+
+    def finish(self, value: Any, error: BaseException | None) -> Any:
+        if error is not None:
+            return super().finish(None, error)
+        if not self.step.atomic:
+            self._save(self.context.commit)
+        return None
+
+    def _save(self, write: Callable[[Change], Any]) -> None:
+        self.context.check_result_wanted(self.number)
+        self.loop.save(self.cursor, write, had_failures=self.failures > 0)
