@@ -6,6 +6,7 @@ from django_durable.admin.overview import OverviewAdmin
 from django_durable.admin.queues import LimitAdmin, QueueAdmin
 from django_durable.admin.runs.admin import RunAdmin
 from django_durable.admin.schedules import ScheduleAdmin
+from django_durable.admin.selections import batch_action, enqueue_selection
 from django_durable.admin.workers import ExecutorAdmin
 
 __all__ = [
@@ -16,6 +17,8 @@ __all__ = [
     "RunAdmin",
     "ScheduleAdmin",
     "WorkflowAdmin",
+    "batch_action",
+    "enqueue_selection",
 ]
 
 WorkflowAdmin = RunAdmin  # an alias for backwards compatibility

@@ -8,6 +8,7 @@ from django.contrib import admin
 from django.db.models import Model
 from django.http import HttpRequest
 
+from django_durable.admin import batch_action
 from shop.models import (
     BodyRun,
     CatalogueImport,
@@ -19,6 +20,7 @@ from shop.models import (
     Stock,
     StockMovement,
 )
+from shop.workflows import raise_prices
 
 if TYPE_CHECKING:
     Admin = admin.ModelAdmin[Model]
@@ -46,6 +48,7 @@ class ProductAdmin(Admin):
     list_filter = [("window", admin.EmptyFieldListFilter), ("iata", admin.EmptyFieldListFilter)]
     search_fields = ["=sku", "=iata", "name", "city"]
     show_full_result_count = False
+    actions = [batch_action(raise_prices, description="Raise the prices of selected products by a tenth")]
 
 
 class OrderLineInline(Lines):

@@ -8,14 +8,26 @@ from __future__ import annotations
 
 import asyncio
 from datetime import datetime, timedelta
+from decimal import Decimal
 from importlib import import_module
 
+from django.db.models import F, QuerySet
 from django.utils import timezone
 
-from django_durable import Status, awrite_stream, progress, schedule, schedules, step, workflow
+from django_durable import (
+    Selection,
+    Status,
+    awrite_stream,
+    in_batches,
+    progress,
+    schedule,
+    schedules,
+    step,
+    workflow,
+)
 from django_durable.workflows.calls.handle import Handle
 from shop import gateway, journal, post, shelving, warehouse
-from shop.models import CatalogueImport, Order
+from shop.models import CatalogueImport, Order, Product
 
 
 @workflow(name="shop.close_order", queue="orders")
@@ -124,6 +136,17 @@ def close_import(import_id: int) -> None:
     catalogue_import = CatalogueImport.objects.get(pk=import_id)
     journal.began(catalogue_import.workflow_id, "close_import")
     shelving.finish(catalogue_import)
+
+
+@workflow(name="shop.raise_prices", queue="imports")
+def raise_prices(products: Selection) -> int:
+    """Raise the prices of the products that were selected in the admin, each exactly once."""
+    return in_batches(products, add_a_tenth)
+
+
+@step(name="add_a_tenth", atomic=True)
+def add_a_tenth(products: QuerySet[Product]) -> None:
+    products.update(price=F("price") * Decimal("1.1"), updated_at=timezone.now())
 
 
 @workflow(name="shop.support", queue="orders")

@@ -9,11 +9,17 @@ from datetime import datetime, timedelta
 from typing import Any, assert_type
 from uuid import UUID
 
+from django.contrib.auth.models import Group, User
+from django.db.models import QuerySet
+
 from django_durable import (
+    Selection,
     agather,
+    ain_batches,
     anow,
     await_first,
     gather,
+    in_batches,
     random,
     retrieve,
     schedule,
@@ -22,6 +28,7 @@ from django_durable import (
     wait_first,
     workflow,
 )
+from django_durable.admin import batch_action, enqueue_selection
 from django_durable.workflows.calls.handle import Handle
 
 
@@ -166,6 +173,24 @@ def follow_ups() -> None:
     step(undo=price)
     workflow(on_failure=total)  # type: ignore[arg-type]
     step(undo=apologize)  # type: ignore[call-overload]
+
+
+@step(atomic=True)
+def deactivate(users: QuerySet[User]) -> None: ...
+
+
+@workflow
+def deactivate_users(users: Selection, size: int = 10) -> int:
+    return in_batches(users, deactivate, size=size)
+
+
+async def batches() -> None:
+    assert_type(in_batches(User.objects.all(), deactivate), int)
+    assert_type(await ain_batches(User.objects.all(), deactivate, pause=0.1), int)
+    assert_type(enqueue_selection(deactivate_users, User.objects.all(), size=5), Handle[int])
+    batch_action(deactivate_users)
+    in_batches(Group.objects.all(), deactivate)  # type: ignore[arg-type]
+    enqueue_selection(deactivate_users, User.objects.all(), size="5")  # type: ignore[arg-type]
 
 
 def wrong_options() -> None:

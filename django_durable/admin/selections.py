@@ -1,0 +1,87 @@
+"""Admin actions that hand any number of selected rows to a workflow.
+
+The primary keys are stored as a stream of the run, so a fork copies them and they are deleted with the run.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Sequence
+from itertools import islice
+from typing import Any, Concatenate, ParamSpec, TypeVar
+
+from django.contrib import admin
+from django.db import transaction
+from django.db.models import QuerySet
+from django.http import HttpRequest
+from django.utils.html import format_html
+from django.utils.text import capfirst
+from django.utils.translation import gettext as _
+
+from django_durable.admin.base import log_once, may
+from django_durable.admin.display import Links
+from django_durable.database import routing
+from django_durable.database.statements import ClockTimestamp
+from django_durable.decorators import Enqueuer
+from django_durable.models import StreamEntry, WorkflowStatus
+from django_durable.payloads.model_references import Selection
+from django_durable.runs.ids import uuid7
+from django_durable.workflows.calls.handle import Handle
+from django_durable.workflows.runtime.context import check_outside_workflow
+from django_durable.workflows.steps.batches import FORMAT_HEADER, KEYS_PER_ENTRY, sort_by_key
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+
+def enqueue_selection(
+    workflow: Enqueuer[Concatenate[Selection, P], R],
+    queryset: QuerySet[Any],
+    /,
+    *args: P.args,
+    **kwargs: P.kwargs,
+) -> Handle[R]:
+    """Enqueue a run whose first argument is a `Selection` of the rows that match `queryset` now.
+
+    Raise WorkflowIDInUse or Deduplicated if the run exists, because that run has other rows.
+    """
+    check_outside_workflow("enqueue_selection()")
+    rows, run_id = sort_by_key(queryset), workflow.options.id or uuid7()
+    using, stream = routing.for_enqueue(workflow.options.queue), f"durable.selection:{uuid7()}"
+    with transaction.atomic(using):
+        keys, count = rows.values_list("pk", flat=True).iterator(10 * KEYS_PER_ENTRY), 0
+        while part := list(islice(keys, KEYS_PER_ENTRY)):
+            StreamEntry.objects.using(using).create(
+                workflow_id=run_id,
+                key=stream,
+                position=count // KEYS_PER_ENTRY,
+                step=0,  # Retries and rewinds keep what was written before the first step.
+                value=json.dumps(part, default=str),
+                written_at=ClockTimestamp(),
+            )
+            count += len(part)
+        selection = Selection(model=rows.model._meta.label, count=count, using=rows.db, stream=stream)
+        own = workflow.using(id=run_id, on_conflict="reject", on_duplicate="reject")
+        handle: Handle[R] = own.enqueue(selection, *args, **kwargs)
+        run = WorkflowStatus.objects.using(using).filter(pk=run_id)
+        run.update(headers=FORMAT_HEADER | run.values_list("headers", flat=True).get())
+    return handle
+
+
+def batch_action(
+    workflow: Enqueuer[[Selection], Any], *, description: Any = None, permissions: Sequence[str] = ("change",)
+) -> Callable[[Any, HttpRequest, QuerySet[Any]], None]:
+    """Return an admin action that enqueues `workflow` with the selected rows, and links to the run."""
+    name = workflow.declaration.name
+    title = description or capfirst(name.rpartition(".")[2].replace("_", " "))
+
+    def action(model_admin: Any, request: HttpRequest, queryset: QuerySet[Any]) -> None:
+        run = enqueue_selection(workflow, queryset)
+        site, shown = model_admin.admin_site, run.id
+        log_once(request, queryset.model, str(title), f"{title}: {run.id}")
+        if site.is_registered(WorkflowStatus) and may(request, "view_workflowstatus"):
+            shown = Links(site.name).link("workflowstatus", run.id)
+        model_admin.message_user(request, format_html(_("Started in the background as run {}."), shown))
+
+    action.__name__ = name
+    return admin.action(action, description=title, permissions=permissions)

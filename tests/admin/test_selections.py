@@ -1,0 +1,144 @@
+"""Admin actions that hand their rows to a workflow."""
+
+from __future__ import annotations
+
+import pytest
+from django.contrib import admin
+from django.contrib.admin.models import LogEntry
+from django.contrib.auth.models import Permission, User
+from django.contrib.messages import get_messages
+from django.db import transaction
+from django.db.models import F
+
+from django_durable import in_batches, step, workflow
+from django_durable.admin import batch_action, enqueue_selection, selections
+from django_durable.exceptions import WorkflowIDInUse
+from django_durable.models import Event, StreamEntry, WorkflowStatus
+from django_durable.testing import drain, eager, fail_step, shift
+from django_durable.workflows.steps import batches
+from tests.testapp.models import Ledger
+
+pytestmark = pytest.mark.django_db
+
+
+@step(atomic=True)
+def increment(rows):
+    rows.update(amount=F("amount") + 1)
+
+
+@pytest.fixture
+def change(db, monkeypatch):
+    for module in (batches, selections):
+        monkeypatch.setattr(module, "KEYS_PER_ENTRY", 3)
+    Ledger.objects.bulk_create(Ledger(amount=0, step="chosen" if number < 8 else "") for number in range(10))
+
+    @workflow(name="test.change_rows")
+    def change(selection, size=4, pause=0):
+        return in_batches(selection, increment, size=size, pause=pause)
+
+    return change
+
+
+CHOSEN = Ledger.objects.filter(step="chosen")
+ONCE = [1] * 8 + [0] * 2
+
+
+def amounts():
+    return list(Ledger.objects.order_by("pk").values_list("amount", flat=True))
+
+
+@pytest.mark.parametrize("size", [1, 3, 4, 7, 100])
+def test_the_selection_is_fixed_at_the_enqueue_and_deleted_after_its_last_batch(change, size):
+    run = enqueue_selection(change, CHOSEN, size=size)
+    Ledger.objects.update(step=F("run_id"))
+    Ledger.objects.filter(pk=Ledger.objects.latest("pk").pk).update(step="chosen")
+    assert WorkflowStatus.objects.get(pk=run.id).headers["min_format"] == 3
+    drain()
+    assert (run.result(timeout=0), amounts(), StreamEntry.objects.count()) == (8, ONCE, 0)
+
+
+def test_a_failed_run_and_its_fork_keep_the_selection_until_they_are_deleted(change):
+    run = enqueue_selection(change, CHOSEN, pause=60)
+    drain()
+    shift(60)
+    with fail_step(increment, ValueError):
+        drain()
+    copy = run.fork(from_step=2)
+    run.delete()
+    assert set(StreamEntry.objects.values_list("workflow_id", flat=True)) == {copy.id}
+    drain()
+    assert (copy.result(timeout=0), amounts(), StreamEntry.objects.count()) == (8, ONCE, 0)
+
+
+def test_a_selection_that_was_used_up_fails_a_fork(change):
+    run = enqueue_selection(change, CHOSEN)
+    drain()
+    copy = run.fork()
+    drain()
+    assert "Select the rows again" in WorkflowStatus.objects.get(pk=copy.id).error
+    assert amounts() == ONCE
+
+
+def test_a_rejected_enqueue_leaves_no_selection(change):
+    enqueue_selection(change.using(id="taken"), CHOSEN.none())
+    with pytest.raises(WorkflowIDInUse):
+        enqueue_selection(change.using(id="taken"), CHOSEN)
+    with pytest.raises(TypeError):
+        enqueue_selection(change, CHOSEN, colour="red")
+    assert not StreamEntry.objects.exists()
+
+
+def test_eager_mode_finds_the_selection(change):
+    with eager(), transaction.atomic():
+        assert enqueue_selection(change, CHOSEN).result(timeout=0) == 8
+
+
+def test_rows_with_a_composite_key_can_be_selected():
+    @step(atomic=True)
+    def clear(events):
+        events.update(value="null")
+
+    @workflow(name="test.clear")
+    def clear_all(selection):
+        return in_batches(selection, clear, size=1)
+
+    Event.objects.bulk_create(
+        Event(workflow_id="a", key=key, value="1", updated_at="2030-01-01T00:00Z") for key in "xy"
+    )
+    enqueue_selection(clear_all, Event.objects.all())
+    drain()
+    assert Event.objects.filter(workflow_id="a", value="null").count() == 2
+
+
+def test_an_action_takes_all_rows_of_a_filtered_list_and_links_to_its_run(admin_client, monkeypatch):
+    @step(atomic=True)
+    def deactivate(users):
+        users.update(is_active=False)
+
+    @workflow(name="test.deactivate_users")
+    def deactivate_users(users):
+        return in_batches(users, deactivate, size=2, pause=60)
+
+    monkeypatch.setattr(admin.site.get_model_admin(User), "actions", [batch_action(deactivate_users)])
+    users = User.objects.bulk_create(User(username=name) for name in "abc")
+    assert "Deactivate users" in admin_client.get("/admin/auth/user/").text
+    form = {"action": "test.deactivate_users", "select_across": 1, "_selected_action": [users[0].pk]}
+    response = admin_client.post("/admin/auth/user/?is_staff__exact=0", form)
+    run = WorkflowStatus.objects.get()
+    page = f"/admin/durable/workflowstatus/{run.pk}/change/"
+    assert page in str(*get_messages(response.wsgi_request))
+    assert run.pk in LogEntry.objects.get().change_message
+    drain()
+    assert "2 of 3 rows" in admin_client.get(page).text
+    shift(60)
+    drain()
+    assert list(User.objects.filter(is_active=True)) == [User.objects.get(username="admin")]
+
+
+def test_an_action_needs_the_permission_to_change_its_rows(client, change, monkeypatch):
+    monkeypatch.setattr(admin.site.get_model_admin(User), "actions", [batch_action(change)])
+    viewer = User.objects.create(username="viewer", is_staff=True)
+    viewer.user_permissions.add(Permission.objects.get(codename="view_user"))
+    client.force_login(viewer)
+    client.post("/admin/auth/user/", {"action": "test.change_rows", "_selected_action": [viewer.pk]})
+    assert not WorkflowStatus.objects.exists()

@@ -1,0 +1,153 @@
+"""StartBackfill and RequireBackfill, in migrations of the test app that `migrate` finds on disk."""
+
+from __future__ import annotations
+
+import sys
+from io import StringIO
+
+import pytest
+from django.core.management import CommandError, call_command
+from django.db.migrations.recorder import MigrationRecorder
+from django.db.models import F
+
+from django_durable import Status, in_batches, retrieve, step, workflow
+from django_durable.exceptions import UnknownWorkflow
+from django_durable.maintenance.retention import Pruner
+from django_durable.models import WorkflowStatus
+from django_durable.testing import drain, fail_step, shift
+from tests.testapp.models import Ledger
+
+pytestmark = pytest.mark.django_db
+
+RUN = "backfill:test.fill"
+START, REQUIRE = 'StartBackfill("ledger", "test.fill")', 'RequireBackfill("ledger", "test.fill")'
+SOURCE = """
+from django.db import migrations
+from django_durable.operations import RequireBackfill, StartBackfill
+
+class Migration(migrations.Migration):
+    dependencies = [("testapp", "{}")]
+    operations = [{}]
+"""
+
+
+@step(atomic=True)
+def increment(rows):
+    rows.update(amount=F("amount") + 1)
+
+
+@pytest.fixture(autouse=True)
+def write_migrations(tmp_path, monkeypatch):
+    from tests.testapp import migrations
+
+    @workflow(name="test.fill", priority=3)
+    def fill():
+        return in_batches(Ledger.objects.all(), increment)
+
+    def write(start=START, require=REQUIRE):
+        (tmp_path / "0002_start.py").write_text(SOURCE.format("0001_initial", start))
+        (tmp_path / "0003_require.py").write_text(SOURCE.format("0002_start", require))
+
+    monkeypatch.setattr(migrations, "__path__", [*migrations.__path__, str(tmp_path)])
+    monkeypatch.setattr("django.db.migrations.loader.reload", lambda module: module)
+    monkeypatch.setattr(
+        "django.core.management.commands.migrate.emit_post_migrate_signal", lambda *a, **k: None
+    )
+    write()
+    yield write
+    for name in ("0002_start", "0003_require"):
+        sys.modules.pop(f"{migrations.__name__}.{name}", None)
+
+
+@pytest.fixture
+def row(db):
+    return Ledger.objects.create(amount=0)
+
+
+def migrate(*target):
+    call_command("migrate", "testapp", *target, verbosity=0)
+
+
+def test_an_empty_table_needs_no_run_even_if_it_has_rows_later():
+    migrate("0002")
+    Ledger.objects.create()
+    migrate()
+    assert not WorkflowStatus.objects.exists()
+
+
+def test_the_second_migration_says_what_to_do_until_the_backfill_has_succeeded(row):
+    with pytest.raises(CommandError, match=f"{RUN} is queued.*run_queues"):
+        migrate()
+    assert WorkflowStatus.objects.get(pk=RUN).priority == 3
+    with fail_step(increment, ValueError):
+        drain()
+    shift(60)
+    Pruner("default", {"ERROR": 1, "SUCCESS": 1}).run_once()
+    with pytest.raises(CommandError, match=f"durable_runs retry {RUN}"):
+        migrate()
+    call_command("durable_runs", "retry", RUN, stdout=StringIO())
+    drain()
+    migrate()
+    assert Ledger.objects.get().amount == 1
+
+
+def test_a_backfill_that_succeeded_may_be_pruned(row):
+    migrate("0002")
+    drain()
+    shift(60)
+    assert Pruner("default", {"SUCCESS": 1}).run_once().total == 1
+    migrate()
+
+
+def test_a_migration_that_fails_starts_nothing(row, write_migrations):
+    write_migrations(start=f"{START}, migrations.RunPython(lambda *_: 1 / 0)")
+    with pytest.raises(ZeroDivisionError):
+        migrate()
+    assert not WorkflowStatus.objects.exists()
+
+
+def test_reversing_deletes_the_run_so_that_it_can_start_again(row):
+    for _ in range(2):
+        migrate("0002")
+        assert retrieve(RUN).status == Status.ENQUEUED
+        migrate("0001")
+        assert not WorkflowStatus.objects.exists()
+
+
+@pytest.mark.parametrize(
+    "operations",
+    [{"require": REQUIRE.replace(".fill", ".fil")}, {"start": f"{START}, {REQUIRE}", "require": ""}],
+    ids=["misspelled", "same migration"],
+)
+def test_the_start_must_be_in_an_earlier_migration(row, write_migrations, operations):
+    write_migrations(**operations)
+    with pytest.raises(CommandError, match="needs a StartBackfill"):
+        migrate()
+
+
+def test_an_unknown_workflow_is_not_started(row, write_migrations):
+    write_migrations(start=START.replace(".fill", ".fil"))
+    with pytest.raises(UnknownWorkflow):
+        migrate()
+
+
+def test_the_tables_of_the_package_must_be_current(row):
+    MigrationRecorder.Migration.objects.filter(app="durable").latest("name").delete()
+    with pytest.raises(CommandError, match="migrate durable"):
+        migrate()
+
+
+def test_sqlmigrate_starts_nothing(row):
+    for name in ("0002", "0003"):
+        assert "backfill test.fill" in call_command("sqlmigrate", "testapp", name, stdout=StringIO())
+    assert not WorkflowStatus.objects.exists()
+
+
+def test_a_database_that_a_router_excludes_is_skipped(row, settings):
+    class Elsewhere:
+        def allow_migrate(self, db, app_label, **hints):
+            return app_label != "testapp"
+
+    settings.DATABASE_ROUTERS = [Elsewhere()]
+    migrate()
+    assert not WorkflowStatus.objects.exists()
