@@ -5,8 +5,12 @@ from __future__ import annotations
 import asyncio
 import os
 import time
+from typing import Any
 
-from django_durable import arecv, recv, sleep, step, workflow
+from django.apps import apps
+from django.db.models import F, QuerySet
+
+from django_durable import arecv, in_batches, recv, sleep, step, workflow
 
 STEPS = 5
 ASKS = os.environ.get("BENCH_ORM") == "1"  # whether the steps of an agent use the ORM
@@ -20,6 +24,17 @@ def nothing(number: int) -> int:
 @workflow(name="benchmarks.steps")
 def steps(count: int) -> int:
     return sum(nothing(number) for number in range(count))
+
+
+@step(atomic=True)
+def increment(rows: QuerySet[Any]) -> None:
+    rows.update(amount=F("amount") + 1)
+
+
+@workflow(name="benchmarks.backfill")
+def backfill() -> int:
+    # The settings import this module, so it can't import a model.
+    return in_batches(apps.get_model("testapp", "Ledger").objects.all(), increment)
 
 
 @workflow(name="benchmarks.tick", schedulable=True)

@@ -12,3 +12,6 @@ if os.environ.get("BENCH_SCRIPTED") == "1":
 
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 DATABASES["default"]["CONN_MAX_AGE"] = 60  # noqa: F405 (as any project in production has it)
+if lease := os.environ.get("BENCH_LEASE"):
+    DURABLE = {"LEASE": float(lease)}
+    SILENCED_SYSTEM_CHECKS = ["durable.W002"]  # The lease is short on purpose.
