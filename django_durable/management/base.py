@@ -21,8 +21,7 @@ from django_durable.database import routing
 from django_durable.database.errors import OLD_TABLES, get_sqlstate
 from django_durable.exceptions import DurableError
 from django_durable.exceptions.messages import escape_controls, first_line
-from django_durable.management.broken_pipe import exit_on_broken_pipe
-from django_durable.management.output import table
+from django_durable.management.output import exit_on_broken_pipe, table
 from django_durable.models import Queue
 
 NOT_MIGRATED = (

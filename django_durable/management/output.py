@@ -1,16 +1,20 @@
-"""Formats tables and progress bars for the terminal."""
+"""Formats tables and progress bars for the terminal, and handles a closed pipe, as in `… | head`."""
 
 from __future__ import annotations
 
+import os
+import sys
 import time
 import unicodedata
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from typing import Any
 
 GAP = "  "
 
 WIDTH = 30
 SHOWN_AFTER = 1.0  # seconds
+READER_GONE = 128 + 13  # the shell's exit code for a process that SIGPIPE killed
 
 
 def table(heads: Sequence[str], rows: Iterable[Sequence[object]]) -> list[str]:
@@ -90,3 +94,21 @@ class ProgressBar:
         # not get stderr's error colour.
         self._out.write("", str, ending=text)
         self._out.flush()
+
+
+@contextmanager
+def exit_on_broken_pipe() -> Iterator[None]:
+    """Exit silently on a broken pipe, after the block has cleaned up."""
+    try:
+        yield
+        sys.stdout.flush()
+    except BrokenPipeError:
+        _write_to_nobody()
+        sys.exit(READER_GONE)
+
+
+def _write_to_nobody() -> None:
+    """Redirect stdout to the null device, so that Python's flush at exit does not fail again."""
+    nowhere = os.open(os.devnull, os.O_WRONLY)
+    os.dup2(nowhere, sys.stdout.fileno())
+    os.close(nowhere)

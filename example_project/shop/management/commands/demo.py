@@ -8,7 +8,7 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 from django.db import OperationalError
 
-from django_durable.management.broken_pipe import exit_on_broken_pipe
+from django_durable.management.output import exit_on_broken_pipe
 from shop.demo import show
 from shop.demo.script import QUICK, Script
 
