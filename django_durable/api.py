@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, overload
 from django.utils import timezone
 
 from django_durable.core.options import Options
+from django_durable.core.validators import check_identifier
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.workflows.replay.numbering import calls_under
@@ -269,8 +270,6 @@ def keyed(key: str) -> Iterator[None]:
 
     Calls that share a key are matched by their order. Inside a step or outside a workflow, this does nothing.
     """
-    from django_durable.core.validators import check_identifier
-
     context, checked = current(), check_identifier("key", key)
     with nullcontext() if context is None else calls_under(context.numbering, checked):
         yield
@@ -347,7 +346,6 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
     The name does not have to be registered in this process. If the workflow has a parameter called `options`,
     pass it positionally.
     """
-    from django_durable.core.validators import check_identifier
     from django_durable.workflows.calls import children
 
     checked = check_identifier("workflow name", name)

@@ -16,7 +16,7 @@ from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
 from django_durable.core.options import Options
-from django_durable.database.statements import aware
+from django_durable.database.statements import aware, is_storable
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.registry import Limits, isolated_steps
@@ -121,7 +121,7 @@ class DurableBackend(BaseBackend):
         from django_durable.tasks.storage import build_result
         from django_durable.workflows.calls.base import find_database
 
-        if not _is_valid_id(result_id):
+        if not isinstance(result_id, str) or not is_storable(result_id):
             raise TaskResultDoesNotExist(result_id)
         runs = WorkflowStatus.objects.using(find_database(result_id))
         run = runs.filter(pk=result_id, headers__has_key="task").first()
@@ -200,12 +200,6 @@ class DurableBackend(BaseBackend):
                 f"{function.__name__}, which is not supported. Use {known} or a Python function."
             )
         return ID_FUNCTIONS[function.__name__]
-
-
-def _is_valid_id(value: object) -> bool:
-    from django_durable.database import statements
-
-    return isinstance(value, str) and statements.is_storable(value)
 
 
 def _unknown_option(alias: str, name: str) -> checks.CheckMessage:

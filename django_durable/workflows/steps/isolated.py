@@ -26,6 +26,7 @@ from django_durable.database import tenants
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES, requesting_connection
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.instrumentation import capture_trace
+from django_durable.payloads import serializer
 from django_durable.registry import Limits, StepDeclaration
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import is_eager
@@ -66,9 +67,6 @@ async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: di
 
 async def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """Call the target in a child process, as the current step. Return its value or raise its error."""
-    # This import needs the database driver, and steps can be declared without it.
-    from django_durable.payloads import serializer
-
     if not fork_server.is_supported():
         raise InvalidOption(
             f"{target.title} is isolated, which requires a POSIX system such as Linux or macOS. "

@@ -26,9 +26,12 @@ from django.db.backends.signals import connection_created
 
 from django_durable.core.run import Run
 from django_durable.database import routing, sessions, tenants
+from django_durable.database.errors import discard_connection
+from django_durable.database.retry import is_outage, is_reachable
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepTimeout
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.instrumentation import continue_trace, flush_telemetry
+from django_durable.payloads import serializer
 from django_durable.registry import Limits
 from django_durable.signals import process_started, process_stopping
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, running_workflow, step_here
@@ -73,8 +76,6 @@ class ForwardingHandler(logging.Handler):
 
 
 def _encode(record: logging.LogRecord) -> str:
-    from django_durable.payloads import serializer
-
     fields = vars(record) | {"exc_info": None}
     if record.args or not isinstance(record.msg, dict):  # Structured loggers pass a dict to their formatter.
         fields |= {"msg": record.getMessage(), "args": None}
@@ -95,8 +96,6 @@ def handle_logs(lines: list[bytearray]) -> None:
 
 
 def _decode(fields: dict[str, Any]) -> logging.LogRecord:
-    from django_durable.payloads import serializer
-
     if fields["exc_info"] is not None:
         error = serializer.decode_error(fields["exc_info"])
         show_traceback(error, "an isolated process")
@@ -226,10 +225,6 @@ def _execute(call: IsolatedCall, started: float) -> bytes:
 
 
 def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResult:
-    from django_durable.database.errors import discard_connection
-    from django_durable.database.retry import is_outage, is_reachable
-    from django_durable.payloads import serializer
-
     result = IsolatedResult(error=serializer.encode_error(error))
     if call.run is None or not is_outage(error, call.using):
         return result
