@@ -26,6 +26,7 @@ from django.http import (
 from django.views.generic import View
 
 from django_durable import health
+from django_durable.database.sessions import close_idle_connections
 from django_durable.run_progress import RunProgress, progress_of
 
 MaySee = Callable[[HttpRequest, str], bool]
@@ -77,7 +78,7 @@ class RunView(View):
 
 async def follow(progress: RunProgress) -> AsyncIterator[str]:
     """Yield the current progress as an event, then each change until the run ends."""
-    await sync_to_async(_release_connections)()
+    await sync_to_async(close_idle_connections)()  # A stream may last for days.
     yield _format_event(progress)
     polls = 0
     while not progress.ended:
@@ -97,14 +98,7 @@ def _poll(run_id: str) -> RunProgress | None:
     try:
         return progress_of(run_id)
     finally:
-        _release_connections()
-
-
-def _release_connections() -> None:
-    """Close the request's connections or return them to their pool, since a stream may last for days."""
-    for connection in connections.all(initialized_only=True):
-        if not connection.in_atomic_block:
-            connection.close()
+        close_idle_connections()
 
 
 def _format_event(progress: RunProgress) -> str:

@@ -25,6 +25,7 @@ from django_durable.core.validators import invalid
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 
+LONGEST_NAME = 200  # bytes of a schedule's name, which has to fit in a run's id with a timestamp
 SECOND = timedelta(seconds=1)
 SOME_DAY = datetime(2001, 1, 1)
 NICKNAMES = {

@@ -10,7 +10,7 @@ from django.db.models import F, Q
 from django.db.models.functions import Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.core.cron import Times, build_times, time_zone
+from django_durable.core.cron import LONGEST_NAME, Times, build_times, time_zone
 from django_durable.core.options import EARLIEST, LATEST, Options
 from django_durable.core.validators import check_identifier, check_optional_duration, invalid
 from django_durable.database.statements import aware
@@ -18,7 +18,6 @@ from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
 
-LONGEST_NAME = 200  # in bytes, so that the name and a timestamp fit in a run's id
 OPTIONS = (
     "priority",
     "partition_key",

@@ -10,7 +10,7 @@ from typing import Any, Protocol, TypeVar
 
 from django.utils.timezone import get_default_timezone_name
 
-from django_durable.core.cron import build_times
+from django_durable.core.cron import LONGEST_NAME, build_times
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_optional_duration
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
@@ -18,7 +18,6 @@ from django_durable.exceptions.messages import quoted
 from django_durable.registry import Call, WorkflowDeclaration, workflows
 from django_durable.workflows.runtime.context import enclosing_workflow
 
-LONGEST_NAME = 200  # in bytes, because a run's id must hold the name and a timestamp
 CATCH_UP = ("none", "latest", "all")
 
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import inspect
 from collections import Counter
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from heapq import merge
 from typing import Any, NamedTuple
 
-from asgiref.sync import async_to_sync, sync_to_async
+from asgiref.sync import sync_to_async
 from django.db import connections, transaction
 from django.db.transaction import TransactionManagementError
 
@@ -29,7 +29,7 @@ from django_durable.testing.draining import CommitCallbacks, Drain
 from django_durable.testing.eager_mode import eager
 from django_durable.testing.faults import CrashPoint, CrashPoints
 from django_durable.workflows.calls.base import find_database
-from django_durable.workflows.runtime.driver import is_eager
+from django_durable.workflows.runtime.driver import await_from_sync, is_eager
 
 NOT_STARTED = (Status.DELAYED, Status.ENQUEUED)
 MAX_SHIFTS = 200  # how often assert_survives() skips to the next timer before it gives up
@@ -205,11 +205,8 @@ def _call_check(check: Callable[..., object], value: object) -> str:
 
 
 def _call(function: Callable[..., object], *args: object) -> object:
-    async def resolve(awaitable: Awaitable[object]) -> object:
-        return await awaitable
-
     value = function(*args)
-    return async_to_sync(resolve)(value) if inspect.isawaitable(value) else value
+    return await_from_sync(value) if inspect.isawaitable(value) else value
 
 
 def _describe_trial(crash: CrashPoint | None) -> str:

@@ -33,7 +33,7 @@ from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.workflows.calls.base import explained, read_in_batch
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
-from django_durable.workflows.replay.records import DurableCall, Operation, Raised, replayed
+from django_durable.workflows.replay.records import DurableCall, Operation, Raised, decoded, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, required
 
 RESULT = "durable.result"
@@ -209,11 +209,4 @@ def record_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) 
     receipt = context.submit(*checkpoints)
     if receipt is not None:
         context.await_commit(receipt)
-    return [
-        Raised(serializer.decode_error(checkpoint.error, in_body=True), (checkpoint.step,))
-        if checkpoint.error is not None
-        else None
-        if checkpoint.output is None
-        else serializer.decode(checkpoint.output, checkpoint.serialization)
-        for checkpoint in checkpoints
-    ]
+    return list(map(decoded, checkpoints))

@@ -18,7 +18,7 @@ from django_durable.exceptions import ControlFlow, UnexpectedStep, UnknownPatch
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import as_recorded
 from django_durable.payloads.model_references import may_hold
-from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.runs.checkpoints import Checkpoint, StepNumber, StoredCheckpoint
 from django_durable.runs.writes import Receipt
 
 Operation = Generator[Any, Any, Any]
@@ -103,9 +103,12 @@ def mismatch(workflow_id: str, recorded: StoredCheckpoint, name: str) -> BaseExc
 
 
 def replayed(recorded: StoredCheckpoint) -> Any:
+    """Decode a checkpoint of the history, after loading its result if that was left out."""
+    return decoded(recorded if recorded.later is None else recorded.later())
+
+
+def decoded(recorded: Checkpoint | StoredCheckpoint) -> Any:
     """Decode a checkpoint into its value, or into `Raised`."""
-    if recorded.later is not None:
-        recorded = recorded.later()
     if recorded.error is not None:
         return Raised(serializer.decode_error(recorded.error, in_body=True), (recorded.step,))
     return None if recorded.output is None else serializer.decode(recorded.output, recorded.serialization)

@@ -175,12 +175,15 @@ def _wait(context: WorkflowContext | None, turn: Any) -> Any:
         case AwaitAttempt(body):
             body = tenants.bind_awaitable(body)
             if context is None or context.await_on_loop is None:
-                return async_to_sync(_awaited)(body)
+                return await_from_sync(body)
             return context.await_on_loop(context, body)
 
 
-async def _awaited(body: Awaitable[Any]) -> Any:
-    return await body
+def await_from_sync(awaitable: Awaitable[R]) -> R:
+    async def resolve(awaitable: Awaitable[R]) -> R:
+        return await awaitable
+
+    return async_to_sync(resolve)(awaitable)
 
 
 def _advance(operation: Operation, answer: Any) -> Any:
