@@ -21,10 +21,10 @@ from django_durable import arecv, aset_event
 from django_durable.agents.operations import key_calls, run_as_step
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT
+from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.replay.numbering import Numbering
 from django_durable.workflows.replay.records import replayed
 from django_durable.workflows.runtime.context import WorkflowContext, current
-from django_durable.workflows.runtime.fencing import guarded
 from django_durable.workflows.runtime.threads import in_thread
 
 SUFFIX_FORMAT = 3  # Workers with an earlier format listen on the provider's id, without the suffix.

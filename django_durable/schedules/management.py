@@ -38,9 +38,9 @@ from django_durable.schedules.sync import (
     get_changed_queue,
     sync,
 )
+from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runtime.driver import call_hooks
-from django_durable.workflows.runtime.fencing import guarded
 
 BACKFILL = 500  # runs in one transaction
 

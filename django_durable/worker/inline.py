@@ -36,10 +36,10 @@ from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import Job, JobThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
+from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runner import DELAY_AFTER_CRASH, Execution, Runner
 from django_durable.workflows.runtime.context import current
-from django_durable.workflows.runtime.fencing import guarded
 
 THREADS = 32
 CLOCK_MARGIN = 0.01  # seconds to wait after a deadline, so that it has passed on the database's clock too

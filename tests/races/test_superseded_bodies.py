@@ -26,8 +26,8 @@ from django_durable.core.run import Completed, NoLongerOwned
 from django_durable.models import Event, EventHistory, Message, Queue, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.runs import commands
 from django_durable.runs.writer import Writer
+from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.runner import Runner
-from django_durable.workflows.runtime.fencing import guarded
 from tests.factories import WorkflowFactory
 from tests.races.executions import USING, claim, owner, recover
 from tests.testapp.workflows import echo

@@ -1,6 +1,14 @@
 """Shared parts of durable calls: finding a run's database, recording results, and running commands.
 
 The effect of a call is committed in the same transaction as its checkpoint, in the run's database.
+
+`commit_alone()` and `guarded()` open a transaction of their own, which commits only if the execution still
+owns its run. They are for work that can't be described as a write of a batch, because it is the project's
+code or may have to wait for a lock: commands such as `cancel()`, and enqueues whose id or deduplication id
+may be in use.
+
+The run's own row is normally locked first, so that a superseded execution does nothing. Other rows are locked
+first if a transaction that holds them may be waiting for this run's row.
 """
 
 from __future__ import annotations
@@ -15,7 +23,7 @@ from django.db import connections
 from django_durable import compat
 from django_durable.core.run import Wait
 from django_durable.database import routing, statements
-from django_durable.database.retry import retry_on_outage, transaction
+from django_durable.database.retry import retry_on_outage, run_in_transaction, transaction
 from django_durable.database.statements import Rows
 from django_durable.exceptions import Cancel, TransitionRefused, WorkflowNotFound
 from django_durable.models.workflow import WorkflowStatus
@@ -25,11 +33,17 @@ from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Write
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import Operation, at_once, converted, raised, replayed
-from django_durable.workflows.runtime.context import WorkflowContext, current, running_workflow, step_number
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current,
+    enclosing_workflow,
+    running_workflow,
+    step_number,
+)
 from django_durable.workflows.runtime.driver import is_plain_call, perform
-from django_durable.workflows.runtime.fencing import guarded
 
 E = TypeVar("E", bound=BaseException)
+R = TypeVar("R")
 
 
 class RunAddress(NamedTuple):
@@ -202,7 +216,7 @@ def commit_alone(
 ) -> Any:
     """Call `act` in a transaction of its own. It returns the call's value, and the write that records it.
 
-    See `runtime.fencing` for when this is needed. Raise CommittedBefore if the call is already recorded.
+    Raise CommittedBefore if the call is already recorded.
     """
 
     def attempt() -> Any:
@@ -217,6 +231,24 @@ def commit_alone(
 
     context.await_writes()
     return retry_on_outage(attempt, context.using)
+
+
+def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
+    """Call `act`. Inside a step, do so in a transaction that raises Superseded if the run is lost."""
+    context = enclosing_workflow()
+    if context is None or current() is not None:
+        return act()
+
+    def transact() -> R:
+        if own_row_first:
+            write(Change(context.fence))
+        value = act()
+        if not own_row_first:
+            write(Change(context.fence))
+        return value
+
+    with context.writer.joining() as write:
+        return run_in_transaction(transact, context.using, waits_for_locks=True)
 
 
 def depth(using: str) -> int:

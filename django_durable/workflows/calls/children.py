@@ -28,6 +28,7 @@ from django_durable.registry import Call
 from django_durable.runs import enqueue as enqueue_runs
 from django_durable.runs.enqueue import NO_HEADERS, EnqueueResult
 from django_durable.runs.turns import resolve_duplicate
+from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.calls.enqueues import (
     Enqueue,
     record_enqueue,
@@ -48,7 +49,6 @@ from django_durable.workflows.replay.records import (
 )
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.runtime.driver import is_plain_call, perform
-from django_durable.workflows.runtime.fencing import guarded
 
 TRIES = 5
 

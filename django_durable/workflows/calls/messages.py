@@ -24,6 +24,7 @@ from django_durable.workflows.calls.base import (
     RunAddress,
     build_change,
     by_database,
+    guarded,
     record_call,
     record_value,
 )
@@ -38,7 +39,6 @@ from django_durable.workflows.replay.records import (
     replayed,
 )
 from django_durable.workflows.runtime.context import WorkflowContext, current, required
-from django_durable.workflows.runtime.fencing import guarded
 
 SEND = "durable.send"
 RECV = "durable.recv"
