@@ -1,19 +1,22 @@
-"""Handles the OS signals that ask a worker to drain, to stop at once, or to log its stacks."""
+"""Handles the OS signals that ask a worker to drain, to stop at once, or to log its stacks.
+
+`Wakeup` is the event with which a signal handler, or any thread, wakes another thread. No wake-up is lost.
+"""
 
 from __future__ import annotations
 
 import logging
+import math
 import os
 import signal
 import threading
 import traceback
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from types import FrameType
 from typing import Any, NamedTuple
 
 from django_durable import compat
-from django_durable.worker.wakeups import Wakeup
 
 STOPS = ("SIGTERM", "SIGINT", "SIGHUP")
 STACKS = "SIGQUIT"
@@ -21,6 +24,31 @@ SIGNALS = [signal.Signals[name] for name in (*STOPS, STACKS) if hasattr(signal, 
 EXIT_CODES = {"SIGINT": 130, "SIGTERM": 143, "SIGHUP": 129}
 
 logger = logging.getLogger("django_durable.worker")
+
+
+class Wakeup:
+    """An event that resets itself. Any number of `set()` calls end a single wait, the current or next one."""
+
+    def __init__(self) -> None:
+        self._closed = threading.Lock()
+        self._closed.acquire()
+
+    def set(self) -> None:
+        with suppress(RuntimeError):  # already set
+            self._closed.release()
+
+    @property
+    def is_set(self) -> bool:
+        """Whether the next wait will return immediately."""
+        return not self._closed.locked()
+
+    def wait(self, seconds: float = math.inf) -> bool:
+        """Wait up to `seconds` for a wake-up, and return whether one came."""
+        if seconds <= 0:
+            return self._closed.acquire(blocking=False)
+        if seconds == math.inf:
+            return self._closed.acquire()  # without a timer
+        return self._closed.acquire(timeout=min(seconds, threading.TIMEOUT_MAX))
 
 
 class StopRequests:

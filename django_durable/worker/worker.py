@@ -55,9 +55,8 @@ from django_durable.worker.services.monitors import (
 from django_durable.worker.services.poller import AdoptStrayRuns, Poller, WriteAndClaim
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import ResultWriter
-from django_durable.worker.signals import ExitStatus, StopRequests, fork_signals, log_stacks
+from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup, fork_signals, log_stacks
 from django_durable.worker.startup import count_connections
-from django_durable.worker.wakeups import Wakeup
 
 WAIT_FOR_MAINTENANCE = 5.0  # seconds that claims wait for the first maintenance pass
 PAUSES_PER_LEASE = 6

@@ -14,7 +14,7 @@ from django_durable import Status
 from django_durable.conf import settings
 from django_durable.models import Queue
 from django_durable.worker.options import WorkerOptions
-from django_durable.worker.wakeups import Wakeup
+from django_durable.worker.signals import Wakeup
 from django_durable.worker.worker import WorkerThreads
 from tests.testapp.workflows import echo
 

@@ -14,7 +14,7 @@ from django_durable.conf import settings
 from django_durable.models import Executor
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.services.base import Job, JobThread
-from django_durable.worker.wakeups import Wakeup
+from django_durable.worker.signals import Wakeup
 from django_durable.worker.worker import WorkerThreads
 
 pytestmark = pytest.mark.django_db(transaction=True)

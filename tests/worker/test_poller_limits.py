@@ -13,7 +13,7 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable.models import Limit, Queue, RateStart
 from django_durable.planner.limits import limit_bucket, partition_bucket, queue_bucket
-from django_durable.worker.wakeups import Wakeup
+from django_durable.worker.signals import Wakeup
 from tests.factories import QueueFactory
 from tests.sent import texts
 from tests.worker.test_poller import LONGEST, Watch, ready

@@ -13,7 +13,7 @@ import pytest
 from django_durable.exceptions import Superseded
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Receipt
-from django_durable.worker.wakeups import Wakeup
+from django_durable.worker.signals import Wakeup
 
 PATIENCE = 10
 

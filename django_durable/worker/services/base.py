@@ -26,7 +26,7 @@ from django_durable.database.errors import (
 )
 from django_durable.database.retry import is_connection_wanted
 from django_durable.exceptions.messages import first_line
-from django_durable.worker.wakeups import Wakeup
+from django_durable.worker.signals import Wakeup
 
 LOST = "Lost the connection to database %r; waiting for it to return: %s"
 CAUSES: dict[ErrorKind | None, str] = {

@@ -45,7 +45,7 @@ from django_durable.worker.services.timing import (
     ServedQueues,
 )
 from django_durable.worker.services.writer import ResultWriter
-from django_durable.worker.wakeups import Wakeup
+from django_durable.worker.signals import Wakeup
 
 LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
 VERSION_INTERVAL = 10.0  # seconds between checks of whether this app version is the newest
