@@ -10,7 +10,7 @@ import logging
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any, ClassVar
+from typing import ClassVar
 
 from django.conf import settings
 from django.db import Error, transaction
@@ -30,10 +30,6 @@ class BaseTaskDeclaration(WorkflowDeclaration, ABC):
     """The declaration of a task."""
 
     may_do_without_steps: ClassVar[bool] = True
-
-    @abstractmethod
-    def check_task_call(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
-        """Raise TypeError if the task's own function, which the body wraps, can't take these arguments."""
 
     @abstractmethod
     def only_logs(self, run: Run, outcome: Outcome) -> bool:

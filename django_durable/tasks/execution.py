@@ -83,9 +83,6 @@ class TaskDeclaration(BaseTaskDeclaration):
     def as_scheduled(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> ScheduledTask:
         return ScheduledTask(self.task, args, kwargs)
 
-    def check_task_call(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
-        self.arguments(args, kwargs)
-
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
         context = [None] * self.task.takes_context
         bound = get_signature(self.task.func).bind(*context, *args, **kwargs)

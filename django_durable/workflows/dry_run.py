@@ -23,6 +23,7 @@ from django_durable.exceptions import (
     StepFailed,
     UnexpectedStep,
     UnknownPatch,
+    UnknownUndo,
     WorkflowCancelled,
     WorkflowNotFound,
 )
@@ -36,7 +37,7 @@ from django_durable.runs.headers import restored
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Receipt
-from django_durable.workflows.body import Body
+from django_durable.workflows.body import Body, decode_arguments
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.replay.history import read_history
@@ -199,7 +200,7 @@ def replay(workflow_id: str, using: str) -> Replay:
     declaration = workflows.get(row.name)
     history = read_history(workflow_id, using)
     count = sum(number > 0 for number in history)
-    if row.status in ACTIVE and (cause := _check_arguments(row)):
+    if row.status in ACTIVE and (cause := _check_arguments(row, using)):
         return Replay(workflow_id, row.name, count, 0, cause, cause=cause)
     with _read_only(using) as rejected:
         context = ReplayContext(
@@ -240,7 +241,7 @@ def _find_cause(row: Any, using: str) -> str:
     try:
         if has_history or row.status == Status.WAITING:
             return replay(row.id, using).cause
-        return _check_arguments(row)
+        return _check_arguments(row, using)
     except WorkflowNotFound:  # It has been deleted in the meantime.
         return ""
     except Error:
@@ -249,13 +250,12 @@ def _find_cause(row: Any, using: str) -> str:
         return f"loading the run raised {type(error).__name__}"
 
 
-def _check_arguments(row: WorkflowStatus) -> str:
+def _check_arguments(row: WorkflowStatus, using: str) -> str:
     """Return why the function can't take the run's arguments, or else an empty string."""
     with restored(row.headers, row.id):
-        args, kwargs = serializer.decode_call(row.input, row.serialization)
-    task = find_task(row.name)
+        args, kwargs = decode_arguments(_build_run(row), using)
     try:
-        (workflows.get(row.name).arguments if task is None else task.check_task_call)(args, kwargs)
+        workflows.get(row.name).arguments(args, kwargs)
     except TypeError as error:
         return f"the stored arguments do not fit the function: {error}"
     return ""
@@ -280,6 +280,8 @@ def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResul
     error = end.error
     if isinstance(error, UnknownPatch) and error is context.broken_by:
         return Divergence(f"the history has patch({error.name!r}), but the body does not", str(error))
+    if isinstance(error, UnknownUndo):
+        return Divergence(str(error))
     if isinstance(error, UnexpectedStep) and error is context.broken_by:
         instead = f"calls {error.called!r}" if error.called else "skips it"
         return Divergence(f"the history has {error.recorded!r}, but the body {instead}", str(error))

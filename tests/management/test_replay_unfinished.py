@@ -9,12 +9,13 @@ from io import StringIO
 import pytest
 from django.core.management import CommandError, call_command
 
-from django_durable import arecv, control, patch, recv, sleep, step, workflow
+from django_durable import Fail, arecv, control, in_batches, patch, recv, sleep, step, workflow
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import drain
 from django_durable.workflows import dry_run
 from tests.declarations import undeclare
+from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
@@ -135,6 +136,39 @@ def test_a_task_without_steps_is_not_executed_but_its_arguments_are_checked(sett
     other = echo.enqueue()
     WorkflowStatus.objects.filter(pk=result.id).update(input=other.record.input)
     assert "'address'" in causes()[0][1]
+
+
+def test_a_backfill_in_progress_is_replayed_without_a_batch():
+    Ledger.objects.bulk_create([Ledger(), Ledger()])
+    fill, other = (step(name=name)(lambda rows: ran.append("batch")) for name in ("fill", "other"))
+    deploy(lambda: in_batches(Ledger.objects.all(), fill, size=1, pause=60)).enqueue()
+    drain()
+    assert check() == {"checked": 1, "skipped": 0, "mismatches": []}
+    deploy(lambda: in_batches(Ledger.objects.all(), other, size=1))
+    assert "other" in causes()[0][1]
+
+
+@step(max_attempts=2, interval=60)
+def release():
+    raise ConnectionError
+
+
+@step(undo=release)
+def reserve(): ...
+
+
+def test_an_undo_and_a_failure_handler_match():
+    def declined():
+        reserve()
+        raise Fail("declined")
+
+    handler = deploy(lambda run: None, "close")
+    deploy(declined, on_failure=handler).enqueue()
+    deploy(waits, "cancelled", on_failure=handler).enqueue().cancel()
+    assert (check()["checked"], causes()) == (2, [])
+    drain()
+    assert check()["checked"] > 0
+    assert causes() == []
 
 
 def test_names_select_workflows_with_their_aliases_and_typos_are_rejected():

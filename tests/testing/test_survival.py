@@ -9,9 +9,10 @@ from itertools import count
 import pytest
 from django.contrib.auth.models import Group
 from django.db import transaction
+from django.db.models import F
 from django.test import TestCase, TransactionTestCase
 
-from django_durable import Fail, continue_as_new, recv, send, sleep, step, workflow
+from django_durable import Fail, continue_as_new, in_batches, recv, send, sleep, step, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.testing import aassert_survives, assert_survives, drain, eager, shift
@@ -135,6 +136,41 @@ def test_a_run_that_is_meant_to_fail_survives():
         raise Fail("declined")
 
     assert_survives(declare(body).enqueue, check=lambda run: (run.status, booked()) == ("ERROR", ["a"]))
+
+
+@pytest.mark.parametrize("atomic", [True, False])
+def test_each_batch_is_a_crash_point(atomic):
+    Ledger.objects.bulk_create([Ledger() for _ in range(3)])
+    fill = step(name="fill", atomic=atomic)(lambda rows: rows.update(amount=F("amount") + 1))
+    flow = declare(lambda: in_batches(Ledger.objects.all(), fill, size=2, pause=60))
+
+    def check():
+        return not Ledger.objects.exclude(amount=2).exists()
+
+    if atomic:
+        assert len(assert_survives(flow.enqueue, check=check)) == 5
+    else:
+        assert "after step 'fill'" in failure(flow.enqueue, check)
+
+
+@step(atomic=True)
+def release(place):
+    Ledger.objects.create(step=f"released {place}")
+
+
+@step(atomic=True, undo=release)
+def reserve(place):
+    Ledger.objects.create(step=place)
+
+
+def test_an_undo_and_a_failure_handler_are_crashed_too():
+    def body():
+        reserve("a")
+        raise Fail("declined")
+
+    flow = declare(body, on_failure=workflow(name="close")(lambda run: upsert("closed")))
+    points = assert_survives(flow.enqueue, check=lambda: booked() == ["a", "closed", "released a"])
+    assert [sum(name in point for point in points) for name in ("'release'", "'close'")] == [2, 3]
 
 
 def test_sleeps_delays_retries_and_restarts_are_skipped():
