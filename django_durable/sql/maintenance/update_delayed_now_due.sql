@@ -1,5 +1,5 @@
 -- Move the delayed runs that are due into their queues.
---   rides on   durable_due
+--   rides on   durable_due, durable_workflow_status_pkey
 --   locks      FOR UPDATE SKIP LOCKED, in delay_until order
 --   returns    id, queue, status; a trigger keeps a run delayed if it has to wait for its turn
 WITH due AS MATERIALIZED (
@@ -18,5 +18,6 @@ UPDATE durable_workflow_status AS w
 SET {{enqueued_columns}}, due_at = w.delay_until,
     deduplication_id = CASE WHEN w.headers @> '{"bounces": true}' THEN NULL ELSE w.deduplication_id END
 FROM place
-WHERE w.id = place.id AND w.status = 'DELAYED'
+-- The concatenation keeps PostgreSQL from reading all of durable_due, if its statistics are older than a large backlog.
+WHERE w.id = place.id AND w.status || '' = 'DELAYED'
 RETURNING w.id, w.queue, w.status
