@@ -10,6 +10,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from django.db import transaction
+
 from django_durable.core.options import Options
 from django_durable.database import routing, statements
 from django_durable.database.notifications import notify_workers
@@ -35,50 +37,49 @@ def resolve_duplicate(
     """Call `insert`, and follow or replace the other runs of the deduplication id if the options say so.
 
     `caller` is the id of the run that makes the call. It is never cancelled; the new run waits for it.
+    Raise Deduplicated if the id belongs to an ordered run, or a run of another workflow is waiting with it.
     """
     if not options.follows_or_replaces:
         return insert()
     using, key = routing.for_enqueue(options.queue), enqueue.build_turn_headers(options)[TURN_HEADER]
 
-    def write() -> EnqueueResult:
-        while True:  # Each repetition means that another caller or a worker has made progress.
+    def write() -> EnqueueResult | None:
+        while True:
             try:
                 run = insert()
+                break
             except Deduplicated as duplicate:
-                if _lock_follower(duplicate, name, key, options, using):
+                holder = _lock_holder(duplicate.workflow_id, using)
+                if holder is None:
+                    # PostgreSQL keeps the lock on a row that no longer matches. The caller who now has the
+                    # id may need that row, while this one would wait for the id.
+                    transaction.set_rollback(True, using)
+                    return None
+                if holder.headers.get(TURN_HEADER, key) != key:
+                    raise
+                if options.on_duplicate == "follow" and not (holder.executor_id or holder.last_executor):
+                    if enqueue.resolve_alias(holder.name) != enqueue.resolve_alias(name):
+                        raise
                     params = enqueue.run_params(name, options, enqueue.NO_PARENT, headers)
-                    params |= {"id": duplicate.workflow_id, "input": given}
-                    statements.change("update_follower", params, using)
+                    statements.change("update_follower", params | {"id": holder.pk, "input": given}, using)
                     notify_workers(using)
-                    return EnqueueResult(duplicate.workflow_id, None)
-                continue
-            if options.on_duplicate == "replace" and run.created_at is not None:
-                _cancel_others(run.id, key, caller, using)
-            return run
+                    return EnqueueResult(holder.pk, None)
+                statements.change("update_deduplication_id_freed", {"id": holder.pk, "key": key}, using)
+        if options.on_duplicate == "replace" and run.created_at is not None:
+            _cancel_others(run.id, key, caller, using)
+        return run
 
-    return run_in_transaction(write, using)
+    while True:  # Each repetition means that another caller or a worker has made progress.
+        if (result := run_in_transaction(write, using)) is not None:
+            return result
 
 
-def _lock_follower(duplicate: Deduplicated, name: str, key: str, options: Options, using: str) -> bool:
-    """Lock the run that has the deduplication id. Return True if it can stand in for the new run.
-
-    Otherwise free the id for the new run. Raise `duplicate` if the run is unrelated and must keep the id.
-    """
-    runs = WorkflowStatus.objects.using(using).filter(pk=duplicate.workflow_id)
-    locked = runs.select_for_update(no_key=True).only(
-        "name", "headers", "deduplication_id", "executor", "last_executor"
-    )
-    holder = locked.first()
-    if holder is None or holder.deduplication_id is None:
-        return False
-    if holder.headers.get(TURN_HEADER, key) != key:
-        raise duplicate
-    if options.on_duplicate == "follow" and holder.executor_id is None and holder.last_executor is None:
-        if enqueue.resolve_alias(holder.name) != enqueue.resolve_alias(name):
-            raise duplicate
-        return True
-    statements.change("update_deduplication_id_freed", {"id": holder.pk, "key": key}, using)
-    return False
+def _lock_holder(workflow_id: str, using: str) -> WorkflowStatus | None:
+    """Lock a run and return it, unless it has given up its deduplication id in the meantime."""
+    runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id, deduplication_id__isnull=False)
+    locked = runs.select_for_update(no_key=True).only("name", "headers", "executor", "last_executor")
+    holder: WorkflowStatus | None = locked.first()
+    return holder
 
 
 def _cancel_others(new_id: str, key: str, caller: str | None, using: str) -> None:

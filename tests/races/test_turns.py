@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+from uuid import uuid4
 
 import pytest
 from django.core.management import call_command
@@ -12,7 +13,8 @@ from django_durable import Status, control, workflow
 from django_durable.diagnostics.invariants import violations
 from django_durable.maintenance.timers import enqueue_delayed, pass_turns
 from django_durable.models import Queue, Turn, WorkflowStatus
-from tests.races.executions import end
+from tests.factories import ExecutorFactory
+from tests.races.executions import ANYBODY, end
 from tests.runs.test_turns import claim, claim_only, follow, get_arguments, ordered, replace
 
 
@@ -109,6 +111,22 @@ def test_following_a_run_that_started_after_the_snapshot_makes_a_new_run(race):
     caller.do(take_snapshot)
     claim_only(run)
     assert caller.do(follow.enqueue, 2) != run
+
+
+def test_a_caller_keeps_no_lock_on_a_run_that_started_while_it_waited(race):
+    first, worker, caller = follow.enqueue(1), race.side(), race.side()
+    pass_turns("default")
+    enqueue_delayed("default")
+    worker.begin()
+    worker.do(WorkflowStatus.objects.select_for_update().get, pk=first.id)
+    caller.begin()
+    late = caller.blocked(follow.enqueue, 2)
+    mine = {"executor": ExecutorFactory.create().id, "token": uuid4(), **ANYBODY}
+    assert worker.do(WorkflowStatus.objects.claim_head, "default", 1, mine)
+    worker.commit()
+    assert late.result(30) != first
+    with transaction.atomic():
+        assert WorkflowStatus.objects.select_for_update(nowait=True).get(pk=first.id).status == Status.PENDING
 
 
 @pytest.mark.parametrize("function", [follow, replace])
