@@ -43,11 +43,16 @@ def resolve_duplicate(
         return insert()
     using, key = routing.for_enqueue(options.queue), enqueue.build_turn_headers(options)[TURN_HEADER]
 
+    def insert_and_cancel() -> EnqueueResult:
+        run = insert()
+        if options.on_duplicate == "replace" and run.created_at is not None:
+            _cancel_others(run.id, key, caller, using)
+        return run
+
     def write() -> EnqueueResult | None:
         while True:
             try:
-                run = insert()
-                break
+                return insert_and_cancel()
             except Deduplicated as duplicate:
                 holder = _lock_holder(duplicate.workflow_id, using)
                 if holder is None:
@@ -65,9 +70,6 @@ def resolve_duplicate(
                     notify_workers(using)
                     return EnqueueResult(holder.pk, None)
                 statements.change("update_deduplication_id_freed", {"id": holder.pk, "key": key}, using)
-        if options.on_duplicate == "replace" and run.created_at is not None:
-            _cancel_others(run.id, key, caller, using)
-        return run
 
     while True:  # Each repetition means that another caller or a worker has made progress.
         if (result := run_in_transaction(write, using)) is not None:

@@ -15,7 +15,7 @@ from django.db.models import Func
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
-from django_durable.core.options import Options
+from django_durable.core.options import OnDuplicate, Options
 from django_durable.database.statements import aware, is_storable
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
@@ -157,7 +157,8 @@ class DurableBackend(BaseBackend):
         for name, key in keys.items():
             if isinstance(key, str) and "{" in key:
                 keys[name] = fill_key(key, task, args, kwargs)
-        unique, on_duplicate = keys["unique"], self.option(task, "on_duplicate") or "return_existing"
+        unique = keys["unique"]
+        on_duplicate: OnDuplicate = self.option(task, "on_duplicate") or "return_existing"
         own_call = (args, kwargs) if unique is True else (unique,)
         if unique is True and on_duplicate in ("follow", "replace"):
             own_call = (hash_call(task, args, kwargs),)  # Equal calls must have one id to take turns.

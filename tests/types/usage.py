@@ -197,6 +197,8 @@ def wrong_options() -> None:
     total.using(countdown=60)  # type: ignore[call-arg]
     total.using(priority="high")  # type: ignore[arg-type]
     total.using(on_conflict="replace")  # type: ignore[arg-type]
+    total.using(deduplication_id="a", on_duplicate="follow").using(on_duplicate="replace", ordered=False)
+    total.using(on_duplicate="merge")  # type: ignore[arg-type]
     workflow(max_atempts=3)  # type: ignore[call-overload]
     workflow(timeout="1h")  # type: ignore[call-overload]
     step(retries=3)  # type: ignore[call-overload]
