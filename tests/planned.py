@@ -321,6 +321,9 @@ SCHEDULES = {
 }
 ADMIN = {
     "select_recent_ends": Wanted({"whole": 3600, "seconds": 120, "most": 500}, 1000, sorts=True),
+    "select_attention_counts": Wanted(
+        {"topic": "message approval ", "after_topic": "message approval z", "event": "approval", "most": 100}
+    ),
     "select_failure_causes": Wanted({"most": 100}),
     "select_recent_failures": Wanted({"seconds": 3600, "most": 500}, 1000, sorts=True),
 }

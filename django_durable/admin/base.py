@@ -28,7 +28,6 @@ from django.http import (
     QueryDict,
 )
 from django.template.response import TemplateResponse
-from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.text import capfirst
 from django.utils.translation import gettext
@@ -39,6 +38,7 @@ from django_durable.admin.display import (
     LengthField,
     Links,
     RowLinks,
+    fill_html,
     with_dots_restored,
     with_query,
 )
@@ -200,13 +200,9 @@ class DurableAdmin(Admin):
 
     def action_checkbox(self, obj: Any) -> SafeString:
         """Build the checkbox directly, because Django's version renders a template for each row."""
-        label = format_html(gettext("Select this object for an action - {}"), obj)
-        return format_html(
-            '<input type="checkbox" name="{}" value="{}" class="action-select" aria-label="{}">',
-            ACTION_CHECKBOX_NAME,
-            obj.pk,
-            label,
-        )
+        box = '<input type="checkbox" name="{}" value="{}" class="action-select" aria-label="{}">'
+        label = gettext("Select this object for an action - {}").format(obj)
+        return fill_html(box, ACTION_CHECKBOX_NAME, obj.pk, label)
 
     def save_model(self, request: HttpRequest, obj: Any, form: Any, change: bool) -> None:
         obj.save(using=self.using)

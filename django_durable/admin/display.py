@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import html
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
-from functools import lru_cache, wraps
+from datetime import datetime, timedelta
+from functools import cache, wraps
 from typing import Any
 from urllib.parse import quote as percent_encode
 from urllib.parse import urlencode
@@ -16,14 +17,12 @@ from django.contrib.admin.views.main import ChangeList
 from django.core.exceptions import ValidationError
 from django.http import HttpRequest
 from django.urls import reverse
-from django.utils import dateformat
-from django.utils.formats import date_format, get_format
-from django.utils.html import format_html
+from django.utils.formats import date_format
 from django.utils.http import RFC3986_SUBDELIMS, url_has_allowed_host_and_scheme
 from django.utils.safestring import SafeString
-from django.utils.timezone import is_aware, localtime
-from django.utils.translation import get_language, gettext_lazy
+from django.utils.timezone import get_current_timezone, is_aware, localtime
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from django_durable.core.durations import in_words, looks_like_duration, read
 from django_durable.core.states import FINAL, PARKED, Status
@@ -64,21 +63,35 @@ def length(span: timedelta | None) -> str:
     return " ".join(part for part in _parts(int(seconds))[:2] if not part.startswith("0 "))
 
 
+def fill_html(template: str, *values: object) -> SafeString:
+    """Work like `format_html()`, which is too slow for hundreds of cells because it supports lazy results."""
+    escaped = [value if isinstance(value, SafeString) else html.escape(str(value)) for value in values]
+    return SafeString(template.format(*escaped))
+
+
+class TimeFormat:
+    """Renders datetimes. The active time zone and language are slow to look up, so a page does that once."""
+
+    def __init__(self) -> None:
+        self._zone, self._ago = get_current_timezone(), _("%(time)s ago")
+        self._format_date = cache(date_format)
+
+    def render(self, instant: datetime, shown: str = "") -> SafeString:
+        """Render a datetime, or render `shown` with the datetime as its tooltip."""
+        local = aware(instant).astimezone(self._zone)
+        full = f"{self._format_date(local.date())}, {local:%H:%M:%S %Z}"
+        return fill_html('<time datetime="{}" title="{}">{}</time>', local.isoformat(), full, shown or full)
+
+    def render_age(self, instant: datetime, now: datetime) -> SafeString:
+        return self.render(instant, self._ago % {"time": format_age(now - instant)})
+
+    def render_clock(self, instant: datetime) -> SafeString:
+        """Render the time of day with milliseconds."""
+        return self.render(instant, _time_of_day(aware(instant).astimezone(self._zone)))
+
+
 def moment(instant: datetime | None, shown: str = "") -> SafeString | str:
-    """Render a datetime in the current time zone, or render `shown` with the datetime as its tooltip."""
-    if instant is None:
-        return NOTHING
-    local = localtime(aware(instant))
-    language = get_language()
-    day = _format_date(local.date(), get_format("DATE_FORMAT", language), language)
-    full = f"{day}, {local:%H:%M:%S %Z}"
-    return format_html('<time datetime="{}" title="{}">{}</time>', local.isoformat(), full, shown or full)
-
-
-@lru_cache(maxsize=128)
-def _format_date(day: date, pattern: str, language: str | None) -> str:
-    """Format a date in the active language. It is cached because most rows of a page have the same date."""
-    return dateformat.format(day, pattern)
+    return NOTHING if instant is None else TimeFormat().render(instant, shown)
 
 
 def format_age(age: timedelta | None) -> str:
@@ -91,22 +104,16 @@ def format_age(age: timedelta | None) -> str:
 
 def ago(instant: datetime, now: datetime) -> SafeString | str:
     """Render how long ago a time was, with the time as its tooltip."""
-    return moment(instant, _("%(time)s ago") % {"time": format_age(now - instant)})
-
-
-def second(instant: datetime) -> SafeString | str:
-    """Render the time of day with milliseconds, and the full datetime as its tooltip."""
-    return moment(instant, _time_of_day(instant))
+    return TimeFormat().render_age(instant, now)
 
 
 def exact(instant: datetime) -> SafeString | str:
     """Render the localized date and the time of day with milliseconds."""
     local = localtime(instant) if is_aware(instant) else instant
-    return moment(instant, f"{date_format(local, 'DATE_FORMAT')}, {_time_of_day(instant)}")
+    return moment(instant, f"{date_format(local, 'DATE_FORMAT')}, {_time_of_day(local)}")
 
 
-def _time_of_day(instant: datetime) -> str:
-    local = localtime(instant) if is_aware(instant) else instant
+def _time_of_day(local: datetime) -> str:
     return f"{local:%H:%M:%S}.{local.microsecond // 1000:03}"
 
 
@@ -155,21 +162,25 @@ TONES: dict[str, str] = {
 
 
 def chip(word: Any, tone: str) -> SafeString:
-    return format_html('<span class="durable-chip durable-{}">{}</span>', tone, str(word))
+    return fill_html('<span class="durable-chip durable-{}">{}</span>', tone, word)
 
 
 def status_chip(status: str) -> SafeString:
-    known = status in WORDS
-    return chip(WORDS[Status(status)], TONES[Status(status)]) if known else chip(status, "quiet")
+    """Render a status or a label."""
+    words: dict[Any, Any] = WORDS | LABELS
+    return chip(words.get(status, status), TONES.get(status, "quiet"))
+
+
+def get_label(run: Any) -> str:
+    """Return a run's status, or the label that says more. Call `explain()` first, to detect retries."""
+    if has_timed_out(run):
+        return TIMED_OUT
+    is_retrying = any(reason.cause == Cause.RETRY for reason in getattr(run, "reasons", ()))
+    return RETRYING if is_retrying else str(run.status)
 
 
 def run_chip(run: Any) -> SafeString:
-    """Render a run's status, or the label that says more. Call `explain()` first, to detect retries."""
-    if has_timed_out(run):
-        return chip(LABELS[TIMED_OUT], TONES[TIMED_OUT])
-    if any(reason.cause == Cause.RETRY for reason in getattr(run, "reasons", ())):
-        return chip(LABELS[RETRYING], TONES[RETRYING])
-    return status_chip(run.status)
+    return status_chip(get_label(run))
 
 
 class LengthField(forms.DurationField):
@@ -232,7 +243,7 @@ class LinkedCount:
     @property
     def link(self) -> SafeString:
         css_class = "durable-none" if not self.number else "durable-alarm" if self.alarms else ""
-        return format_html('<a href="{}" class="{}">{}</a>', self.url, css_class, self)
+        return fill_html('<a href="{}" class="{}">{}</a>', self.url, css_class, self)
 
 
 class Links:
@@ -268,7 +279,7 @@ class Links:
 
     def link(self, model: str, key: object) -> SafeString:
         """Render a key as a link to its row."""
-        return format_html('<a href="{}"><code>{}</code></a>', self.to(model, key), key)
+        return fill_html('<a href="{}"><code>{}</code></a>', self.to(model, key), key)
 
 
 class RowLinks(ChangeList):

@@ -18,17 +18,31 @@ from django.shortcuts import redirect
 from django.urls import path, reverse
 from django.utils.formats import date_format
 from django.utils.functional import cached_property
-from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from django.utils.timezone import get_current_timezone, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import ReadOnlyAdmin, may
-from django_durable.admin.display import MOST_COUNTED, TONES, LinkedCount, Links, ago, format_age
+from django_durable.admin.display import (
+    MOST_COUNTED,
+    TONES,
+    LinkedCount,
+    Links,
+    TimeFormat,
+    fill_html,
+    format_age,
+)
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
-from django_durable.admin.runs.filters import APPROVAL, IN_FLIGHT, SPANS, STATUS_NAMES, waits_for_approval
+from django_durable.admin.runs.filters import (
+    APPROVAL,
+    APPROVAL_TOPIC,
+    IN_FLIGHT,
+    LAST_LETTER,
+    SPANS,
+    STATUS_NAMES,
+)
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type
@@ -44,10 +58,12 @@ from django_durable.diagnostics.stats import (
     queues_at_work,
     recent_failures,
 )
-from django_durable.models import LostWorker, WorkflowStatus
+from django_durable.models import WorkflowStatus
+from django_durable.models.history import APPROVAL_EVENT
 
 MOST_QUEUES = 100
 MOST_GROUPS = 12  # groups of failures shown
+MOST_GROUPED = 2_500  # Grouping has to read each row, so it covers only this many of the newest failures.
 MOST_CHARTED = 50_000  # Each large chart counts only this many of the newest runs.
 PERIODS = {
     "hour": (timedelta(minutes=1), gettext_lazy("per minute")),
@@ -108,6 +124,7 @@ class QueueRow:
     running: LinkedCount
     in_flight: LinkedCount
     limit: int | None
+    concurrency: str
     workers: LinkedCount
     failed: LinkedCount
     finished: LinkedCount
@@ -161,6 +178,7 @@ def overview(request: HttpRequest) -> dict[str, Any]:
     wanted = request.GET.get("failures", "")
     span = wanted if wanted in SPANS else "hour"
     failures, hidden_groups = page.list_failures(span, with_messages=may(request, "view_payload"))
+    approvals, lost_workers = page.count_approvals_and_lost_workers()
     shown = {
         "search_url": links.runs(),
         "tabs": page.list_statuses(),
@@ -169,15 +187,15 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         "charts": page.draw_charts(span),
         "failures": failures,
         "hidden_groups": hidden_groups,
-        "most_grouped": Tally(MOST_COUNTED) if any(row.count.tally.is_partial for row in failures) else None,
+        "most_grouped": Tally(MOST_GROUPED) if any(row.count.tally.is_partial for row in failures) else None,
         "failures_url": links.runs(status=Status.ERROR, ended=span),
-        "approvals": page.count_approvals(),
+        "approvals": approvals,
         "problems": page.list_problems(with_queues=may(request, "view_queue")),
     }
     if may(request, COMMANDS["retry"].permission):
         shown["retry_url"] = links.to("workflowstatus", "retry", page="ask", status=Status.ERROR, ended=span)
     if may(request, "view_executor"):
-        shown["lost_workers"] = page.count_lost_workers()
+        shown["lost_workers"] = lost_workers
     if may(request, "view_queue"):
         queues = page.list_queues()
         shown |= {
@@ -194,11 +212,11 @@ class Overview:
     def __init__(self, links: Links, using: str) -> None:
         self.links = links
         self.using = using
-        self.now = datetime.now(UTC)
+        self.now, self.times = datetime.now(UTC), TimeFormat()
 
     @cached_property
     def _failed(self) -> FailureSummary:
-        return recent_failures(self.using, MOST_COUNTED + 1)
+        return recent_failures(self.using, MOST_GROUPED + 1)
 
     @cached_property
     def _workers(self) -> AbleWorkers:
@@ -214,7 +232,7 @@ class Overview:
 
     @cached_property
     def _reasons(self) -> dict[str, tuple[Reason, ...]]:
-        return explain_queues(self._queues, self.using)
+        return explain_queues(self._queues, self._workers)
 
     def list_statuses(self) -> list[StatusTab]:
         return [
@@ -236,14 +254,11 @@ class Overview:
         )
         return ProblemRow(problem, runs, format_age(problem.waited), resume)
 
-    def count_approvals(self) -> LinkedCount:
-        found = WorkflowStatus.objects.using(self.using).filter(waits_for_approval()).order_by()
-        return self._link(found[: MOST_COUNTED + 1].count(), status=APPROVAL)
-
-    def count_lost_workers(self) -> LinkedCount:
-        """Count the workers that were lost in the last hour."""
-        lost = LostWorker.objects.using(self.using).filter(recovered_at__gt=self.now - SPANS["hour"][0])
-        return LinkedCount(Tally(lost.count()), self.links.to("executor"))
+    def count_approvals_and_lost_workers(self) -> tuple[LinkedCount, LinkedCount]:
+        topics = {"topic": APPROVAL_TOPIC, "after_topic": APPROVAL_TOPIC + LAST_LETTER}
+        params = {**topics, "event": APPROVAL_EVENT, "most": MOST_COUNTED + 1}
+        ((runs, workers),) = statements.fetch("select_attention_counts", params, self.using)
+        return self._link(runs, status=APPROVAL), LinkedCount(Tally(workers), self.links.to("executor"))
 
     def _link(
         self, count: int, *, is_partial: bool = False, alarms: bool = False, **filters: Any
@@ -254,11 +269,11 @@ class Overview:
     def list_failures(self, span: str, *, with_messages: bool) -> tuple[list[FailureRow], int]:
         """Return the largest groups of failures, and the number of groups that were left out."""
         within, _words = SPANS[span]
-        found = self._failed if span == "hour" else recent_failures(self.using, MOST_COUNTED + 1, within)
+        found = self._failed if span == "hour" else recent_failures(self.using, MOST_GROUPED + 1, within)
         groups = sorted(found.groups, key=lambda group: -group.times)[:MOST_GROUPS]
         latest = WorkflowStatus.objects.using(self.using).filter(pk__in=[group.last for group in groups])
         errors = dict(latest.values_list("pk", Left("error", LONGEST_ERROR))) if with_messages else {}
-        is_partial = sum(found.in_queue.values()) > MOST_COUNTED
+        is_partial = sum(found.in_queue.values()) > MOST_GROUPED
         rows = [
             self._build_failure(each, errors.get(each.last), span, is_partial=is_partial) for each in groups
         ]
@@ -279,7 +294,7 @@ class Overview:
             error=cause,
             message=format_message(error, group.workflow),
             count=self._link(group.times, is_partial=is_partial, **filters),
-            ago=ago(self.now - group.ago, self.now),
+            ago=self.times.render_age(self.now - group.ago, self.now),
             last_url=self.links.run(group.last),
             retry_url=self.links.to("workflowstatus", "retry", page="ask", **filters),
         )
@@ -307,20 +322,15 @@ class Overview:
         uncounted = next(index for index, count in enumerate(counts) if count) + 1 if is_partial else 0
         top = _round_up(max(counts))
 
-        def describe_bar(index: int, count: int) -> tuple[str, ...]:
-            start, end, height = ticks[index], ticks[index + 1], max(round(100 * count / top), 2)
-            return (
-                self.links.runs(**filters, ended_after=start.iso, ended_before=end.iso),
-                f"{start.label}\N{EN DASH}{end.label}: {Tally(count, index < uncounted)}",
-                tone,
-                f"M{index}.1 100h.8v-{height}h-.8z",
-            )
+        bar = '<a href="{}" tabindex="-1"><title>{}</title><path class="durable-bar-{}" d="{}"></path></a>'
 
-        bars = format_html_join(
-            "",
-            '<a href="{}" tabindex="-1"><title>{}</title><path class="durable-bar-{}" d="{}"></path></a>',
-            (describe_bar(*bar) for bar in enumerate(counts) if bar[1]),
-        )
+        def draw_bar(index: int, count: int) -> SafeString:
+            start, end, height = ticks[index], ticks[index + 1], max(round(100 * count / top), 2)
+            address = self.links.runs(**filters, ended_after=start.iso, ended_before=end.iso)
+            text = f"{start.label}\N{EN DASH}{end.label}: {Tally(count, index < uncounted)}"
+            return fill_html(bar, address, text, tone, f"M{index}.1 100h.8v-{height}h-.8z")
+
+        bars = SafeString("".join(draw_bar(index, count) for index, count in enumerate(counts) if count))
         scale = [f"{value:,}" for value in (top, top // 2, 0)]
         times = [tick.label for tick in ticks[:: len(counts) // 4]]
         total = Tally(sum(counts), is_partial)
@@ -343,6 +353,7 @@ class Overview:
     ) -> QueueRow:
         name = queue.name
         finished = sum(ended for _index, ended, _failed in periods)
+        in_flight = self._link(queue.in_flight, status=IN_FLIGHT, queue=name)
         return QueueRow(
             name=name,
             url=self.links.to("queue", name),
@@ -351,14 +362,15 @@ class Overview:
             oldest=format_age(queue.waited),
             oldest_url=self.links.run(queue.oldest) if queue.oldest else "",
             running=self._link(queue.running, status=Status.PENDING, queue=name),
-            in_flight=self._link(queue.in_flight, status=IN_FLIGHT, queue=name),
+            in_flight=in_flight,
+            concurrency=_("%(held)s/%(limit)s concurrency") % {"held": in_flight, "limit": queue.concurrency},
             limit=queue.concurrency,
             workers=LinkedCount(
                 Tally(len(self._workers.serving(name))), self.links.to("executor", serves=name)
             ),
             failed=self._link(
                 self._failed.in_queue.get(name, 0),
-                is_partial=sum(self._failed.in_queue.values()) > MOST_COUNTED,
+                is_partial=sum(self._failed.in_queue.values()) > MOST_GROUPED,
                 alarms=True,
                 status=Status.ERROR,
                 queue=name,
@@ -394,7 +406,7 @@ def _draw_sparkline(periods: Sequence[tuple[int, int, int]], top: int) -> SafeSt
         height = max(count / top * SMALL_HEIGHT, 1.5)
         return f"M{position * 5} {SMALL_HEIGHT}h4v-{height:.1f}h-4z" if count else ""
 
-    return format_html(
+    return fill_html(
         '<svg class="durable-bars" viewBox="0 0 {} {}" aria-hidden="true">'
         '<path class="durable-bar-work" d="{}"></path><path class="durable-bar-bad" d="{}"></path></svg>',
         SMALL_BARS * 5,

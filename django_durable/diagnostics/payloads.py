@@ -26,6 +26,7 @@ LONGEST_TRACEBACK = 70_000
 LINE_WIDTH = 72
 DEEPEST = 20  # levels of nesting that are shown
 UNREADABLE = object()
+ENCODER = json.JSONEncoder(ensure_ascii=False, default=str)
 
 
 class Payload(NamedTuple):
@@ -183,7 +184,7 @@ def format_value(value: Any, depth: int = 0) -> str:
             return _enclose("{", [f"{inner(key)}: {inner(item)}" for key, item in value.items()], "}")
         case list():
             return _enclose("[", [*map(inner, value)], "]")
-    return json.dumps(value, ensure_ascii=False, default=str)
+    return ENCODER.encode(value)
 
 
 def _enclose(opening: str, items: list[str], closing: str) -> str:

@@ -137,10 +137,10 @@ def select_last_outcome(column: str) -> Subquery:
     return Subquery(finished.order_by("-created_at", "-id").values(column)[:1])
 
 
-def explain_queues(queues: Sequence[QueueAtWork], using: str) -> dict[str, tuple[Reason, ...]]:
+def explain_queues(queues: Sequence[QueueAtWork], workers: AbleWorkers) -> dict[str, tuple[Reason, ...]]:
     """Return why the first run of each queue is waiting, by queue name. Idle queues are left out."""
     firsts = [(queue.name, queue.first) for queue in queues if queue.first][:MOST_EXPLAINED]
-    reasons = reasons_in_brief([first for _name, first in firsts], using)
+    reasons = reasons_in_brief([first for _name, first in firsts], workers.using, workers)
     return {name: reasons.get(first, ()) for name, first in firsts}
 
 
@@ -199,8 +199,8 @@ def _find_missing_workers(
         waited = max((queue.waited for queue in queues if queue.waited is not None), default=None)
         yield Problem(reason.cause, reason.text, reason.todo, counts[status], status, waited=waited)
     lost = [worker for worker in workers.registered.values() if worker not in workers.with_lease]
-    runs = WorkflowStatus.objects.using(workers.using).filter(status=Status.PENDING, executor__in=lost)
-    if count := runs.count():
+    runs = WorkflowStatus.objects.using(workers.using)
+    if lost and (count := runs.filter(status=Status.PENDING, executor__in=lost).count()):
         text = ngettext(
             "%(count)s worker has stopped responding.",
             "%(count)s workers have stopped responding.",

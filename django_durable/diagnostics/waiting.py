@@ -215,12 +215,16 @@ def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
     return () if first is None else WhyWaiting([first], using).explain(first)
 
 
-def reasons_in_brief(ids: Sequence[str], using: str) -> dict[str, tuple[Reason, ...]]:
+def reasons_in_brief(
+    ids: Sequence[str], using: str, workers: AbleWorkers | None = None
+) -> dict[str, tuple[Reason, ...]]:
     """Return why each of these runs is waiting, in brief, for lists. Queue positions are omitted."""
     if not ids:
         return {}
     runs = list(_readable(WorkflowStatus.objects.using(using).filter(pk__in=ids)))
     why = WhyWaiting(runs, using, in_brief=True)
+    if workers is not None:
+        why.workers = workers
     return {run.pk: why.explain(run) for run in runs}
 
 

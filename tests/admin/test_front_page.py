@@ -154,7 +154,7 @@ def test_counts_that_were_cut_short_say_so(admin_client, mail, monkeypatch):
 def test_the_page_says_so_if_only_the_newest_failures_were_grouped(admin_client, mail, monkeypatch):
     failed(ValueError("no"), ago=timedelta(minutes=40))
     assert "were grouped" not in admin_client.get(FRONT).text
-    monkeypatch.setattr(overview, "MOST_COUNTED", 1)
+    monkeypatch.setattr(overview, "MOST_GROUPED", 1)
     assert "Only the newest 1 failures were grouped" in admin_client.get(FRONT).text
     assert all(str(row.count).endswith("+") for row in shown(admin_client)["failures"])
 

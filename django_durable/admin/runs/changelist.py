@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
+from functools import cache
 from itertools import islice
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from django.contrib import admin
 from django.contrib.admin.options import IncorrectLookupParameters
+from django.contrib.admin.templatetags.admin_list import result_headers
 from django.contrib.admin.views.main import IS_FACETS_VAR, ORDER_VAR
 from django.core.paginator import Paginator
-from django.db.models import F, QuerySet
+from django.db.models import F, OuterRef, QuerySet, Subquery
 from django.db.models.functions import Left
 from django.http import HttpRequest, HttpResponse
+from django.template.loader import get_template
 from django.utils.functional import cached_property
-from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.text import Truncator
 from django.utils.timezone import localtime
@@ -27,16 +30,19 @@ from django_durable.admin.display import (
     TONES,
     Links,
     RowLinks,
-    ago,
+    TimeFormat,
     explain,
+    fill_html,
     format_age,
+    get_label,
     length,
     moment,
-    run_chip,
+    status_chip,
     with_query,
 )
 from django_durable.admin.runs.actions import COMMANDS, RunCommand
 from django_durable.admin.runs.filters import (
+    APPROVAL_TOPIC,
     FILTERS,
     RANGE_FILTERS,
     SPANS,
@@ -60,7 +66,6 @@ from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_s
 from django_durable.exceptions.messages import legible
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.models.fields import ErrorCause
-from django_durable.models.history import APPROVAL_EVENT
 from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.registry import workflows
@@ -80,6 +85,9 @@ ROW_EXCERPTS: dict[str, Any] = {
     "error_start": Left("error", LONGEST_ERROR),
     "shown_attributes": F("attributes"),
     "cause": ErrorCause("error"),
+    "first_step_at": Subquery(
+        StepOutput.objects.filter(workflow_id=OuterRef("pk"), step=1).values("started_at")
+    ),
     "last_event": F("activity__-1__event"),
 }
 TABS = (
@@ -141,15 +149,33 @@ class BoundedList(RowLinks):
         self.shown_search = self.chosen.filters.get("q", "")
         return self.chosen.of_these(rows)
 
-    def get_results(self, request: HttpRequest) -> None:
-        super().get_results(request)
-        # Django would resolve the URL of each row to add these filters, so `url_for_result` adds them.
-        self._filters_of_links: str = self.preserved_filters
-        self.preserved_filters: str = ""
+    @property
+    def table(self) -> dict[str, Any] | None:
+        """The context for Django's table of results, whose own code for the rows is several times slower.
 
-    def url_for_result(self, result: Any) -> str:
-        address = super().url_for_result(result)
-        return with_query(address, self._filters_of_links) if self._filters_of_links else address
+        This is None for a theme or a subclass, because these may need all that Django's code does.
+        """
+        template: Any = get_template("admin/change_list.html")
+        is_themed = Path(admin.__file__).parent not in Path(template.origin.name).parents
+        if is_themed or self.is_popup or type(self.model_admin).__module__ != f"{__package__}.admin":
+            return None
+        headers = list(result_headers(self))
+        return {
+            "headers": headers,
+            "sorted": sum(bool(header["sortable"] and header["sorted"]) for header in headers),
+            "rows": [[SafeString("".join(self._render_cells(run)))] for run in self.result_list],
+        }
+
+    def _render_cells(self, run: Any) -> Iterator[SafeString]:
+        for name in self.list_display:
+            value = getattr(self.model_admin, f"{name}")(run)
+            if name == "run":
+                address = self.url_for_result(run)
+                address = with_query(address, self.preserved_filters) if self.preserved_filters else address
+                yield fill_html('<th class="field-run"><a href="{}">{}</a></th>', address, value)
+            else:
+                css_class = "action-checkbox" if name == "action_checkbox" else f"field-{name}"
+                yield fill_html('<td class="{}">{}</td>', css_class, value)
 
     def load_page(self) -> list[Any]:
         paginator: Any = self.paginator
@@ -310,20 +336,34 @@ class ListRows:
 
     def __init__(self, request: HttpRequest, links: Links, using: str) -> None:
         self.request, self.links, self.using = request, links, using
+        self.query = request.GET.urlencode()
         self.commands = {name: each for name, each in COMMANDS.items() if may(request, each.permission)}
         self.shows_payloads = may(request, "view_payload")
+        self.times, self.render_chip, self.gettext = TimeFormat(), cache(status_chip), cache(gettext)
 
     def complete(self, runs: Sequence[Any]) -> None:
-        """Set `reasons`, `first_start`, `summary`, `arguments` and `button` on each run."""
+        """Set `reasons`, `state`, `summary`, `arguments`, `time` and `button` on each run."""
         explain(runs, self.using)
-        started = [run.pk for run in runs if run.started_at is not None]
-        first_steps = StepOutput.objects.using(self.using).filter(workflow_id__in=started, step=1)
-        starts = dict(first_steps.values_list("workflow_id", "started_at"))
+        column = "completed_at" if is_sorted_by_end(self.request.GET.dict()) else "created_at"
+        state, title = '{}<span class="durable-below" title="{}">{}</span>', gettext("Queue")
         for run in runs:
-            run.first_start = run.started_at and min(starts.get(run.pk, run.started_at), run.started_at)
+            run.state = fill_html(state, self.render_chip(get_label(run)), title, run.queue)
             run.summary = self._summarize(run, run.error_start if self.shows_payloads else None, run.cause)
             run.arguments = self._format_arguments(run.name, run.input_start, run.shown_attributes)
+            run.time = self._render_time(run, getattr(run, column))
             run.button = self._render_button(run)
+
+    def _render_time(self, run: Any, time: datetime) -> SafeString:
+        """Render how long ago `time` was, and how long the run took or has been running."""
+        duration = ""
+        if run.started_at is not None and run.completed_at is not None:
+            first_start = min(run.first_step_at or run.started_at, run.started_at)
+            duration = self.gettext("took %(time)s") % {"time": length(run.completed_at - first_start)}
+        elif run.started_at is not None and run.status == Status.PENDING:
+            duration = self.gettext("running for %(time)s") % {"time": format_age(run.clock - run.started_at)}
+        return fill_html(
+            '{}<span class="durable-below">{}</span>', self.times.render_age(time, run.clock), duration
+        )
 
     def _summarize(self, run: Any, error: str | None, cause: str | None) -> SafeString | str:
         """Render the first reason why the run is waiting, or why it did not succeed."""
@@ -331,13 +371,13 @@ class ListRows:
             reason = run.reasons[0]
             has_next = reason.until and reason.cause == Cause.RETRY
             text = f"{reason.text} {reason.ending}" if has_next else reason.text
-            return format_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text
+            return fill_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text
         match run.status:
             case Status.ENQUEUED:
                 return gettext("Waiting for a free worker slot.")
             case Status.ERROR:
                 message = format_message(error, run.name)
-                return format_html("<strong>{}</strong> {}", format_error_type(cause), message)
+                return fill_html("<strong>{}</strong> {}", format_error_type(cause), message)
             case Status.CANCELLED:
                 return _shorten(
                     describe_cancellation(run, error if may_search_payloads(self.request) else None)
@@ -357,7 +397,7 @@ class ListRows:
 
     def _render_button(self, run: Any) -> SafeString | str:
         """Render the most likely next action. A command's view redirects back to this list."""
-        if (run.wait_topic or "").startswith(f"message {APPROVAL_EVENT} "):
+        if (run.wait_topic or "").startswith(APPROVAL_TOPIC):
             return _render_link(self.links.run(run.pk), gettext("Review"), run)
         is_retrying = any(reason.cause == Cause.RETRY and reason.until for reason in run.reasons)
         names = ("retry_now", *OFFERED) if is_retrying else OFFERED
@@ -365,19 +405,18 @@ class ListRows:
         command = next((command for command in offered if command.allows(run.status)), None)
         if command is None:
             return ""
-        query = self.request.GET.urlencode()
-        address = self.links.to("workflowstatus", run.pk, command.name, page="do", list=query)
+        address = self.links.to("workflowstatus", run.pk, command.name, page="do", list=self.query)
         if command.name == "cancel":  # A GET request asks for confirmation.
             return _render_link(address, f"{command.label}…", run)
         button = (
             '<button class="durable-button durable-small" formaction="{0}" aria-label="{1} {2}">{1}</button>'
         )
-        return format_html(button, address, command.label, run.pk)
+        return fill_html(button, address, command.label, run.pk)
 
 
 def _render_link(address: str, label: str, run: Any) -> SafeString:
     link = '<a class="durable-button durable-small" href="{}" aria-label="{} {}">{}</a>'
-    return format_html(link, address, label.rstrip("…"), run.pk, label)
+    return fill_html(link, address, label.rstrip("…"), run.pk, label)
 
 
 def _applies_to_list(command: RunCommand, status: str) -> bool:
@@ -454,36 +493,24 @@ class RunListAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("run"))
     def run(self, run: WorkflowStatus) -> SafeString:
-        return format_html('{}<code class="durable-below">{}</code>', run.name, run.id)
+        return fill_html('{}<code class="durable-below">{}</code>', run.name, run.id)
 
     @admin.display(description=_("status"))
-    def status_label(self, run: Any) -> SafeString:
-        return format_html(
-            '{}<span class="durable-below" title="{}">{}</span>', run_chip(run), gettext("Queue"), run.queue
-        )
+    def status_label(self, run: Any) -> Any:
+        return run.state
 
     @admin.display(description=_("details"))
     def summary(self, run: Any) -> SafeString:
-        return format_html('{}<code class="durable-below">{}</code>', run.summary, run.arguments)
+        return fill_html('{}<code class="durable-below">{}</code>', run.summary, run.arguments)
 
     @admin.display(description=_("created"), ordering="created_at")
-    def created(self, run: Any) -> SafeString:
-        return _render_time(run, run.created_at)
+    def created(self, run: Any) -> Any:
+        return run.time
 
     @admin.display(description=_("finished"), ordering="completed_at")
-    def finished(self, run: Any) -> SafeString:
-        return _render_time(run, run.completed_at)
+    def finished(self, run: Any) -> Any:
+        return run.time
 
     @admin.display(description=_("action"), empty_value="")
-    def button(self, run: Any) -> SafeString | str:
-        return run.button  # type: ignore[no-any-return]
-
-
-def _render_time(run: Any, time: datetime) -> SafeString:
-    """Render how long ago `time` was, and how long the run took or has been running."""
-    duration = ""
-    if run.first_start is not None and run.completed_at is not None:
-        duration = gettext("took %(time)s") % {"time": length(run.completed_at - run.first_start)}
-    elif run.status == Status.PENDING and run.started_at is not None:
-        duration = gettext("running for %(time)s") % {"time": format_age(run.clock - run.started_at)}
-    return format_html('{}<span class="durable-below">{}</span>', ago(time, run.clock), duration)
+    def button(self, run: Any) -> Any:
+        return run.button

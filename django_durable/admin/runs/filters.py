@@ -32,6 +32,7 @@ from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause, ErrorType
 from django_durable.models.history import APPROVAL_EVENT
+from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.registry import workflows
 
@@ -52,6 +53,7 @@ KEYS = {"id", "tool", "arguments"}
 
 IN_FLIGHT = "in_flight"
 APPROVAL = "approval"
+APPROVAL_TOPIC = f"message {APPROVAL_EVENT} "  # the start of what a run that needs an approval waits for
 STATUS_NAMES: dict[str, Any] = {
     **{status.value: word for status, word in WORDS.items()},
     **LABELS,
@@ -180,9 +182,11 @@ def _has_text(text: str) -> Q:
 
 def _has_error(name: str) -> Q:
     """Match failures by the class name of their cause, or by the `module:Class` of the stored error."""
-    if ":" in name:
-        return Q(Exact(ErrorType("error"), Value(name)))
-    return Q(Exact(ErrorCause("error"), Value(format_error_type(name))), status=Status.ERROR)
+    cause = Q(Exact(ErrorCause("error"), Value(format_error_type(name))))
+    if ":" not in name:
+        return cause & Q(status=Status.ERROR)
+    stored = Q(Exact(ErrorType("error"), Value(name)))
+    return stored if name == RETRIES_EXHAUSTED else cause & stored  # Only the cause has an index.
 
 
 def _has_argument(name: str, value: str) -> Q:
@@ -244,7 +248,7 @@ def waits_for_approval() -> Q:
 
     It uses a range because the topic index cannot serve LIKE. A wait for several topics is stored as `any`.
     """
-    topic = f"message {APPROVAL_EVENT} "
+    topic = APPROVAL_TOPIC
     one = Q(wait_topic__gte=topic, wait_topic__lt=topic + LAST_LETTER, wait_topic__startswith=topic)
     asks = Exists(Event.objects.filter(workflow_id=OuterRef("pk"), key=APPROVAL_EVENT).exclude(value="[]"))
     return Q(status=Status.WAITING) & (one | Q(asks, wait_topic="any"))

@@ -8,11 +8,11 @@ from datetime import date, datetime
 from typing import Any
 
 from django.utils.safestring import SafeString
-from django.utils.timezone import localtime
+from django.utils.timezone import get_current_timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from django_durable.admin.display import Links, explain, length, run_chip, second, short
+from django_durable.admin.display import Links, TimeFormat, explain, length, run_chip, short
 from django_durable.admin.runs.timeline import TimelineBar, TimeRange, TimeScale, draw_timeline
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import ClockTimestamp
@@ -73,13 +73,10 @@ class StepRow:
     next_attempt: datetime | None = None
     is_in_progress: bool = False
     is_copied: bool = False
+    started: SafeString | str = ""
     day: date | None = None  # set if the row is the first of its day
     bars: list[TimelineBar] = field(default_factory=list)
     timeline: SafeString | str = ""
-
-    @property
-    def started(self) -> SafeString | str:
-        return second(self.begin)
 
     @property
     def failures(self) -> int:
@@ -356,9 +353,11 @@ class Steps:
 
     def _draw(self, rows: list[StepRow]) -> bool:
         """Draw the timeline of each row, and return whether idle periods were shortened."""
-        day = localtime(self.history.now).date()
+        times, zone = TimeFormat(), get_current_timezone()
+        day = self.history.now.astimezone(zone).date()
         for row in rows:
-            if (began := localtime(row.begin).date()) != day:
+            row.started = times.render_clock(row.begin)
+            if (began := row.begin.astimezone(zone).date()) != day:
                 row.day = day = began
         drawn = [row for row in rows if row.bars and not row.is_copied]
         bars = [bar for row in drawn for bar in row.bars]

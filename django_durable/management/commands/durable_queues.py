@@ -49,7 +49,8 @@ class Command(DurableCommand):
 
     def _list(self, using: str, options: dict[str, Any]) -> None:
         loads = queues_at_work(using)
-        queues = summarize_queues(loads, explain_queues(loads, using), AbleWorkers(using))
+        workers = AbleWorkers(using)
+        queues = summarize_queues(loads, explain_queues(loads, workers), workers)
         self.stdout.write(
             json.dumps(queues) if options["format"] == "json" else "\n".join(format_queues(queues))
         )

@@ -79,7 +79,7 @@ class Command(DurableCommand):
 def collect_status(using: str) -> dict[str, Any]:
     """Return the status as JSON values. Durations are in seconds, and all counts are capped."""
     workers, queues = AbleWorkers(using), queues_at_work(using)
-    reasons, counts = explain_queues(queues, using), count_statuses(using, MOST_EXAMINED)
+    reasons, counts = explain_queues(queues, workers), count_statuses(using, MOST_EXAMINED)
     failures = sorted(recent_failures(using, MOST_EXAMINED).groups, key=lambda group: -group.times)
     problems = find_problems(queues, reasons, counts, workers, MOST_EXAMINED)
     return {

@@ -2,13 +2,17 @@
 --   rides on   durable_settled
 --   locks      nothing
 --   returns    queue, time bucket (0 is the latest), ended runs, how many of them failed
-SELECT ended.queue, floor(date_part('epoch', statement_timestamp() - ended.completed_at) / %(seconds)s)::int AS part,
-    count(*), count(*) FILTER (WHERE ended.status = 'ERROR')
+SELECT binned.queue, round(date_part('epoch', statement_timestamp() - binned.since) / %(seconds)s)::int - 1,
+    binned.total, binned.failed
 FROM (
-    SELECT w.queue, w.status, w.completed_at
-    FROM durable_workflow_status AS w
-    WHERE w.completed_at > statement_timestamp() - make_interval(secs => %(whole)s)
-    ORDER BY w.completed_at DESC
-    LIMIT %(most)s
-) AS ended
-GROUP BY 1, 2
+    SELECT ended.queue, date_bin(make_interval(secs => %(seconds)s), ended.completed_at, statement_timestamp()) AS since,
+        count(*) AS total, count(*) FILTER (WHERE ended.status = 'ERROR') AS failed
+    FROM (
+        SELECT w.queue, w.status, w.completed_at
+        FROM durable_workflow_status AS w
+        WHERE w.completed_at > statement_timestamp() - make_interval(secs => %(whole)s)
+        ORDER BY w.completed_at DESC
+        LIMIT %(most)s
+    ) AS ended
+    GROUP BY 1, 2
+) AS binned

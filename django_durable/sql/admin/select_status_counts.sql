@@ -17,17 +17,15 @@ WITH begun AS MATERIALIZED (
     )
 ), of_begun AS (
     SELECT count(*) FILTER (WHERE begun.status = 'PENDING') AS running,
-        count(*) FILTER (WHERE begun.status = 'WAITING') AS waiting, count(retried.step) AS retrying
+        count(*) FILTER (WHERE begun.status = 'WAITING') AS waiting
     FROM begun
-    LEFT JOIN LATERAL (
-        SELECT s.step
-        FROM durable_step_output AS s
-        WHERE begun.may_retry AND s.workflow_id = begun.id AND s.step < 0 AND s.name = 'durable.retries'
-            AND NOT EXISTS (
-                SELECT FROM durable_step_output AS ended WHERE ended.workflow_id = begun.id AND ended.step = -s.step
-            )
-        LIMIT 1
-    ) AS retried ON true
+), of_steps AS (
+    -- One scan for an array of ids is much faster than a lookup for each run.
+    SELECT count(DISTINCT s.workflow_id) AS retrying
+    FROM durable_step_output AS s
+    WHERE s.workflow_id = ANY(ARRAY(SELECT begun.id FROM begun WHERE begun.may_retry))
+        AND s.step < 0 AND s.name = 'durable.retries'
+        AND (SELECT true FROM durable_step_output AS ended WHERE ended.workflow_id = s.workflow_id AND ended.step = -s.step) IS NULL
 ), of_delayed AS (
     SELECT count(*) AS total, count(*) FILTER (WHERE w.attempt > 0) AS retrying,
         count(*) FILTER (
@@ -44,12 +42,17 @@ WITH begun AS MATERIALIZED (
         WHERE w.status = 'CANCELLED' ORDER BY w.completed_at DESC LIMIT %(most)s
     ) AS cancelled
 ), of_finished AS (
-    -- Successful runs have no index of their own, so look for them among twice as many finished runs.
-    SELECT count(*) AS total, count(*) FILTER (WHERE finished.status = 'SUCCESS') AS succeeded
+    -- Successful runs have no index of their own, so they are what is left of twice as many finished runs.
+    SELECT count(*) AS total, min(finished.completed_at) AS since
     FROM (
-        SELECT w.status FROM durable_workflow_status AS w
+        SELECT w.completed_at FROM durable_workflow_status AS w
         WHERE w.completed_at IS NOT NULL ORDER BY w.completed_at DESC LIMIT 2 * %(most)s
     ) AS finished
+), of_unsuccessful AS (
+    SELECT count(*) AS total
+    FROM durable_workflow_status AS w
+    WHERE w.status IN ('CANCELLED', 'ERROR', 'MAX_RECOVERY_ATTEMPTS_EXCEEDED')
+        AND w.completed_at >= (SELECT of_finished.since FROM of_finished)
 ), of_queued AS (
     SELECT count(*) AS total
     FROM (
@@ -68,14 +71,15 @@ WITH begun AS MATERIALIZED (
     ) AS parked
 )
 SELECT counts.label, counts.total, counts.examined >= %(most)s
-FROM of_begun, of_delayed, of_cancelled, of_finished, of_queued, of_failed, of_parked, LATERAL (
+FROM of_begun, of_steps, of_delayed, of_cancelled, of_finished, of_unsuccessful, of_queued, of_failed, of_parked,
+LATERAL (
     VALUES ('ENQUEUED', of_queued.total, of_queued.total),
         ('PENDING', of_begun.running, of_begun.running),
         ('WAITING', of_begun.waiting, of_begun.waiting),
         ('DELAYED', of_delayed.total, of_delayed.total),
-        ('retrying', of_begun.retrying + of_delayed.retrying, greatest(of_begun.running, of_begun.waiting, of_delayed.total)),
+        ('retrying', of_steps.retrying + of_delayed.retrying, greatest(of_begun.running, of_begun.waiting, of_delayed.total)),
         ('no_code', of_delayed.no_code, of_delayed.total),
-        ('SUCCESS', of_finished.succeeded, of_finished.total / 2),
+        ('SUCCESS', greatest(of_finished.total - of_unsuccessful.total, 0), of_finished.total / 2),
         ('ERROR', of_failed.total, of_failed.total),
         ('CANCELLED', of_cancelled.total, of_cancelled.total),
         ('timed_out', of_cancelled.timed_out, of_cancelled.total),
