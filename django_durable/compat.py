@@ -22,6 +22,7 @@ from typing import Any, NamedTuple
 from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
 from django.db import connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
+from django.dispatch import Signal
 from django.utils.autoreload import StatReloader
 
 MAX_DEPTH = 10  # how many frames or nested coroutines are inspected
@@ -216,6 +217,12 @@ def inspect_query(queryset: Any) -> QueryFeatures:
         compares_rows=bool(query.distinct_fields) or any(each.contains_over_clause for each in expressions),
         may_repeat_rows=not all(isinstance(field, models.ForeignKey) or field.one_to_one for field in joins),
     )
+
+
+def is_only_receiver(signal: Signal, function: Callable[..., Any]) -> bool:
+    """Return whether a function that was connected without a `dispatch_uid` is a signal's only receiver."""
+    # Each entry begins with a lookup key, which holds the id() of the receiver and of its sender.
+    return [entry[0][0] for entry in signal.receivers] == [id(function)]
 
 
 def get_stream(output: Any) -> Any:

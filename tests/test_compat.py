@@ -20,6 +20,7 @@ from django.core.management.base import BaseCommand
 from django.db import ProgrammingError, connection, connections, transaction
 from django.db.models import Window
 from django.db.models.functions import RowNumber
+from django.dispatch import Signal
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import compat
@@ -218,6 +219,14 @@ def test_only_using_sets_an_explicit_database():
 )
 def test_the_features_of_a_queryset_are_found(queryset, features):
     assert {name for name, is_used in compat.inspect_query(queryset)._asdict().items() if is_used} == features
+
+
+def test_the_only_receiver_of_a_signal_is_recognized():
+    signal, first, second = Signal(), lambda **_: 1, lambda **_: 2
+    signal.connect(first)
+    assert [compat.is_only_receiver(signal, each) for each in (first, second)] == [True, False]
+    signal.connect(second)
+    assert not compat.is_only_receiver(signal, first)
 
 
 def test_the_stream_of_a_command_is_the_one_that_it_was_given():

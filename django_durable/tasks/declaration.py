@@ -7,6 +7,7 @@ from collections.abc import Callable, Coroutine, Iterable, Mapping
 from dataclasses import FrozenInstanceError, dataclass, fields, replace
 from datetime import datetime, timedelta
 from hashlib import sha256
+from inspect import BoundArguments
 from typing import (
     TYPE_CHECKING,
     Any,
@@ -93,7 +94,7 @@ class ScheduledTask:
         self._task = task
         self._call = list(args), kwargs
         try:
-            get_signature(task.func).bind(*["context"] * task.takes_context, *args, **kwargs)
+            bind_call(task, args, kwargs)
         except TypeError as error:
             raise TypeError(f"task {self.name!r} cannot be called with these arguments: {error}") from None
 
@@ -272,10 +273,14 @@ def build_retry_policy(backoff: float | TaskBackOff | None, retry_on: RetryOn | 
     return RetryPolicy(backoff=factor, retry_on=retry_on)
 
 
+def bind_call(task: AnyTask, args: Iterable[Any], kwargs: Mapping[str, Any]) -> BoundArguments:
+    """Bind a call to the task's function, with a placeholder for its context, or raise TypeError."""
+    return get_signature(task.func).bind(*["context"] * task.takes_context, *args, **kwargs)
+
+
 def fill_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
     """Fill a key template from a call's arguments. Raise TypeError if they do not match the function."""
-    given = ["context", *args] if task.takes_context else args
-    bound = get_signature(task.func).bind(*given, **kwargs)
+    bound = bind_call(task, args, kwargs)
     bound.apply_defaults()
     return template.format_map(bound.arguments)
 
@@ -295,7 +300,7 @@ def hash_call(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
     signature = get_signature(task.func)
     call: object
     try:
-        bound = signature.bind(*["context"] * task.takes_context, *args, **kwargs)
+        bound = bind_call(task, args, kwargs)
     except TypeError:  # The run will fail with the same error.
         call = args, kwargs
     else:

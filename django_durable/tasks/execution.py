@@ -18,6 +18,7 @@ from asgiref.sync import sync_to_async
 from django.db import connections
 from django.dispatch import Signal
 
+from django_durable import compat
 from django_durable.core.options import Options
 from django_durable.core.retry import LONGEST_INTERVAL, RetryPolicy
 from django_durable.core.run import Completed, Outcome, Run
@@ -29,7 +30,6 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import RECORDED_TRACEBACK
 from django_durable.payloads.imports import ImportRefused
-from django_durable.registry import get_signature
 from django_durable.runs.headers import restored
 from django_durable.runs.tasks import BaseTaskDeclaration
 from django_durable.tasks.contract import (
@@ -44,7 +44,13 @@ from django_durable.tasks.contract import (
     task_finished,
     task_started,
 )
-from django_durable.tasks.declaration import ScheduledTask, build_retry_policy, get_handler, get_limits
+from django_durable.tasks.declaration import (
+    ScheduledTask,
+    bind_call,
+    build_retry_policy,
+    get_handler,
+    get_limits,
+)
 from django_durable.tasks.storage import (
     TaskNotFound,
     build_first_result,
@@ -84,15 +90,12 @@ class TaskDeclaration(BaseTaskDeclaration):
         return ScheduledTask(self.task, args, kwargs)
 
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
-        context = [None] * self.task.takes_context
-        bound = get_signature(self.task.func).bind(*context, *args, **kwargs)
+        bound = bind_call(self.task, args, kwargs)
         bound.apply_defaults()
-        return dict(list(bound.arguments.items())[len(context) :])
+        return dict(list(bound.arguments.items())[self.task.takes_context :])
 
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
-        # Each entry begins with a lookup key, which holds the id() of the receiver and of its sender.
-        receivers = [entry[0][0] for entry in task_finished.receivers]
-        return isinstance(outcome, Completed) and receivers == [id(log_task_finished)]
+        return isinstance(outcome, Completed) and compat.is_only_receiver(task_finished, log_task_finished)
 
     def log_finished(self, run: Run) -> None:
         result = build_first_result(run, [], {})  # The log line uses only the id, path and status.
