@@ -11,6 +11,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.db import DEFAULT_DB_ALIAS, connections, router
 from django.utils.module_loading import import_string
 
+from django_durable import compat
 from django_durable.conf import Settings, is_eager_configured, settings
 from django_durable.database import routing
 from django_durable.models import DEFAULT_QUEUE, Queue
@@ -80,7 +81,7 @@ def check_server(databases: Sequence[str] | None = None, **_: Any) -> list[Check
         )
         for alias in sorted(checked)
         if connections[alias].vendor == "postgresql"
-        and (version := int(connections[alias].pg_version)) < OLDEST_SERVER  # type: ignore[attr-defined]
+        and (version := compat.get_server_version(connections[alias])) < OLDEST_SERVER
     ]
 
 

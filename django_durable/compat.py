@@ -8,6 +8,7 @@ builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of op
 from __future__ import annotations
 
 import asyncio
+import logging
 import subprocess
 import sys
 from collections.abc import Callable, Coroutine, Iterable, Iterator
@@ -15,6 +16,7 @@ from concurrent.futures import Executor
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import Context, Token
 from itertools import islice
+from multiprocessing import spawn
 from pathlib import Path
 from types import FrameType
 from typing import Any, NamedTuple
@@ -31,6 +33,21 @@ MAX_DEPTH = 10  # how many frames or nested coroutines are inspected
 def get_interpreter_flags() -> list[str]:
     """Return the command-line flags that give a new interpreter the settings of this one."""
     return subprocess._args_from_interpreter_flags()  # type: ignore[attr-defined,no-any-return]
+
+
+def imitate_parent(description: dict[str, Any]) -> None:
+    """Take over the path, arguments and main module of another process, as `multiprocessing` does."""
+    spawn.prepare(description)
+
+
+def get_loggers() -> list[logging.Logger]:
+    named = logging.root.manager.loggerDict.copy().values()
+    return [logging.root, *(each for each in named if isinstance(each, logging.Logger))]
+
+
+def get_disabled_level() -> int:
+    """Return the level that was passed to `logging.disable()`."""
+    return logging.root.manager.disable
 
 
 def get_thread_frames() -> dict[int, FrameType]:
@@ -117,6 +134,11 @@ def create_connection(alias: str) -> BaseDatabaseWrapper:
 def get_engine(alias: str) -> str | None:
     """Return the ENGINE of a database without getting its connection, or None if there is no such alias."""
     return connections.settings.get(alias, {}).get("ENGINE")  # type: ignore[no-any-return]
+
+
+def get_server_version(connection: BaseDatabaseWrapper) -> int:
+    """Return the version of PostgreSQL, such as 150004 for 15.4."""
+    return int(connection.pg_version)  # type: ignore[attr-defined]
 
 
 def get_connection_params(connection: BaseDatabaseWrapper) -> dict[str, Any]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import logging
 import subprocess
 import sys
 import threading
@@ -227,6 +228,25 @@ def test_the_only_receiver_of_a_signal_is_recognized():
     assert [compat.is_only_receiver(signal, each) for each in (first, second)] == [True, False]
     signal.connect(second)
     assert not compat.is_only_receiver(signal, first)
+
+
+def test_the_arguments_of_a_parent_are_taken_over(monkeypatch):
+    monkeypatch.setattr(sys, "argv", [])
+    compat.imitate_parent({"sys_argv": ["manage.py"]})
+    assert sys.argv == ["manage.py"]
+
+
+def test_all_loggers_and_the_disabled_level_are_found():
+    assert {logging.root, logging.getLogger("shop.compat")} <= set(compat.get_loggers())
+    logging.disable(logging.INFO)
+    try:
+        assert compat.get_disabled_level() == logging.INFO
+    finally:
+        logging.disable(logging.NOTSET)
+
+
+def test_the_version_is_that_of_the_server(execute):
+    assert [(str(compat.get_server_version(connection)),)] == execute("SHOW server_version_num")
 
 
 def test_the_stream_of_a_command_is_the_one_that_it_was_given():

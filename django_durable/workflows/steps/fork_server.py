@@ -26,7 +26,6 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from importlib import import_module
-from multiprocessing import spawn
 from pathlib import Path
 from typing import Any
 
@@ -126,7 +125,7 @@ def _open_socket(descriptor: int) -> socket.socket:
 
 def _load_project(parent: dict[str, Any]) -> None:
     _is_loading.set()
-    spawn.prepare(parent)
+    compat.imitate_parent(parent)
     django.setup()
     _is_loading.clear()
     _warm_up(parent["modules"])

@@ -24,6 +24,7 @@ from asgiref.sync import async_to_sync
 from django.db import connections, transaction
 from django.db.backends.signals import connection_created
 
+from django_durable import compat
 from django_durable.core.run import Run
 from django_durable.database import routing, sessions, tenants
 from django_durable.database.errors import discard_connection
@@ -45,22 +46,17 @@ logger = logging.getLogger("django_durable.worker")
 
 def get_levels() -> dict[str, int]:
     """Return the lowest level that each logger of this process lets through."""
-    disabled_below = logging.root.manager.disable + 1
-    return {each.name: max(each.getEffectiveLevel(), disabled_below) for each in _all_loggers()}
+    disabled_below = compat.get_disabled_level() + 1
+    return {each.name: max(each.getEffectiveLevel(), disabled_below) for each in compat.get_loggers()}
 
 
 def forward_logs(worker: socket.socket, levels: dict[str, int]) -> None:
     """Replace the handlers of this process with one that sends to the worker, at the worker's levels."""
     for name, level in levels.items():
         logging.getLogger(name).setLevel(level)
-    for each in _all_loggers():
+    for each in compat.get_loggers():
         each.handlers, each.propagate = [], True
     logging.root.addHandler(ForwardingHandler(worker))
-
-
-def _all_loggers() -> list[logging.Logger]:
-    named = logging.root.manager.loggerDict.copy().values()
-    return [logging.root, *(each for each in named if isinstance(each, logging.Logger))]
 
 
 class ForwardingHandler(logging.Handler):
